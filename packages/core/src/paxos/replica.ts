@@ -74,7 +74,7 @@ export class Replica implements Protocol {
   get view(): ReplicaView {
     const { acceptor, executor, proposer } = this;
     return {
-      role: this.#role,
+      role: this.#role(),
       ballot: proposer.ballot,
       promised: acceptor.promised,
       voter: this.#voter,
@@ -84,7 +84,7 @@ export class Replica implements Protocol {
       releasedThrough: executor.releasedThrough,
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
-      room: this.#room,
+      room: this.#room(),
     };
   }
 
@@ -126,9 +126,9 @@ export class Replica implements Protocol {
       case 'turn-end':
         return this.proposer.onTurnEnd(this.#out);
       case 'stand':
-        return this.#mayVote ? this.#stand(nowMs) : undefined;
+        return this.#mayVote() ? this.#stand(nowMs) : undefined;
       case 'snapshot-installed':
-        return this.#onInstalled(input.slot, nowMs);
+        return this.#onInstalled(input.slot, input.membership, nowMs);
       case 'truncate':
         return truncate(this, input.before, this.#out);
       case 'told':
@@ -154,7 +154,7 @@ export class Replica implements Protocol {
       this.#decidedRecord.write(nowMs, this.#out);
     }
     // Its configuration is over: nothing more is to be decided in it (R9). Its last word is that.
-    if (this.executor.stoppedAt !== undefined && this.#role !== 'follower') {
+    if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
       this.#follow(undefined);
     }
@@ -162,17 +162,17 @@ export class Replica implements Protocol {
     this.#reading.settle(this.#leader, nowMs, this.#out);
   }
 
-  get #role(): Role {
+  #role(): Role {
     if (this.proposer.isLeading) return 'phase2';
     if (this.proposer.isCandidate) return 'phase1';
     return this.#preVote.isAsking ? 'asking' : 'follower';
   }
 
-  get #room(): number {
-    return this.#mayVote && !this.#full ? this.proposer.room : 0;
+  #room(): number {
+    return this.#mayVote() && !this.#full ? this.proposer.room : 0;
   }
 
-  get #mayVote(): boolean {
+  #mayVote(): boolean {
     return this.#voter && this.executor.stoppedAt === undefined;
   }
 
@@ -181,7 +181,7 @@ export class Replica implements Protocol {
   #onTick(nowMs: number): void {
     this.#decidedRecord.write(nowMs, this.#out);
     this.#learning.onTick(this.#leader?.id, nowMs, this.#out);
-    if (!this.#mayVote) return;
+    if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#lead(nowMs);
     // To stand again while its own promise is being written would make its own 1a's old.
     if (!this.election.isDue(nowMs) || this.proposer.isWriting) return;
@@ -250,7 +250,7 @@ export class Replica implements Protocol {
       case 'may-i':
         return this.#onMayI(from, message.ballot, nowMs);
       case 'you-may':
-        if (this.#mayVote && this.#preVote.onYouMay(from, message.ballot)) this.#stand(nowMs);
+        if (this.#mayVote() && this.#preVote.onYouMay(from, message.ballot)) this.#stand(nowMs);
         return;
       case 'stand-now':
         return this.#onStandNow(message.ballot, nowMs);
@@ -259,7 +259,7 @@ export class Replica implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
-        if (!this.#mayVote) return;
+        if (!this.#mayVote()) return;
         if (this.#isCurrent(message.ballot)) this.#onLeaderHeard(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
         if (!this.#isCurrent(message.ballot)) return;
@@ -297,7 +297,7 @@ export class Replica implements Protocol {
   }
 
   #onMayI(from: ReplicaId, ballot: Ballot, nowMs: number): void {
-    if (!this.#mayVote || !this.grantor.isFree(from, nowMs)) return;
+    if (!this.#mayVote() || !this.grantor.isFree(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     const fine = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
     const deposesNobody = this.#leader?.id === from || this.election.wouldGrant(nowMs);
@@ -307,11 +307,11 @@ export class Replica implements Protocol {
   /** Its leader gives up its place to it: whoever else hears that leader need not be asked (L4). */
   #onStandNow(ballot: Ballot, nowMs: number): void {
     const isLed = this.#leader !== undefined && sameBallot(this.#leader.ballot, ballot);
-    if (isLed && this.#mayVote && !this.#full) this.#stand(nowMs, ballot);
+    if (isLed && this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);
   }
 
   #on1a(from: ReplicaId, message: Phase1a, nowMs: number): void {
-    if (!this.#mayVote || from === this.#settings.self) return;
+    if (!this.#mayVote() || from === this.#settings.self) return;
     this.grantor.release(message.freed);
     if (!this.grantor.isFree(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
@@ -321,7 +321,7 @@ export class Replica implements Protocol {
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {
-    if (!this.#mayVote) return;
+    if (!this.#mayVote()) return;
     if (this.proposer.isCandidate) this.election.onPromised(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onLed();
@@ -348,13 +348,13 @@ export class Replica implements Protocol {
   #onHeartbeat(from: ReplicaId, message: Heartbeat, nowMs: number): void {
     const { ballot, base, decidedThrough, round } = message;
     if (!this.#isCurrent(ballot)) {
-      if (!this.#mayVote) return;
+      if (!this.#mayVote()) return;
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
     this.#onLeaderHeard(from, ballot, nowMs);
     this.#ledBy({ id: from, ballot });
     this.learner.hear(ballot, base, decidedThrough);
-    if (!this.#mayVote) return;
+    if (!this.#mayVote()) return;
     const { executedThrough } = this.executor;
     const full = this.#full;
     this.#out.send(from, { kind: 'heartbeat-answer', ballot, round, executedThrough, full });
@@ -385,16 +385,16 @@ export class Replica implements Protocol {
   }
 
   #onPropose(value: Value, nowMs: number): void {
-    if (this.#room > 0) this.proposer.propose(value, nowMs, this.#out);
+    if (this.#room() > 0) this.proposer.propose(value, nowMs, this.#out);
     else this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
   }
 
   // ---- snapshots
 
-  #onInstalled(slot: Slot, nowMs: number): void {
+  #onInstalled(slot: Slot, next: Membership, nowMs: number): void {
     if (slot <= this.executor.releasedThrough) return;
     this.election.onSteppedDown(nowMs);
     this.#follow(this.#leader);
-    install(this, slot, this.#out);
+    install(this, slot, next, this.#out);
   }
 }
