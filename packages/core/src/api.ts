@@ -288,7 +288,10 @@ export interface RelayedPart {
 export interface Relay {
   /** Opens a session that ends when it was not used for `ttlMs`: 1,000 … 86,400,000 ms. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
-  /** Throws for all or none, as `proposeMany`. The bytes are taken over. */
+  /**
+   * Throws for all or none, as `proposeMany`, and RSL_COMMAND_UNREADABLE if `decodeCommand` of the
+   * state machine's codec throws for one. The bytes are taken over.
+   */
   propose(
     part: RelayedPart,
     commands: CommandList,

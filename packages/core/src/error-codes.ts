@@ -72,6 +72,12 @@ export const errorCodes = {
     meaning: 'A command is larger than `commandBytesMax`.',
     action: 'Split it, or raise the limit on every replica first.',
   },
+  RSL_COMMAND_UNREADABLE: {
+    class: 'RslError',
+    outcome: 'not-executed',
+    meaning: 'The codec of the state machine cannot decode the command of a client.',
+    action: 'Give the client the codec that the replicas have.',
+  },
   RSL_ALREADY_FORMED: {
     class: 'BootstrapError',
     outcome: 'none',

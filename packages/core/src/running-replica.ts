@@ -71,7 +71,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     const sample = (count: number): CommandSample | undefined => metrics.sample(count);
     const logger = options.logger ?? silentLogger;
     this.#calls = new Calls({ host: application, codec, clock: this.#clock, logger, sample });
-    this.relay = new HostRelay(this.#calls);
+    this.relay = new HostRelay(this.#calls, options.stateMachine.codec);
     // A replica that ended by itself holds no lock and no port.
     parts.events.on('stopped', () => void this.close());
   }

@@ -1,8 +1,9 @@
 import { setMaxListeners } from 'node:events';
-import type { ReadLevel, Replica } from '../api.ts';
+import type { CommandList, ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
 import { checkSegment, placesIn, type SessionPart } from '../codec/segment.ts';
 import { FrameError, InvalidOptionError } from '../errors.ts';
+import { commandAt, countOf } from '../host/command-list.ts';
 import { QueryFailedError, ResultGoneError } from '../session-errors.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -126,6 +127,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     const commands = { bytes: segment, places: placesIn(segment, header) };
     this.#count(header.count);
+    this.#propose(session, commands, timeoutMs);
+  }
+
+  #propose(session: SessionPart, commands: CommandList, timeoutMs: number): void {
     const { firstSequence, acknowledged } = session;
     const part = { session: sessionIdOf(session), firstSequence, acknowledged };
     const results = {
@@ -138,7 +143,14 @@ export class GatewayConnection implements ClientConnectionEvents {
     try {
       this.#parts.replica.relay.propose(part, commands, results, bounded(timeoutMs));
     } catch (error) {
-      for (let i = 0; i < header.count; i += 1) results.error(i, error);
+      const count = countOf(commands);
+      // The others may have been sent before, and executed: they must not hear that they were not.
+      const isOfOne = count > 1 && problemOf(error).code === 'RSL_COMMAND_UNREADABLE';
+      for (let i = 0; i < count; i += 1) {
+        const alone = { ...session, firstSequence: firstSequence + i };
+        if (isOfOne) this.#propose(alone, [commandAt(commands, i)], timeoutMs);
+        else results.error(i, error);
+      }
     }
   }
 
@@ -258,11 +270,14 @@ export class GatewayConnection implements ClientConnectionEvents {
   #schedule(): void {
     if (this.#flushDue) return;
     this.#flushDue = true;
-    this.#parts.soon(() => {
-      this.#flushDue = false;
-      this.#flush();
-    });
+    this.#parts.soon(this.#flushComes);
   }
+
+  /** Made once: V8 allocates what a closure holds at every call, also at one that returns early. */
+  readonly #flushComes = (): void => {
+    this.#flushDue = false;
+    this.#flush();
+  };
 
   #flush(): void {
     if (this.#isEnded) return;

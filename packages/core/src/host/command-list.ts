@@ -16,6 +16,12 @@ export function sizesOf(commands: CommandList): readonly [all: number, largest: 
   return [all, largest];
 }
 
+/** A view, not a copy. */
+export const commandAt = (commands: CommandList, i: number): Uint8Array =>
+  isPacked(commands)
+    ? commands.bytes.subarray(commands.places[i], commands.places[i + 1])
+    : (commands[i] as Uint8Array);
+
 const lengthOf = (commands: CommandList, i: number): number =>
   isPacked(commands)
     ? (commands.places[i + 1] as number) - (commands.places[i] as number)

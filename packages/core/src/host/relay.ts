@@ -1,6 +1,7 @@
 import type { CallOptions, CommandList, ManyResults, Relay, RelayedPart } from '../api.ts';
-import { InvalidOptionError } from '../errors.ts';
+import { InvalidOptionError, RslError } from '../errors.ts';
 import { checkInteger } from '../options.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
 import { type Control, decodeName, encodeControl } from '../sessions/control.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import {
@@ -10,20 +11,23 @@ import {
   sessionNameOf,
 } from '../sessions/session-name.ts';
 import type { Calls } from './calls.ts';
-import { countOf } from './command-list.ts';
+import { commandAt, countOf } from './command-list.ts';
 import { control } from './proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
 /** Of commands that are bytes. */
 type Edge = Pick<Calls<unknown, unknown>, 'one' | 'proposeMany'>;
+type Decoder = Pick<CommandCodec<unknown, unknown>, 'decodeCommand'>;
 
 /** Sessions of clients elsewhere, as this replica's callers. */
 export class HostRelay implements Relay {
   readonly #calls: Edge;
+  readonly #codec: Decoder;
 
-  constructor(calls: Edge) {
+  constructor(calls: Edge, codec: Decoder = {}) {
     this.#calls = calls;
+    this.#codec = codec;
   }
 
   async open(ttlMs: number, options: CallOptions = {}): Promise<SessionId> {
@@ -41,6 +45,7 @@ export class HostRelay implements Relay {
     const last = Number.MAX_SAFE_INTEGER - sessionWindowMax - countOf(commands);
     checkInteger('firstSequence', firstSequence, 1, last);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
+    checkReadable(commands, this.#codec);
     const under = { slot, offset, acknowledged };
     this.#calls.proposeMany(commands, results, options, { under, firstNumber: firstSequence });
   }
@@ -61,6 +66,20 @@ export class HostRelay implements Relay {
       options,
       () => ({ under: control }),
     );
+  }
+}
+
+/**
+ * What nobody can decode would stop every replica, at every start. It is refused here, and not when
+ * it is executed: replicas of two versions might differ there on what they can read (P7).
+ */
+function checkReadable(commands: CommandList, codec: Decoder): void {
+  if (codec.decodeCommand === undefined) return;
+  try {
+    for (let i = 0; i < countOf(commands); i += 1) codec.decodeCommand(commandAt(commands, i));
+  } catch (cause) {
+    const why = `a command cannot be decoded; use the codec of the replicas: ${String(cause)}`;
+    throw new RslError('RSL_COMMAND_UNREADABLE', 'not-executed', why, { cause });
   }
 }
 

@@ -80,7 +80,7 @@ export interface CommandCodec<C, R> {
   encodeCommand(command: C): Uint8Array;
   /** A result from its bytes. What it throws, `propose` rejects with. */
   decodeResult(bytes: Uint8Array): R;
-  /** For `Replica.executed`, which needs it. */
+  /** For `Replica.executed`, which needs it. A client's command that it throws for is refused. */
   decodeCommand?(bytes: Uint8Array): C;
   /** Of queries; bytes as they are unless given. */
   encodeQuestion?(question: unknown): Uint8Array;
