@@ -1,6 +1,6 @@
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
-import { completeOptions, type FileLogOptions } from './options.ts';
+import { checkAgainst, completeOptions, type FileLogOptions } from './options.ts';
 
 /** What `remoteFileLog` takes: survives structured cloning. */
 export interface FileLogArguments {
@@ -13,7 +13,10 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Port<L
   const complete = completeOptions(directory, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
-    open: (context) => FileLogStore.open(directory, complete, context),
+    open: async (context) => {
+      checkAgainst(context.limits, complete);
+      return FileLogStore.open(directory, complete, context);
+    },
     remote: {
       module: new URL(file, import.meta.url).href,
       name: 'remoteFileLog',

@@ -1,5 +1,5 @@
 /** What a user may choose, and what is chosen otherwise. */
-import { InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, type Limits } from '@rsl/core';
 import { blockBytes } from './record.ts';
 
 const KiB = 1024;
@@ -20,7 +20,10 @@ export interface FileLogOptions {
   readonly segmentBytes?: number;
   /** The most that one write gathers, a multiple of 4,096 bytes: 64 KiB … 64 MiB; 4 MiB. */
   readonly writeBytesMax?: number;
-  /** Appended and not yet durable. A guard: beyond it the log stops. 1 MiB … 4 GiB; 256 MiB. */
+  /**
+   * Appended and not yet durable. A guard: beyond it the log stops. 1 MiB … 4 GiB, and in a log of
+   * one replica at least twice its `logQueueBytesMax`; 256 MiB.
+   */
   readonly waitingBytesMax?: number;
   /** What segments and spares may take: at least three segments; as much as there is. */
   readonly storeBytesMax?: number;
@@ -89,6 +92,14 @@ export function completeOptions(directory: string, given: FileLogOptions): Compl
     throw new InvalidOptionError('storeBytesMax', `${wanted}, not ${options.storeBytesMax}`);
   }
   return options;
+}
+
+/** A replica holds back beyond its own limit, and what one turn brings comes on top of that. */
+export function checkAgainst(limits: Limits, { waitingBytesMax }: CompleteOptions): void {
+  const bytesMin = 2 * limits.logQueueBytesMax;
+  if (waitingBytesMax >= bytesMin) return;
+  const wanted = `at least twice limits.logQueueBytesMax, ${bytesMin}, not ${waitingBytesMax}`;
+  throw new InvalidOptionError('waitingBytesMax', `${wanted}: a slow disk would stop the replica`);
 }
 
 const definedOnly = (given: FileLogOptions): FileLogOptions =>

@@ -220,6 +220,15 @@ describe('options', () => {
     }
   });
 
+  test('a guard that a replica would run into on a slow disk is refused at the start', async () => {
+    const directory = temporaryDirectory();
+    const opened = (waitingBytesMax: number) =>
+      fileLog(directory, { ...smallOptions, waitingBytesMax }).open(contextOf());
+    const refusal = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
+    await expect(opened(128 * MiB - 1)).rejects.toMatchObject(refusal);
+    await (await opened(128 * MiB)).close();
+  });
+
   test('what waits is bounded: beyond the guard the log stops', async () => {
     const { log } = await openAndRecover(temporaryDirectory(), {
       ...smallOptions,
