@@ -18,6 +18,8 @@ export interface Arguments {
   readonly trace: boolean;
   readonly shrink: boolean;
   readonly ledger: boolean;
+  /** A seed that fails is told at once, and ends nothing. */
+  readonly keepsGoing: boolean;
   readonly build: BuildName;
 }
 
@@ -32,6 +34,7 @@ const usage = `usage: npm run simulate -- [options]
   --with JSON           what is not left to the seed: see docs/simulation.md
   --trace               prints every frame, execution and fault; with --seed
   --shrink              looks for a smaller case that fails the same way; with --seed
+  --keep-going          a seed that fails is printed, and the others still run
   --ledger              adds a row to docs/testing.md
   --jobs N              processes; as many as there are cores
   --build NAME          source (the default), production or development`;
@@ -57,6 +60,7 @@ export function parsedArguments(): Arguments {
     trace: values.trace,
     shrink: values.shrink,
     ledger: values.ledger,
+    keepsGoing: values['keep-going'],
     build,
   };
 }
@@ -83,6 +87,7 @@ const parseOptions = () =>
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
       ledger: { type: 'boolean', default: false },
+      'keep-going': { type: 'boolean', default: false },
       build: { type: 'string', default: 'source' },
     },
   });

@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { type Arguments, parsedArguments } from './arguments.ts';
 import { addToLedger } from './ledger.ts';
 import { Pool } from './pool.ts';
+import { runSeeds } from './run-seeds.ts';
 import { type Case, outcomeOf, type Outcome, replayLine } from './seed.ts';
 import { saved, shrunken } from './shrink.ts';
 import { summaryOf } from './summary.ts';
@@ -30,40 +31,26 @@ async function main(args: Arguments): Promise<number> {
   return args.shrink ? shrink(outcome) : report(outcome);
 }
 
-/** Fixed seeds first, then fresh ones while there is time. */
 async function runMany(args: Arguments): Promise<number> {
   const startedMs = performance.now();
   const seconds = (): number => (performance.now() - startedMs) / 1_000;
-  const done: Outcome[] = [];
-  let failed: Outcome | undefined;
-  let taken = 0;
-  let isStopped = false;
+  const stop = new AbortController();
   // What was run so far counts.
-  process.once('SIGTERM', () => (isStopped = true));
-  const hasMore = (): boolean => {
-    if (failed !== undefined || isStopped) return false;
-    return args.minutes === undefined ? taken < args.seeds : seconds() < args.minutes * 60;
-  };
-  const lane = async (): Promise<void> => {
-    while (hasMore()) {
-      const i = taken++;
-      const seed = i < args.seeds ? args.first + i : args.fresh + i - args.seeds;
-      const outcome = await pool.run({ ...args.with, seed });
-      if (outcome.failure === undefined) done.push(outcome);
-      else failed ??= outcome;
-    }
-  };
-  await Promise.all(Array.from({ length: args.jobs }, lane));
-  const { seeds, ...summary } = summaryOf(done);
-  const fixed = `${args.first}–${args.first + Math.min(seeds, args.seeds) - 1}`;
-  const fresh = seeds > args.seeds ? `, ${args.fresh}–${args.fresh + seeds - args.seeds - 1}` : '';
+  process.once('SIGTERM', () => stop.abort());
+  let exitCode = 0;
+  const { held, which } = await runSeeds(args, {
+    run: (one) => pool.run(one),
+    failed: (outcome) => (exitCode = Math.max(exitCode, report(outcome))),
+    seconds,
+    signal: stop.signal,
+  });
+  if (exitCode !== 0 && !args.keepsGoing) return exitCode;
+  const summary = summaryOf(held);
+  if (args.ledger) addToLedger(summary, which, args.build);
   const perSecond = Math.round(summary.simulatedSeconds / seconds() / args.jobs);
-  const figures = { seeds, which: `${fixed}${fresh}`, seconds: Math.round(seconds()), ...summary };
-  if (failed !== undefined) return report(failed);
-  const which = `${figures.which}${args.with.dayMsMax === undefined ? '' : ', long'}`;
-  if (args.ledger) addToLedger({ seeds, ...summary }, which, args.build);
+  const figures = { which, seconds: Math.round(seconds()), ...summary };
   console.log(JSON.stringify({ ...figures, simulatedSecondsPerSecondAndJob: perSecond }));
-  return 0;
+  return exitCode;
 }
 
 async function shrink(failed: Outcome): Promise<number> {

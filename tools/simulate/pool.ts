@@ -15,9 +15,17 @@ const conditions: Readonly<Record<BuildName, readonly string[]>> = {
 /**
  * A seed makes much garbage that dies young: with more room (in MiB), less of it is looked at; with
  * much more, it no longer stays in the processor's caches. Each core has a process of its own:
- * threads that help one of them to collect would only take from another.
+ * threads that help one of them to collect would only take from another. Nobody waits for a pause,
+ * and the next seed needs the same code: all is collected seldom and at once, and no code with it.
  */
-const collection = ['--max-semi-space-size=16', '--single-threaded-gc'];
+const collection = [
+  '--max-semi-space-size=16',
+  '--single-threaded-gc',
+  '--initial-old-space-size=512',
+  '--no-incremental-marking',
+  '--no-allocation-site-pretenuring',
+  '--no-flush-bytecode',
+];
 
 /** As many processes as asked for, each with one case at a time, on one of the builds. */
 export class Pool {
