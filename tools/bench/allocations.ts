@@ -18,7 +18,7 @@ const inFlight = Number(values['in-flight']);
 const measureMs = 1_000 * Number(values.seconds);
 const warmUpMs = 3_000;
 /** Of all four together. */
-const bytesMax = 300;
+const bytesMax = 60;
 
 /** Adds up; its results are its commands' first four bytes. */
 class Sum implements StateMachine {

@@ -61,11 +61,9 @@ class Simulated {
   }
 
   run(throughMs: number): void {
-    for (let next = this.queue.first; next !== undefined; next = this.queue.first) {
-      if (next.atMs > throughMs) break;
-      this.nowMs = next.atMs;
-      this.queue.pop();
-      next.run();
+    while (this.queue.size > 0 && this.queue.firstAtMs <= throughMs) {
+      this.nowMs = this.queue.firstAtMs;
+      this.queue.pop()();
     }
     this.nowMs = throughMs;
   }

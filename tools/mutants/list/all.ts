@@ -16,6 +16,7 @@ import { logWritingMutants } from './log-writing.ts';
 import { lookingMutants } from './looking.ts';
 import { lostMajorityMutants } from './lost-majorities.ts';
 import { lostStateMutants } from './lost-states.ts';
+import { misuseMutants } from './misuse.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
@@ -65,4 +66,5 @@ export const mutants: readonly Mutant[] = [
   ...snapshotBoundMutants,
   ...configChangeMutants,
   ...lostMajorityMutants,
+  ...misuseMutants,
 ];

@@ -192,8 +192,8 @@ const keeping = inFile(
     {
       name: 'grantor lets another stand',
       rule: 'Q2, L1',
-      find: 'if (!this.#mayVote || !this.grantor.isFree(from, nowMs)) return;',
-      replace: 'if (!this.#mayVote) return;',
+      find: 'if (!this.#mayVote() || !this.grantor.isFree(from, nowMs)) return;',
+      replace: 'if (!this.#mayVote()) return;',
     },
     {
       name: 'an heir is not freed from the lease of its leader',
@@ -216,11 +216,11 @@ const keeping = inFile(
     {
       name: 'whoever has promised more grants a lease',
       rule: 'Q2',
-      find: 'if (!this.#isCurrent(ballot)) {\n      if (!this.#mayVote) return;',
+      find: 'if (!this.#isCurrent(ballot)) {\n      if (!this.#mayVote()) return;',
       replace:
         'if (!this.#isCurrent(ballot)) {\n' +
         '      this.grantor.onHeartbeat(message, nowMs, this.#out);\n' +
-        '      if (!this.#mayVote) return;',
+        '      if (!this.#mayVote()) return;',
     },
   ],
 );

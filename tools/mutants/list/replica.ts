@@ -84,22 +84,22 @@ const leading = inFile(
     {
       name: 'an offer of an earlier ballot makes stand',
       rule: 'L4',
-      find: 'if (isLed && this.#mayVote && !this.#full) this.#stand(nowMs, ballot);',
-      replace: 'if (this.#mayVote && !this.#full) this.#stand(nowMs, ballot);',
+      find: 'if (isLed && this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
+      replace: 'if (this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
       killers: [handOver],
     },
     {
       name: 'a full log takes an offered place',
       rule: 'S5',
-      find: 'if (isLed && this.#mayVote && !this.#full) this.#stand(nowMs, ballot);',
-      replace: 'if (isLed && this.#mayVote) this.#stand(nowMs, ballot);',
+      find: 'if (isLed && this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
+      replace: 'if (isLed && this.#mayVote()) this.#stand(nowMs, ballot);',
       killers: [heirs],
     },
     {
       name: 'a leader without room takes commands',
       rule: 'S5',
-      find: 'return this.#mayVote && !this.#full ? this.proposer.room : 0;',
-      replace: 'return this.#mayVote ? this.proposer.room : 0;',
+      find: 'return this.#mayVote() && !this.#full ? this.proposer.room : 0;',
+      replace: 'return this.#mayVote() ? this.proposer.room : 0;',
       killers: [handOver],
     },
     {
@@ -126,20 +126,20 @@ const taking = inFile(
     {
       name: 'a store that is not named promises',
       rule: 'S2',
-      find: 'if (!this.#mayVote || from === this.#settings.self) return;',
+      find: 'if (!this.#mayVote() || from === this.#settings.self) return;',
       replace: 'if (from === this.#settings.self) return;',
     },
     {
       name: 'a store that is not named votes',
       rule: 'S2',
       find: `case '2a':
-        if (!this.#mayVote) return;`,
+        if (!this.#mayVote()) return;`,
       replace: "case '2a':",
     },
     {
       name: 'a store that is not named answers heartbeats',
       rule: 'S2, L2',
-      find: `if (!this.#mayVote) return;
+      find: `if (!this.#mayVote()) return;
     const { executedThrough }`,
       replace: 'const { executedThrough }',
     },
@@ -153,7 +153,7 @@ const taking = inFile(
     {
       name: 'a leader goes on past its released stop',
       rule: 'R9',
-      find: "if (this.executor.stoppedAt !== undefined && this.#role !== 'follower')",
+      find: "if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower')",
       replace: 'if (nowMs < 0)',
       killers: [standing, reading],
     },

@@ -123,7 +123,7 @@ const plans = inFile(
     {
       name: 'what a client has acknowledged is not taken in',
       rule: 'P9',
-      find: 'this.#sessions.acknowledge(session, part.acknowledged);',
+      find: 'this.#sessions.acknowledge(session, part.acknowledged, count);',
       replace: '',
     },
     {

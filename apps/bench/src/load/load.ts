@@ -116,6 +116,7 @@ export class Load {
   #send(countMax: number, fromMs: number, isKept: boolean): number {
     const { commands, from } = this.#commands.take(countMax);
     this.#onTheWay += commands.length;
+    const isWatched = this.#tallied.commands !== undefined;
     const answered = (): void => {
       this.#onTheWay -= 1;
       if (this.#onTheWay === 0) this.#ended?.();
@@ -126,7 +127,7 @@ export class Load {
       queueMicrotask(() => this.#refill());
     };
     const resultIn = (i: number, bytes: Uint8Array, start: number, end: number): void => {
-      this.#tallied.follow(this.#commands.followed(from + i), fromMs);
+      if (isWatched) this.#tallied.follow(this.#commands.followed(from + i), fromMs);
       if (this.#commands.isAnswer(from + i, bytes, start, end)) this.#tallied.done(fromMs);
       else this.#tallied.failed('a result of another command');
       answered();

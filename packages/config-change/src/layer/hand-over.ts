@@ -26,6 +26,7 @@ const announceMsMax = 2_000;
  */
 export class HandOver {
   readonly #membership: Membership;
+  readonly #quorum: Quorum;
   readonly #self: ReplicaId;
   readonly #open: Set<ReplicaId>;
   #hasSaid = false;
@@ -34,6 +35,7 @@ export class HandOver {
 
   constructor(membership: Membership, self: ReplicaId) {
     this.#membership = membership;
+    this.#quorum = new Quorum(membership);
     this.#self = self;
     // Before the first one there is nothing.
     this.#open = new Set(membership.number === 1 ? [] : membership.members.map(({ id }) => id));
@@ -57,7 +59,7 @@ export class HandOver {
 
   /** Members that may still need those of the configuration before. */
   get awaits(): readonly ReplicaId[] {
-    return [...this.#open];
+    return this.#open.size === 0 ? [] : [...this.#open];
   }
 
   /** Once: this replica has it all, and is to say so to itself as well, when it is durable. */
@@ -70,7 +72,8 @@ export class HandOver {
 
   /** A quorum holds it: the next configuration may come. */
   get isHeld(): boolean {
-    const quorum = new Quorum(this.#membership);
+    const quorum = this.#quorum;
+    if (this.#open.size === 0) return quorum.voters.length > 0;
     return quorum.includes(new Set(quorum.voters.filter((id) => !this.#open.has(id))));
   }
 

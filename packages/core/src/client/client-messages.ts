@@ -148,13 +148,14 @@ const kindOf = new Map(
 );
 
 const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
+/** One for all: to make it costs more than a frame. */
+const writer = new FrameWriter();
 
 /** The frame's parts; written by nobody any more. */
 export function clientFrame(message: ClientMessage): readonly Uint8Array[] {
-  const out = new FrameWriter();
-  out.begin(channels.clients, clientMessageKinds[message.kind], envelope);
-  writeFields(message, out);
-  return out.end();
+  writer.begin(channels.clients, clientMessageKinds[message.kind], envelope);
+  writeFields(message, writer);
+  return writer.end();
 }
 
 function writeFields(message: ClientMessage, out: FrameWriter): void {

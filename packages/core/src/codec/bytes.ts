@@ -28,8 +28,9 @@ export function copyTo(
   start = 0,
   end = bytes.length,
 ): void {
-  if (end - start > bytesCopiedHereMax) to.set(bytes.subarray(start, end), at);
-  else for (let i = start; i < end; i += 1) to[at + i - start] = bytes[i] as number;
+  if (end - start <= bytesCopiedHereMax) {
+    for (let i = start; i < end; i += 1) to[at + i - start] = bytes[i] as number;
+  } else to.set(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), at);
 }
 
 /** Writes little-endian fields one after the other into bytes that grow. */
@@ -65,7 +66,7 @@ export class Writer {
   /** A safe integer as 64 bits. */
   u64(value: number): void {
     const at = this.#room(8);
-    this.#view.setUint32(at, value % two32, true);
+    this.#view.setUint32(at, value >>> 0, true);
     this.#view.setUint32(at + 4, Math.floor(value / two32), true);
   }
 
@@ -129,7 +130,7 @@ export function put32(bytes: Uint8Array, at: number, value: number): void {
 
 /** Puts a safe integer into eight bytes. */
 export function put64(bytes: Uint8Array, at: number, value: number): void {
-  put32(bytes, at, value % two32);
+  put32(bytes, at, value >>> 0);
   put32(bytes, at + 4, Math.floor(value / two32));
 }
 

@@ -19,8 +19,9 @@
 import { FrameError } from '../errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
-import { copied, Reader, Writer } from './bytes.ts';
+import { copied, put32, Reader, Writer } from './bytes.ts';
 import { checkedValue, crc32 } from './checksum.ts';
+import { shortLived } from './slab.ts';
 
 export const frameVersion = 1;
 export const headerBytes = 32;
@@ -48,7 +49,7 @@ export interface Frame extends Envelope {
 /** Builds frames, one at a time. */
 export class FrameWriter {
   readonly fields = new Writer();
-  readonly #values: Uint8Array[] = [];
+  #values: Uint8Array[] = [];
   #valueBytes = 0;
   /** Of most frames the same. */
   #group: GroupId = '';
@@ -57,7 +58,7 @@ export class FrameWriter {
   /** A new frame; what was not ended is dropped. */
   begin(channel: number, kind: number, { group, configuration, fingerprint }: Envelope): void {
     this.fields.reset();
-    this.#values.length = 0;
+    if (this.#values.length > 0) this.#values = [];
     this.#valueBytes = 0;
     this.fields.u8(magic);
     this.fields.u8(frameVersion);
@@ -92,8 +93,13 @@ export class FrameWriter {
   end(): readonly Uint8Array[] {
     this.fields.patch32(24, this.fields.length);
     this.fields.patch32(28, this.fields.length + this.#valueBytes);
-    this.fields.patch32(4, checksumOf(this.fields.peek(), this.fields.length));
-    return [this.fields.copy(), ...this.#values];
+    const head = shortLived(this.fields.length);
+    head.set(this.fields.peek());
+    put32(head, 4, checksumOf(head, head.length));
+    if (this.#values.length === 0) return [head];
+    const parts = [head, ...this.#values];
+    this.#values = [];
+    return parts;
   }
 }
 

@@ -139,19 +139,13 @@ export class Host implements Engine, TransportEvents {
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#stopped) return;
-    const { membersMax } = this.#options.limits;
-    const received = receive(
-      from,
-      bytes,
-      this.#parts.outbound.envelope,
-      this.membership,
-      membersMax,
-      this.#options.layers,
-    );
+    const { layers, limits } = this.#options;
+    const { envelope } = this.#parts.outbound;
+    const received = receive(from, bytes, envelope, this.membership, limits.membersMax, layers);
     if (received.to === 'nobody') return this.#options.counters.count(received.why);
     if (received.to === 'host') return this.#onHostMessage(from, received.message);
     if (received.to === 'layer') return this.#bring(received.input);
-    if (this.#isLogFull && carriesValues(received.message))
+    if (this.#isLogFull() && carriesValues(received.message))
       return this.#options.counters.count('framesWhileLogIsFull');
     this.#parts.sleep.onMessage(from.id, received.message.kind);
     this.#inputs.push({ kind: 'message', from: from.id, message: received.message });
@@ -193,11 +187,13 @@ export class Host implements Engine, TransportEvents {
   #schedule(): void {
     if (this.#turnDue || this.#stopped) return;
     this.#turnDue = true;
-    this.#clock.soon(() => {
-      this.#turnDue = false;
-      if (!this.#stopped) this.#guarded(() => this.#turn());
-    });
+    this.#clock.soon(this.#turnComes);
   }
+
+  readonly #turnComes = (): void => {
+    this.#turnDue = false;
+    if (!this.#stopped) this.#guarded(() => this.#turn());
+  };
 
   #tickComes(): void {
     this.#tickDue = true;
@@ -221,7 +217,7 @@ export class Host implements Engine, TransportEvents {
     this.#drainInputs();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
-      if (!this.#isLogFull) {
+      if (!this.#isLogFull()) {
         this.#parts.commands.pump(protocol, (value) => {
           this.#parts.sleep.stir();
           this.#step({ kind: 'propose', value });
@@ -240,7 +236,7 @@ export class Host implements Engine, TransportEvents {
   }
 
   /** The disk is behind, or full: nothing more is taken in that would have to be written. */
-  get #isLogFull(): boolean {
+  #isLogFull(): boolean {
     const { logQueueBytesMax } = this.#options.limits;
     return this.#parts.room.isSpent || this.#parts.commit.pendingBytes > logQueueBytesMax;
   }
@@ -253,7 +249,7 @@ export class Host implements Engine, TransportEvents {
       this.#inputs.push({ kind: 'forget-read', read });
     this.#parts.forming.onTick(nowMs, this.#options.timings.whereIntervalMs);
     this.#parts.standings.onTick(nowMs);
-    const canTake = !this.#isLogFull && !this.#parts.room.isLow;
+    const canTake = !this.#isLogFull() && !this.#parts.room.isLow;
     this.#parts.commands.onTick(this.#protocol, canTake, nowMs);
     if (this.#parts.room.look(this.#options.log.info().bytesFree)) {
       this.#inputs.push({ kind: 'storage', full: this.#parts.room.isLow });

@@ -45,6 +45,7 @@ export class Outbound {
 
   /** Nothing keeps the last message's values alive once its turn is over. */
   turnEnd(): void {
+    if (this.#lastParts.length === 0) return;
     this.#last = undefined;
     this.#lastParts = [];
   }

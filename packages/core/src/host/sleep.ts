@@ -72,7 +72,7 @@ export class Sleep {
     this.#stirredAtMs = host.nowMs();
   }
 
-  get #isOn(): boolean {
+  #isOn(): boolean {
     return this.#timings.sleepAfterMs > 0;
   }
 
@@ -84,7 +84,7 @@ export class Sleep {
 
   /** Something is to be done, or may be soon. */
   stir(by?: ReplicaId): void {
-    if (!this.#isOn) return;
+    if (!this.#isOn()) return;
     this.#stirredAtMs = this.#host.nowMs();
     this.#asked = undefined;
     this.#request = undefined;
@@ -93,7 +93,7 @@ export class Sleep {
 
   /** Before the protocol hears it. */
   onMessage(from: ReplicaId, kind: MessageKind): void {
-    if (!this.#isOn || answers.has(kind)) return;
+    if (!this.#isOn() || answers.has(kind)) return;
     // A heartbeat says that its leader does not sleep, and nothing else that is new.
     if (kind !== 'heartbeat' || this.#isAsleep) this.stir(from);
     else this.#request = undefined;
@@ -137,7 +137,7 @@ export class Sleep {
   /** At the end of each turn, when nothing is left to be done in it. */
   settle(): void {
     const protocol = this.#host.protocol();
-    if (!this.#isOn || protocol === undefined) return;
+    if (!this.#isOn() || protocol === undefined) return;
     const nowMs = this.#host.nowMs();
     if (this.#request !== undefined) this.#agree(this.#request, protocol, nowMs);
     else if (this.#asked !== undefined) this.#sleepIfAgreed(this.#asked, protocol);
@@ -173,7 +173,7 @@ export class Sleep {
   #onRequest(from: PeerIdentity, of: SleepRequest): void {
     const nowMs = this.#host.nowMs();
     const { electionTimeoutMsMin, sleepAfterMs } = this.#timings;
-    if (!this.#isOn || of.ballot.proposer !== from.id) return;
+    if (!this.#isOn() || of.ballot.proposer !== from.id) return;
     // It has a reason of its own to be awake, or had a moment ago.
     if (!this.#isAsleep && nowMs - this.#stirredAtMs < sleepAfterMs / 2) return;
     this.#request = { of, untilMs: nowMs + electionTimeoutMsMin / 3 };

@@ -132,7 +132,7 @@ export class SlotPlan implements Batch {
       for (let i = at; i < at + count; i += 1) this.#answers.set(i, 'expired');
       return;
     }
-    this.#sessions.acknowledge(session, part.acknowledged);
+    this.#sessions.acknowledge(session, part.acknowledged, count);
     for (let i = 0; i < count; i += 1) this.#planOne(session, part.firstSequence + i, at + i);
   }
 

@@ -32,10 +32,9 @@ export function engineStatusOf(self: ReplicaId, host: Asked, log: LogInfo): Engi
     leader: view?.leader?.id,
     ballot: view?.promised ?? zeroBallot,
     configuration: membership.number,
-    members: membership.members.map((member) => ({
-      ...member,
-      connected: member.id === self || host.isConnected(member.id, member.store),
-    })),
+    members: membership.members.map(({ addresses, id, role, store }) => {
+      return { id, store, addresses, role, connected: id === self || host.isConnected(id, store) };
+    }),
     firstSlot: view?.firstSlot ?? log.firstSlot,
     releasedThrough: view?.releasedThrough ?? host.executedThrough,
     log: { mode, bytesUsed, bytesFree },

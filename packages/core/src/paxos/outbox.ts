@@ -3,6 +3,9 @@ import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';
 import type { DurableMessage, VolatileMessage } from './messages.ts';
 
+/** What most steps give. */
+export const noEffects: readonly Effect[] = [];
+
 /** Collects the effects of one step, in order. */
 export class Outbox {
   #effects: Effect[] = [];
@@ -32,6 +35,7 @@ export class Outbox {
   /** The effects so far; the next step begins with none. */
   take(): readonly Effect[] {
     const effects = this.#effects;
+    if (effects.length === 0) return noEffects;
     this.#effects = [];
     return effects;
   }

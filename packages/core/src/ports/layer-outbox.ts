@@ -1,5 +1,6 @@
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import { noEffects } from '../paxos/outbox.ts';
 
 /** Collects the effects of one step of a layer, in order. */
 export class LayerOutbox<Word extends object, Order extends object> {
@@ -45,6 +46,7 @@ export class LayerOutbox<Word extends object, Order extends object> {
 
   /** The effects so far; the next step begins with none. */
   take(): readonly Effect[] {
+    if (this.#handed === undefined && this.#effects.length === 0) return noEffects;
     const effects = this.#handed ?? this.#effects;
     if (this.#handed === undefined) this.#effects = [];
     this.#handed = undefined;

@@ -14,6 +14,8 @@ export type Standing = 'new' | 'executed' | 'gone' | 'refused';
 
 /** A session that waits for nothing gives back a ring that is larger than this. */
 const roomyAt = 256;
+/** But not one that it is about to fill again: up to so many times what comes at once. */
+const roomyTimes = 64;
 const isNew = 0;
 const isExecuting = 1;
 const isExecuted = 2;
@@ -124,14 +126,18 @@ export class Session implements SessionName {
     this.finish(sequence, result);
   }
 
-  /** Its client has the results up to here, and asks for them no more. Gives the bytes set free. */
-  acknowledge(through: number): number {
+  /**
+   * Its client has the results up to here, and asks for them no more; so many commands are `coming`
+   * with that word. Gives the bytes set free.
+   */
+  acknowledge(through: number, coming = 0): number {
     const before = this.bytes;
     const last = Math.min(through, this.#through);
     for (let s = this.acknowledged + 1; s <= last; s += 1) this.#forget(s, isNew);
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#through = Math.max(this.#through, through);
-    if (this.acknowledged === this.#through && this.#states.length > roomyAt) this.#reset();
+    const isRoomy = this.#states.length > Math.max(roomyAt, roomyTimes * coming);
+    if (this.acknowledged === this.#through && isRoomy) this.#reset();
     ensures(() => this.acknowledged >= through, 'session-3 what is acknowledged stays so (P9)');
     invariant(
       () => this.bytes === 0,

@@ -57,8 +57,9 @@ export class Sessions {
     return this.#open.get(session.id) === session;
   }
 
-  acknowledge(session: Session, through: number): void {
-    this.bytes -= session.acknowledge(through);
+  /** See `Session.acknowledge`. */
+  acknowledge(session: Session, through: number, coming = 0): void {
+    this.bytes -= session.acknowledge(through, coming);
     if (session.bytes === 0) this.#holding.delete(session.id);
   }
 

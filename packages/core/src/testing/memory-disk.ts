@@ -111,8 +111,10 @@ export class MemoryDisk {
     this.firstSlot = Math.max(this.firstSlot, before);
     if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
     const through = this.#decidedThrough();
+    const standings = this.records.findLast(({ kind }) => kind === 'standings');
     this.records = this.records.filter((r) => {
       if (r.kind === 'decided-through') return r.slot === through;
+      if (r.kind === 'standings') return r === standings;
       return (r.kind !== 'vote' && r.kind !== 'decided') || r.slot >= this.firstSlot;
     });
   }

@@ -80,9 +80,11 @@ export class MemoryNetwork {
   /** The most bytes that this replica has queued for any one peer. */
   queuedBytesMax(id: ReplicaId): number {
     let most = 0;
-    for (const endpoint of this.endpoints()) {
-      if (endpoint.local.id !== id) continue;
-      for (const { id: peer } of endpoint.known) most = Math.max(most, endpoint.queuedBytes(peer));
+    for (const { endpoints } of this.transports.values()) {
+      for (const endpoint of endpoints.values()) {
+        if (endpoint.local.id !== id) continue;
+        for (const peer of endpoint.known) most = Math.max(most, endpoint.queuedBytes(peer.id));
+      }
     }
     return most;
   }
@@ -208,13 +210,13 @@ export class MemoryEndpoint implements Endpoint {
     const connection = this.#connections.get(to);
     const delays = network.fate(this.local.id, to, lane, frame);
     // The way to its end takes the queue's room until the first copy has arrived, or is lost.
-    for (const [i, delay] of delays.entries()) {
-      network.later(delay, clock, () => {
+    for (let i = 0; i < delays.length; i += 1) {
+      network.later(delays[i] as number, clock, () => {
         if (i === 0) this.#sent(to, lane, bytes);
-        const receiver = network.outlive ? network.connectedTo(this.local.id, to) : peer;
-        const same = this.links.get(to) === peer && this.#connections.get(to) === connection;
-        const stands = network.outlive || same;
-        if (receiver !== undefined && stands)
+        const stands = this.links.get(to) === peer && this.#connections.get(to) === connection;
+        if (!stands && !network.outlive) return;
+        const receiver = stands ? peer : network.connectedTo(this.local.id, to);
+        if (receiver !== undefined)
           receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
       });
     }

@@ -74,12 +74,10 @@ export class SimWorld {
   #runEvents(untilMs: number): ((goOn: () => void) => void) | undefined {
     const queue = this.#queue;
     const watch = this.#watch;
-    for (let next = queue.first; next !== undefined; next = queue.first) {
-      if (next.atMs > untilMs || this.#stopped) break;
-      queue.pop();
-      this.nowMs = next.atMs;
+    while (queue.size > 0 && queue.firstAtMs <= untilMs && !this.#stopped) {
+      this.nowMs = queue.firstAtMs;
       this.steps += 1;
-      next.run();
+      queue.pop()();
       if (!watch.isWatching || this.steps % eventsWithoutTurnMax === 0) return setImmediate;
       if (watch.isStirred) return afterMicrotasks;
     }
@@ -181,12 +179,12 @@ export class SimClock implements Clock {
    * the machine's clock has become slower meanwhile: no process sees time go back.
    */
   nowMs(): number {
-    this.#readMs = Math.max(this.#readMs, this.#machine.nowMs(this.#currentMs));
+    this.#readMs = Math.max(this.#readMs, this.#machine.nowMs(this.#currentMs()));
     return this.#readMs;
   }
 
   wallMs(): number {
-    return this.#machine.wallMs(this.#currentMs);
+    return this.#machine.wallMs(this.#currentMs());
   }
 
   /** How long the process still waits, or the current turn still blocks. */
@@ -231,7 +229,7 @@ export class SimClock implements Clock {
     this.#dead = true;
   }
 
-  get #currentMs(): number {
+  #currentMs(): number {
     return this.#world.nowMs + this.waitsMs;
   }
 }

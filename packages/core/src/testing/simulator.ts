@@ -246,10 +246,11 @@ export class Simulation {
   }
 
   #every(periodMs: number, run: () => void): void {
-    this.world.later(periodMs, () => {
+    const again = (): void => {
       this.watch.guarded(run);
-      this.#every(periodMs, run);
-    });
+      this.world.later(periodMs, again);
+    };
+    this.world.later(periodMs, again);
   }
 
   // ---- processes

@@ -144,38 +144,38 @@ class ShiftedBatch implements Batch {
   inner: Batch | undefined;
 
   get slot(): number {
-    return this.#given.slot;
+    return this.#given().slot;
   }
 
   get timeMs(): number {
-    return this.#given.timeMs;
+    return this.#given().timeMs;
   }
 
   get live(): boolean {
-    return this.#given.live;
+    return this.#given().live;
   }
 
   get count(): number {
-    return this.#given.count;
+    return this.#given().count;
   }
 
   get bytes(): Uint8Array {
-    return this.#given.bytes;
+    return this.#given().bytes;
   }
 
   start(i: number): number {
-    return this.#given.start(i) + numberBytes;
+    return this.#given().start(i) + numberBytes;
   }
 
   end(i: number): number {
-    return this.#given.end(i);
+    return this.#given().end(i);
   }
 
   session(i: number): SessionId | undefined {
-    return this.#given.session(i);
+    return this.#given().session(i);
   }
 
-  get #given(): Batch {
+  #given(): Batch {
     if (this.inner === undefined) throw new Error('no batch is being executed');
     return this.inner;
   }

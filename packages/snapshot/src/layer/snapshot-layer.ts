@@ -142,7 +142,8 @@ export class SnapshotLayer implements Protocol {
     if (effects.length === 0) return;
     let need: Slot | undefined;
     let told = 0;
-    for (const [at, effect] of effects.entries()) {
+    for (let at = 0; at < effects.length; at += 1) {
+      const effect = effects[at] as Effect;
       if (effect.kind === 'execute') this.#bytes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'behind') need = effect.need;
       const order = this.#telling.before(effect);

@@ -1,5 +1,11 @@
 import { encodeMembership } from '../../codec/membership-codec.ts';
-import { type Ballot, compareBallots, describeBallot, zeroBallot } from '../../paxos/ballot.ts';
+import {
+  type Ballot,
+  compareBallots,
+  describeBallot,
+  sameBallot,
+  zeroBallot,
+} from '../../paxos/ballot.ts';
 import type { LogRecord } from '../../paxos/log-record.ts';
 import { type Membership, memberOf } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
@@ -33,7 +39,8 @@ interface Decision {
  */
 export class DecisionChecker {
   readonly #memberships = new Map<number, Membership>();
-  readonly #attempts = new Map<Slot, Map<string, Attempt>>();
+  readonly #quorums = new Map<number, Quorum>();
+  readonly #attempts = new Map<Slot, readonly Attempt[]>();
   readonly #decided = new Map<Slot, Decision>();
   readonly #promised = new Map<number, Ballot>();
   /** The slot of the stop that ended each configuration. */
@@ -56,7 +63,7 @@ export class DecisionChecker {
 
   /** Whether such a vote of this member was ever durable. */
   hasVoted(member: number, slot: Slot, ballot: Ballot): boolean {
-    const attempt = this.#attempts.get(slot)?.get(describeBallot(ballot));
+    const attempt = this.#attempts.get(slot)?.find((each) => sameBallot(each.ballot, ballot));
     return attempt?.voters.has(member) ?? false;
   }
 
@@ -113,6 +120,7 @@ export class DecisionChecker {
       return `configuration ${number} begins behind slot ${firstSlot - 1}, which is not decided`;
     });
     this.#memberships.set(number, membership);
+    this.#quorums.set(number, new Quorum(membership));
   }
 
   /** Only a store that the ballot's configuration names promises and votes (S2). */
@@ -137,8 +145,7 @@ export class DecisionChecker {
     const { checksum } = value;
     const attempt = this.#attempt(ballot, slot, checksum);
     attempt.voters.add(member);
-    const membership = this.#memberships.get(ballot.configuration);
-    if (membership === undefined || !new Quorum(membership).includes(attempt.voters)) return;
+    if (this.#quorums.get(ballot.configuration)?.includes(attempt.voters) !== true) return;
     if (slot > (this.#ends.get(ballot.configuration) ?? Infinity)) return;
     const decided = this.#decided.get(slot);
     check(decided === undefined || decided.checksum === checksum, () => {
@@ -147,7 +154,7 @@ export class DecisionChecker {
     if (decided !== undefined) return;
     this.#decided.set(slot, { ballot, checksum });
     if (kindOf(value) === 'stop') this.#onStop(slot, ballot.configuration);
-    for (const other of this.#attempts.get(slot)?.values() ?? []) {
+    for (const other of this.#attempts.get(slot) ?? []) {
       if (compareBallots(other.ballot, ballot) > 0)
         this.onProposed(other.ballot, slot, other.checksum);
     }
@@ -165,14 +172,13 @@ export class DecisionChecker {
   }
 
   #attempt(ballot: Ballot, slot: Slot, checksum: number): Attempt {
-    const attempts = this.#attempts.get(slot) ?? new Map<string, Attempt>();
-    this.#attempts.set(slot, attempts);
-    const name = describeBallot(ballot);
-    const attempt = attempts.get(name) ?? { ballot, checksum, voters: new Set() };
-    attempts.set(name, attempt);
+    const attempts = this.#attempts.get(slot) ?? [];
+    const known = attempts.find((each) => sameBallot(each.ballot, ballot));
+    const attempt = known ?? { ballot, checksum, voters: new Set() };
+    if (known === undefined) this.#attempts.set(slot, attempts.concat(attempt));
     check(
       attempt.checksum === checksum,
-      () => `two values for slot ${slot} in ballot ${name} (P3)`,
+      () => `two values for slot ${slot} in ballot ${describeBallot(ballot)} (P3)`,
     );
     return attempt;
   }

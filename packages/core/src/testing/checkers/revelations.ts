@@ -1,6 +1,12 @@
 import { readFrame } from '../../codec/frame.ts';
 import { readMessage } from '../../codec/message-codec.ts';
-import { type Ballot, compareBallots, describeBallot, sameBallot } from '../../paxos/ballot.ts';
+import {
+  type Ballot,
+  compareBallots,
+  describeBallot,
+  sameBallot,
+  zeroBallot,
+} from '../../paxos/ballot.ts';
 import type { Message, Phase1b, Phase2b } from '../../paxos/messages.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { MemoryDisk } from '../memory-disk.ts';
@@ -33,6 +39,7 @@ export class RevelationChecker {
   readonly #said = new Map<number, Said>();
   /** What the heartbeats of a ballot ask for. */
   readonly #leases = new Map<string, number>();
+  #last = { ballot: zeroBallot, key: describeBallot(zeroBallot) };
 
   constructor(decisions: DecisionChecker) {
     this.#decisions = decisions;
@@ -54,7 +61,7 @@ export class RevelationChecker {
         this.#promised(from, message.ballot, '1b');
         return this.#reported(from, disk, message);
       case '2a':
-        this.#bases.set(describeBallot(message.ballot), message.base);
+        this.#bases.set(this.#keyOf(message.ballot), message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
         return this.#accepted(from, media, message);
@@ -62,17 +69,24 @@ export class RevelationChecker {
         return this.#granted(from, disk, message.ballot);
       case 'heartbeat':
         if (message.leaseMs > 0) {
-          this.#leases.set(describeBallot(message.ballot), message.leaseMs);
+          this.#leases.set(this.#keyOf(message.ballot), message.leaseMs);
         }
-        this.#bases.set(describeBallot(message.ballot), message.base);
+        this.#bases.set(this.#keyOf(message.ballot), message.base);
         return;
       default:
     }
   }
 
+  /** Most frames are of the same ballot as the one before. */
+  #keyOf(ballot: Ballot): string {
+    if (!sameBallot(ballot, this.#last.ballot))
+      this.#last = { ballot, key: describeBallot(ballot) };
+    return this.#last.key;
+  }
+
   /** Whoever grants a lease would wait as long if it were started again now (Q2). */
   #granted(from: number, disk: MemoryDisk, ballot: Ballot): void {
-    const leaseMs = this.#leases.get(describeBallot(ballot)) ?? Infinity;
+    const leaseMs = this.#leases.get(this.#keyOf(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
       return `member ${from} grants ${leaseMs} ms, and only ${disk.leaseMs} are durable (Q2, P2)`;
     });
@@ -112,7 +126,7 @@ export class RevelationChecker {
    * one that a durable snapshot covers.
    */
   #accepted(from: number, { disk, shelf }: Media, { ballot, through }: Phase2b): void {
-    const base = this.#bases.get(describeBallot(ballot));
+    const base = this.#bases.get(this.#keyOf(ballot));
     if (base === undefined) return;
     const said = this.#said.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(said.ballot, ballot)) Object.assign(said, { ballot, through: base - 1 });
