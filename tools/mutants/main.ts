@@ -18,11 +18,16 @@ const { values } = parseArgs({
     share: { type: 'string', default: '1' },
     jobs: { type: 'string', default: String(Math.min(2, availableParallelism())) },
     json: { type: 'boolean', default: false },
+    'killers-only': { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
 
-const { only } = values;
+const { only, 'killers-only': isKillersOnly } = values;
+if (isKillersOnly && values.write) {
+  console.error('--write needs what the seeds find: leave --killers-only out');
+  process.exit(2);
+}
 /** One in so many: others each day, so that all have their turn. */
 const share = Number(values.share);
 if (!Number.isSafeInteger(share) || share < 1) {
@@ -48,12 +53,12 @@ async function main(list: readonly Mutant[]): Promise<number> {
     process.once(signal, () => void close().finally(() => process.exit(1)));
   }
   try {
-    const seeds = list.some(isSimulated) ? [fixedSeeds] : [];
+    const seeds = !isKillersOnly && list.some(isSimulated) ? [fixedSeeds] : [];
     const killers = [...new Set([...seeds, ...list.flatMap((mutant) => mutant.killers)])];
     const broken = await spread(killers, lanes, (file, lane) => brokenKillers([file], lane));
     for (const problem of broken.flat()) console.error(`fails without any mutant: ${problem}`);
     const verdicts = await spread(list, lanes, async (mutant, lane) => {
-      const verdict = await verdictOf(mutant, lane);
+      const verdict = await verdictOf(mutant, lane, { isKillersOnly });
       if (!values.json) console.log(described(verdict));
       return verdict;
     });

@@ -27,7 +27,11 @@ export interface Verdict {
   readonly seconds: number;
 }
 
-export async function verdictOf(mutant: Mutant, lane: Asked): Promise<Verdict> {
+export async function verdictOf(
+  mutant: Mutant,
+  lane: Asked,
+  { isKillersOnly = false } = {},
+): Promise<Verdict> {
   const startedMs = performance.now();
   const told = (outcome: Outcome, deaths: Partial<Verdict> = {}): Verdict => {
     const seconds = (performance.now() - startedMs) / 1_000;
@@ -38,7 +42,7 @@ export async function verdictOf(mutant: Mutant, lane: Asked): Promise<Verdict> {
     return await lane.with(mutant, async () => {
       const contracts = await deathOf(mutant, lane, 'contracts');
       const plain = await deathOf(mutant, lane, 'plain');
-      const seeds = await foundBySeeds(mutant, lane);
+      const seeds = isKillersOnly ? undefined : await foundBySeeds(mutant, lane);
       const deaths = { contracts: asDeath(contracts), plain: asDeath(plain), seeds };
       const wrong = [contracts, plain].filter((each) => typeof each === 'string');
       return told(wrong[0] ?? 'killed', deaths);

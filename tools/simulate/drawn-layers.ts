@@ -9,12 +9,19 @@ const KiB = 1024;
  * log, that saves, cuts, fetches and installs happen all the time; some of them differ from one
  * replica to the next.
  */
-export function layersOf(seed: number): SimLayers {
+export function layersOf({
+  dayMsMax = 0,
+  seed,
+}: {
+  readonly seed: number;
+  readonly dayMsMax?: number;
+}): SimLayers {
   const group = new SeededRandom(seed).fork('snapshots');
   const shared = {
     chunkBytes: group.pick([512, 4 * KiB]),
     windowChunks: group.pick([1, 4, 16]),
-    askMs: 200,
+    // As shipped, where there are hours to wait in.
+    askMs: dayMsMax > 0 ? 1_000 : 200,
     gatherMs: group.pick([1, 100]),
     askAgainMs: 200,
     stallMs: 500,

@@ -45,7 +45,7 @@ export async function outcomeOf(given: Case, onTrace?: (line: string) => void): 
   const { machine: _, ...options } = given;
   const clients = new KeyValueClients();
   const simulation = new Simulation({
-    layers: layersOf(given.seed),
+    layers: layersOf(given),
     spares: 4,
     ...options,
     ...(machine === 'key-value' ? { stateMachine: keyValueMachine, client: clients.client } : {}),

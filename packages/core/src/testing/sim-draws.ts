@@ -34,6 +34,8 @@ export function drawnTimings(random: SeededRandom, isLong: boolean): Partial<Tim
     heartbeatMs,
     electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
     candidateTimeoutMsMin: random.pick(isLong ? [500, 1_000] : [100, 200, 400]),
+    // One for ten heartbeats, as shipped.
+    ...(isLong ? { standingIntervalMs: 10 * heartbeatMs } : {}),
   };
 }
 

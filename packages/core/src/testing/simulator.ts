@@ -1,4 +1,4 @@
-import type { Timings } from '../limits.ts';
+import { defaultTimings, type Timings } from '../limits.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
@@ -29,8 +29,6 @@ import type { SimulationOptions } from './simulation-options.ts';
 import { Trace } from './trace.ts';
 import { Watch } from './watch.ts';
 
-/** By then everybody has told everybody where its store stands. */
-const toldMs = 2_000;
 /** After faults have ended, everything must work again within this. */
 const calmMsMax = 30_000;
 const durationMsMin = 60_000;
@@ -68,6 +66,8 @@ export class Simulation {
   readonly #outsiders: Outsiders;
   readonly #night: Night;
   readonly #day: Day;
+  /** By then everybody has told everybody where its store stands. */
+  readonly #toldMs: number;
   #rounds = 0;
   #failure: unknown;
 
@@ -92,14 +92,14 @@ export class Simulation {
     const timings = { ...drawnTimings(r, isLong), ...options.timings };
     const { sleepAfterMs = drawnSleep(this.#random.fork('sleep'), timings) } = timings;
     const times = { sleepAfterMs, isLong };
+    this.#toldMs = 4 * (timings.standingIntervalMs ?? defaultTimings.standingIntervalMs);
     this.clocks = options.clocks ?? drawnClocks(this.#random.fork('clocks'), timings);
     this.#all = this.#processesOf(members, { ...timings, sleepAfterMs }, r);
     this.processes = this.#all.slice(0, members);
     const storeOf = (id: number): string => this.#all[id - 1]?.disk.store ?? '';
     const configurations = (): readonly Membership[] => this.watch.decisions.configurations;
     const nowMs = (): number => this.world.nowMs;
-    const isBeyond = this.beyond;
-    this.#account = new LossAccount({ storeOf, configurations, nowMs, isBeyond });
+    this.#account = new LossAccount({ storeOf, configurations, nowMs, isBeyond: this.beyond });
     const { world, network, mix, clocks, processes, watch } = this;
     const account = this.#account;
     const note = (what: string): void => this.#trace.note(what);
@@ -215,7 +215,7 @@ export class Simulation {
     if (this.#field.mix.oldCopy === 0) return;
     // Who is behind a stalled disk tells of nothing that is durable in the end (seed 3783).
     await this.#until('what waits is written', calmMsMax, this.#diskFaults.whenWritten());
-    await this.#advance(toldMs);
+    await this.#advance(this.#toldMs);
     const victim = this.#diskFaults.putBack();
     if (victim === undefined) return;
     const isFound = (): boolean => this.#account.isWiped(victim.id);
