@@ -60,6 +60,7 @@ export const remoteConfigChange = (options: EngineOptions): Port<EngineLayer> =>
 class OneReplicasGroup implements ConfigChange {
   readonly name = 'config-change';
   readonly channel = changeChannel;
+  readonly isLast = true;
   readonly engine: Port<EngineLayer>;
   readonly beside: Port<BesideLayer>;
   readonly #retiring: { readonly lingerMs: number; readonly onRetired: () => void };

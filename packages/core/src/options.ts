@@ -11,6 +11,7 @@ import {
 } from './limits.ts';
 import { leaseMsMax, leaseMsMin } from './paxos/lease.ts';
 import type { Slot } from './paxos/slot.ts';
+import type { Layer } from './ports/layer.ts';
 import type { PeerAddress } from './ports/transport.ts';
 
 export const two31 = 2 ** 31;
@@ -36,6 +37,7 @@ export function checkedOptions<C, R>(options: ReplicaOptions<C, R>): CheckedOpti
     }
   }
   checkIsolation(options);
+  checkLayers(options.layers ?? []);
   const limits = merged('limits', defaultLimits, options.limits, two31);
   const timings = merged('timings', defaultTimings, options.timings, two31);
   const slow = merged('slow', defaultSlow, options.slow, two31);
@@ -64,6 +66,19 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
   if (clock === undefined && random === undefined) return;
   const why = 'is on this thread, where an engine with a thread of its own cannot ask it';
   throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', why);
+}
+
+function checkLayers(layers: readonly Layer[]): void {
+  for (const [at, { channel, isLast = false, name }] of layers.entries()) {
+    checkInteger('layers.channel', channel, 16, 255);
+    const behind = layers.slice(at + 1);
+    if (behind.some((other) => other.channel === channel)) {
+      throw new InvalidOptionError('layers', `${name} shares channel ${channel} with another one`);
+    }
+    if (isLast && behind.length > 0) {
+      throw new InvalidOptionError('layers', `${name} has to be the last one; put it at the end`);
+    }
+  }
 }
 
 function checkedSkip(slots: readonly Slot[]): ReadonlySet<Slot> {

@@ -27,7 +27,7 @@ export class Executor {
     return this.#executedThrough;
   }
 
-  /** The slot of this configuration's stop, once it is released; or of a snapshot past it. */
+  /** The slot of this configuration's stop, once it is released. */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
   }
@@ -60,13 +60,12 @@ export class Executor {
     );
   }
 
-  /** The state machine was restored to exactly `slot`; `next` governs the slot after it. */
-  onInstalled(slot: Slot, next: Membership = this.#membership): void {
+  /** The state machine was restored to exactly `slot`. */
+  onInstalled(slot: Slot): void {
     if (slot <= this.#releasedThrough) return;
     const before = old(() => this.#executedThrough);
     this.#releasedThrough = slot;
     this.#executedThrough = slot;
-    if (next.number > this.#membership.number) this.#stoppedAt = slot;
     ensures(
       () => this.#executedThrough > before,
       'install-3 a snapshot takes the state machine forward only (P7)',

@@ -23,13 +23,8 @@ export interface Roles {
 }
 
 /** All of them go on behind a durable snapshot of `slot`, the executor first (R8). */
-export function install(
-  { acceptor, executor, learner }: Roles,
-  slot: Slot,
-  next: Membership,
-  out: Outbox,
-): void {
-  executor.onInstalled(slot, next);
+export function install({ acceptor, executor, learner }: Roles, slot: Slot, out: Outbox): void {
+  executor.onInstalled(slot);
   learner.onInstalled(slot);
   acceptor.onInstalled(slot);
   // What came before is in the snapshot, and the log may have a hole there.

@@ -20,6 +20,8 @@ export interface Layer {
   readonly name: string;
   /** Of its frames: 16 … 255, one layer each. */
   readonly channel: number;
+  /** It has to hear all that other layers tell the protocol: none may come behind it. */
+  readonly isLast?: boolean;
   /** Beside the protocol, on the engine's thread. */
   readonly engine: Port<EngineLayer>;
   /** Beside the state machine, on its thread. */
