@@ -25,7 +25,7 @@ export const misuseMutants: readonly Mutant[] = [
       {
         name: 'a configuration goes on behind a snapshot of a later one',
         rule: 'R2, R9',
-        find: 'if (next.number > this.#membership.number) this.#stoppedAt = slot;',
+        find: 'this.#stoppedAt = this.#releasedThrough;',
         replace: '',
       },
     ],

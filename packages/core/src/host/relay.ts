@@ -15,6 +15,8 @@ import { commandAt, countOf } from './command-list.ts';
 import { control } from './proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
+/** Of what a codec throws, which may quote all of the command: it goes back in one frame. */
+const saidCharactersMax = 200;
 
 /** Of commands that are bytes. */
 type Edge = Pick<Calls<unknown, unknown>, 'one' | 'proposeMany'>;
@@ -78,7 +80,8 @@ function checkReadable(commands: CommandList, codec: Decoder): void {
   try {
     for (let i = 0; i < countOf(commands); i += 1) codec.decodeCommand(commandAt(commands, i));
   } catch (cause) {
-    const why = `a command cannot be decoded; use the codec of the replicas: ${String(cause)}`;
+    const said = String(cause).slice(0, saidCharactersMax);
+    const why = `a command cannot be decoded; use the codec of the replicas: ${said}`;
     throw new RslError('RSL_COMMAND_UNREADABLE', 'not-executed', why, { cause });
   }
 }

@@ -27,7 +27,7 @@ export class Executor {
     return this.#executedThrough;
   }
 
-  /** The slot of this configuration's stop, once it is released. */
+  /** The slot of this configuration's stop, once it is released; or of a snapshot past it. */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
   }
@@ -58,6 +58,16 @@ export class Executor {
       () => this.#executedThrough >= before,
       'execute-4 what is executed stays executed (P7)',
     );
+  }
+
+  /**
+   * The state is that of a snapshot which goes on in `next`. If that is a later configuration, the
+   * stop of this one is in the snapshot and is never released: it has ended all the same (R2, R9).
+   */
+  onSnapshotOf(next: Membership, out: Outbox): void {
+    if (next.number <= this.#membership.number) return;
+    this.#stoppedAt = this.#releasedThrough;
+    out.persist([{ kind: 'configuration', membership: next }]);
   }
 
   /** The state machine was restored to exactly `slot`. */

@@ -128,7 +128,8 @@ export class Replica implements Protocol {
       case 'stand':
         return this.#mayVote() ? this.#stand(nowMs) : undefined;
       case 'snapshot-installed':
-        return this.#onInstalled(input.slot, input.membership, nowMs);
+        this.#onInstalled(input.slot, nowMs);
+        return this.executor.onSnapshotOf(input.membership, this.#out);
       case 'truncate':
         return truncate(this, input.before, this.#out);
       case 'told':
@@ -389,12 +390,10 @@ export class Replica implements Protocol {
     else this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
   }
 
-  // ---- snapshots
-
-  #onInstalled(slot: Slot, next: Membership, nowMs: number): void {
+  #onInstalled(slot: Slot, nowMs: number): void {
     if (slot <= this.executor.releasedThrough) return;
     this.election.onSteppedDown(nowMs);
     this.#follow(this.#leader);
-    install(this, slot, next, this.#out);
+    install(this, slot, this.#out);
   }
 }

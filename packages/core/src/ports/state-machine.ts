@@ -80,7 +80,10 @@ export interface CommandCodec<C, R> {
   encodeCommand(command: C): Uint8Array;
   /** A result from its bytes. What it throws, `propose` rejects with. */
   decodeResult(bytes: Uint8Array): R;
-  /** For `Replica.executed`, which needs it. A client's command that it throws for is refused. */
+  /**
+   * For `Replica.executed`, which needs it. A client's command that it throws for is refused: that
+   * is against mistakes, not against who nests a value until only some stacks overflow.
+   */
   decodeCommand?(bytes: Uint8Array): C;
   /** Of queries; bytes as they are unless given. */
   encodeQuestion?(question: unknown): Uint8Array;

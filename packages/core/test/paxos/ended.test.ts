@@ -19,11 +19,15 @@ test('a stop outlives a restart', () => {
   expect([1, 2, 3].map((id) => b.replica(id).view.releasedThrough)).toEqual([2, 2, 2]);
 });
 
-test('a snapshot of a later configuration ends this one', () => {
-  // The stop is somewhere in the snapshot, and is never released here.
+test.each([0, 7])('a snapshot of a later configuration ends this one, from slot %i', (from) => {
+  // The stop is somewhere in the snapshot, and is never released here. Whoever had lost its state
+  // begins at the snapshot's slot, and hears of it only then.
   const b = new Bench({ played: [2, 3] });
   const membership = group(3, { number: 2, firstSlot: 5 });
-  b.step(1, { kind: 'snapshot-installed', slot: 7, membership });
+  b.step(1, { kind: 'snapshot-installed', slot: from, membership: group(3) });
+  const effects = b.step(1, { kind: 'snapshot-installed', slot: 7, membership });
+  const records = [{ kind: 'configuration', membership }];
+  expect(effects).toContainEqual({ kind: 'persist', records, then: [] });
   b.stand(1);
   b.put(2, 1, phase1a(ballot(3, 2), 8));
   b.put(2, 1, phase2a(ballot(3, 2), 8, 'x'));
