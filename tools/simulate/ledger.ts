@@ -39,9 +39,8 @@ export function withRun(text: string, run: Run): string {
 function sumsOf(runs: readonly Row[]): Row[] {
   const long = runs.filter(([, which]) => String(which).endsWith('long'));
   const dense = runs.filter((run) => !long.includes(run));
-  return Object.entries({ dense, long, all: runs }).map(([name, rows]) => {
-    const sum = (column: number): number =>
-      rows.reduce<number>((n, row) => n + Number(row[column]), 0);
+  return Object.entries<readonly Row[]>({ dense, long, all: runs }).map(([name, rows]) => {
+    const sum = (column: number): number => rows.reduce((n, row) => n + Number(row[column]), 0);
     return [name, sum(2).toFixed(1), sum(3), sum(4)];
   });
 }
