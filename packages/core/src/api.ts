@@ -368,8 +368,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   executed(options?: ExecutedOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
    * Forms the group, once in its life (S10): waits until all members named are up, learns their
-   * stores, and has all of them agree. Says `already` if exactly this set is formed. One call on
-   * one member is enough; RSL_ALREADY_FORMED, RSL_BOOTSTRAP_INCOMPLETE otherwise.
+   * stores, and has all of them agree. Says `formed` once a quorum knows that, durably; `already`
+   * if this replica knows that exactly this set is formed, whoever else does. One call on one
+   * member is enough; RSL_ALREADY_FORMED, RSL_BOOTSTRAP_INCOMPLETE otherwise.
    */
   bootstrap(members: readonly PeerAddress[], options?: CallOptions): Promise<'formed' | 'already'>;
   /** This moment of it, as plain data. It goes on giving one when the replica has ended. */

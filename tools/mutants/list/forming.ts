@@ -8,6 +8,12 @@ const forming = inFile(
   [stories],
   [
     {
+      name: 'a group is said to be formed when one disk knows of it',
+      rule: 'S10',
+      find: ' || !new Quorum(membership).includes(knowing)',
+      replace: '',
+    },
+    {
       name: 'bootstrap by quorum',
       rule: 'S10',
       find: 'if (missing.length === 0) this.#adopt(membership);',

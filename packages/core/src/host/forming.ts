@@ -18,6 +18,7 @@ import {
 } from '../paxos/membership.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Identity } from '../paxos/protocol.ts';
+import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
 
@@ -48,6 +49,8 @@ interface Attempt {
   readonly reject: (error: Error) => void;
   membership: Membership | undefined;
   readonly accepted: Set<number>;
+  /** Members that have the configuration, durably. */
+  readonly knowing: Set<number>;
 }
 
 /**
@@ -115,15 +118,15 @@ export class Forming {
     }
     this.#host.peers(addresses.filter(({ id }) => id !== this.#host.self.id));
     return new Promise((resolve, reject) => {
-      const accepted = new Set<number>();
+      const [accepted, knowing] = [new Set<number>(), new Set<number>()];
       const membership = undefined;
-      this.#attempt = { addresses, deadlineMs, resolve, reject, membership, accepted };
+      this.#attempt = { addresses, deadlineMs, resolve, reject, membership, accepted, knowing };
     });
   }
 
   onTick(nowMs: number, intervalMs: number): void {
-    if (this.#membership !== undefined && this.#host.isAdmitted()) return;
     const attempt = this.#attempt;
+    if (attempt === undefined && this.#membership !== undefined && this.#host.isAdmitted()) return;
     if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#giveUp(attempt);
     if (nowMs - this.#whereAtMs < intervalMs) return;
     this.#whereAtMs = nowMs;
@@ -142,6 +145,7 @@ export class Forming {
       case 'refused':
         return this.#onRefused(from, message);
       case 'formed':
+        this.#onKnown(from, message.membership);
         return this.#onFormed(message);
       case 'settled':
         return this.#onLater(message.membership, 1);
@@ -216,6 +220,20 @@ export class Forming {
     const why = `member ${from.id} refused: ${reason}; compare the members given with its status`;
     this.#attempt.reject(new BootstrapError('RSL_ALREADY_FORMED', why));
     this.#attempt = undefined;
+  }
+
+  /**
+   * The caller hears of it once a quorum knows that all have accepted. With fewer, the loss of a
+   * minority would leave the others bound to a set that nobody can tell them is formed.
+   */
+  #onKnown({ id, store }: Identity, { group }: Membership): void {
+    const attempt = this.#attempt;
+    if (attempt?.membership?.group !== group) return;
+    const { knowing, membership } = attempt;
+    if (memberOf(membership, id, store) !== undefined) knowing.add(id);
+    if (this.#membership === undefined || !new Quorum(membership).includes(knowing)) return;
+    this.#attempt = undefined;
+    attempt.resolve('formed');
   }
 
   #onFormed({ membership }: Formed): void {
@@ -297,15 +315,15 @@ export class Forming {
     this.#host.persist({ kind: 'configuration', membership }, () => {
       this.#writing = false;
       this.#membership = membership;
-      const attempt = this.#attempt;
-      this.#attempt = undefined;
       for (const { id } of this.#host.connected())
         this.#host.send(id, { kind: 'formed', membership });
       this.#host.formed(membership);
+      const attempt = this.#attempt;
       if (attempt === undefined) return;
       const mine = attempt.membership?.group === membership.group;
-      if (mine) attempt.resolve('formed');
-      else this.#compare(membership, attempt.addresses).then(attempt.resolve, attempt.reject);
+      if (mine) return this.#onKnown(this.#host.self, membership);
+      this.#attempt = undefined;
+      this.#compare(membership, attempt.addresses).then(attempt.resolve, attempt.reject);
     });
   }
 

@@ -73,6 +73,22 @@ test('a group is formed when all have accepted, not a quorum of them (S10)', asy
   hear(3, { kind: 'accepted', group: all.group });
   letGo();
   expect(formed).toEqual([all]);
+  hear(2, { kind: 'formed', membership: all });
+  expect(await result).toBe('formed');
+});
+
+test('the caller hears of a group once that outlives the loss of a minority (S10)', async () => {
+  // Long seed 4445: the only disk that knew was wiped, and the two others waited for ever.
+  const { forming, hear, letGo, result, said } = bootstrapping();
+  for (const id of [2, 3]) hear(id, { kind: 'accepted', group: all.group });
+  letGo();
+  hear(2, { kind: 'formed', membership: all }, storeOf(9));
+  hear(3, { kind: 'formed', membership: setOf(2, 3) });
+  expect(await Promise.race([result, Promise.resolve('not yet')])).toBe('not yet');
+  // What they said may have been lost.
+  forming.onTick(100, 100);
+  expect(said('where')).toEqual([2, 3, 2, 3]);
+  hear(3, { kind: 'formed', membership: all });
   expect(await result).toBe('formed');
 });
 
@@ -158,6 +174,7 @@ test('a group that is formed on a backup begins behind its slot, and says so', a
   ]);
   letGo();
   expect(formed).toEqual([founded]);
+  hear(2, { kind: 'formed', membership: founded });
   expect(await result).toBe('formed');
 });
 
