@@ -25,6 +25,7 @@ export function judgeHistory(operations: readonly RedisOperation[]): { keys: num
   const undecided: string[] = [];
   for (const [key, ofKey] of byKey) {
     assertNothingMissing(key, ofKey);
+    if (holdsWithoutUnseen(ofKey)) continue;
     const found = checkLinearizability(redisModel, ofKey, { objectOf: () => key });
     if (found.verdict === 'violation') throw new TortureFailed('safety', explainViolation(found));
     if (found.verdict === 'unknown') undecided.push(key);
@@ -34,6 +35,22 @@ export function judgeHistory(operations: readonly RedisOperation[]): { keys: num
     throw new TortureFailed('contract', `too much work to judge the history of ${which}`);
   }
   return { keys: byKey.size };
+}
+
+const firstTryStepsMax = 200_000;
+
+/**
+ * A write of unknown outcome whose value nobody saw has most likely never happened, and each one
+ * multiplies the orders to try. An order without them is one of the whole history; that there is
+ * none says nothing.
+ */
+function holdsWithoutUnseen(operations: readonly RedisOperation[]): boolean {
+  const seen = operations.map(({ output }) => String(output)).join();
+  const likely = operations.filter(
+    ({ input, output }) => output !== undefined || seen.includes(input.value ?? ''),
+  );
+  const { verdict } = checkLinearizability(redisModel, likely, { stepsMax: firstTryStepsMax });
+  return verdict === 'linearizable';
 }
 
 function operationsByKey(
