@@ -205,13 +205,19 @@ const copying: readonly Mutant[] = [
       {
         name: 'the one that was begun is not waited for',
         rule: 'L6',
-        find: 'if (nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find: 'if (!haveAllSaid && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        replace: '',
+      },
+      {
+        name: 'the one that was begun is waited for although all say that it is gone',
+        rule: 'L6',
+        find: '!haveAllSaid && ',
         replace: '',
       },
       {
         name: 'the one that was begun is waited for for ever',
         rule: 'L6',
-        find: 'if (nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find: 'if (!haveAllSaid && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
         replace: 'return undefined;',
       },
       {

@@ -145,7 +145,8 @@ export class Fetcher {
 
   #chooseIfDue(nowMs: number, out: LayerOutbox): void {
     if (this.#state.kind !== 'asking' || nowMs < this.#state.chooseMs) return;
-    const offer = this.#wish.choose(this.#sources, nowMs);
+    const haveAllSaid = [...this.#parts.peers()].every((id) => this.#sources.hasSaid(id));
+    const offer = this.#wish.choose(this.#sources, nowMs, { haveAllSaid });
     if (offer !== undefined) this.#begin(offer.meta, nowMs, out);
   }
 

@@ -33,6 +33,11 @@ export class Sources {
     this.#sources.set(id, { id, snapshots, leads });
   }
 
+  /** It has told what it has, and can still be reached. */
+  hasSaid(id: ReplicaId): boolean {
+    return this.#sources.has(id);
+  }
+
   /** It cannot be reached. */
   forget(id: ReplicaId): void {
     this.#sources.delete(id);

@@ -56,8 +56,11 @@ export class Wish {
     if (this.#begun !== undefined) this.#begun = { ...this.#begun, sinceMs: undefined };
   }
 
-  /** What was begun, from whoever has it; if nobody has had it for a while, the newest other. */
-  choose(sources: Sources, nowMs: number): Offer | undefined {
+  /**
+   * What was begun, from whoever has it; the newest other if nobody has had it for a while, or if
+   * all have said what they have: nobody is left to wait for, and a leader would halt its group.
+   */
+  choose(sources: Sources, nowMs: number, { haveAllSaid = false } = {}): Offer | undefined {
     const begun = this.#begun;
     if (begun !== undefined && this.serves(begun.name)) {
       const { name } = begun;
@@ -65,7 +68,7 @@ export class Wish {
       if (same !== undefined) return same;
       const sinceMs = begun.sinceMs ?? nowMs;
       this.#begun = { name, sinceMs };
-      if (nowMs - sinceMs < this.#parts.giveUpMs) return undefined;
+      if (!haveAllSaid && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;
     }
     return sources.best((meta) => this.serves(meta));
   }

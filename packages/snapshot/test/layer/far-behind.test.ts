@@ -136,6 +136,18 @@ test('its own restart costs what was on its way, and nothing that is there', () 
   expect(world.far.keeper.committed.map(({ meta }) => meta.slot)).toEqual([1_000]);
 });
 
+test('what it began before its restart is not waited for when all say that it is gone', () => {
+  // Found by torture: it led, and for a minute after each of its starts nothing was executed.
+  const world = farBehind({ replicas: 3 });
+  world.runUntil(() => (world.far.shelf.left?.bytes.length ?? 0) >= 50_000, 20_000);
+  world.node(2).keeper.save(stateAt(world, 1_005));
+  world.node(2).keeper.discard(1_005);
+  world.restart(2);
+  world.restart(3);
+
+  expect(world.runUntil(() => world.far.inner.released >= 1_005, 5_000)).toBe(true);
+});
+
 test('when its source dies it goes on at the same offset with another', () => {
   const world = farBehind({ replicas: 4 }, [2, 3]);
   world.runUntil(() => (world.far.shelf.left?.bytes.length ?? 0) >= 30_000, 20_000);
