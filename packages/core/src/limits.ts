@@ -73,7 +73,8 @@ export const defaultTimings = {
   candidateTimeoutMsMin: 200,
   /** A leader that cannot learn what lies below its first slot stands again (R7). */
   learnStallMs: 2_000,
-  /** A leader whose own log has been silent for this long gives its place to another (L3). */
+  /** A leader whose own log has been silent for this long gives its place to another (L3); so does
+   * one that has learned nothing of what it lacks, if this is less than learnStallMs. */
   leaderStallMs: 1_000,
   /** How long an unanswered learn-request is waited for. */
   learnRetryMs: 200,

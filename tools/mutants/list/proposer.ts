@@ -107,7 +107,7 @@ const proposing = inFile(
     {
       name: 'stuck below firstSlot',
       rule: 'R7',
-      find: 'return nowMs - this.#learningSinceMs > settings.timings.learnStallMs;',
+      find: 'return this.unlearnedMs(nowMs) > this.#options.settings.timings.learnStallMs;',
       replace: 'return false;',
       killers: [truncation],
     },
@@ -191,6 +191,20 @@ const handOvers = inFile(
       rule: 'L3',
       find: 'const isStalled = this.#proposer.ownOutstandingMs(nowMs) > this.#stallMs;',
       replace: 'const isStalled = false;',
+    },
+    {
+      name: 'a leader that needs a snapshot keeps its place',
+      rule: 'L3',
+      find: 'const isBehind = this.#proposer.unlearnedMs(nowMs) > this.#stallMs;',
+      replace: 'const isBehind = false;',
+      killers: ['packages/core/test/paxos/truncation.test.ts'],
+    },
+    {
+      name: 'the heir lacks the state as well',
+      rule: 'L3',
+      find: 'isBehind ? this.#proposer.base - 1 : 0',
+      replace: '0',
+      killers: ['packages/core/src/paxos/hand-over.test.ts'],
     },
     {
       name: 'an heir without room',

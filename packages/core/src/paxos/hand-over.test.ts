@@ -18,9 +18,11 @@ function follower(id: ReplicaId, owedSinceMs?: number, through = 5): Progress {
 }
 
 /** A leader whose own log has owed it something since time 0, and those who might follow it. */
-function stage(followers: readonly Progress[], ownSinceMs = 0) {
+function stage(followers: readonly Progress[], ownSinceMs = 0, learnedAtMs = Infinity) {
   const leader = {
     ballot: of,
+    base: 6,
+    unlearnedMs: (nowMs: number) => nowMs - learnedAtMs,
     ownOutstandingMs: (nowMs: number) => nowMs - ownSinceMs,
     successors: () => [...followers],
   };
@@ -46,6 +48,16 @@ test('a full log is reason enough', () => {
   const { offeredTo } = stage([follower(2)], Infinity);
   expect(offeredTo(10)).toEqual([]);
   expect(offeredTo(10, true)).toEqual([2]);
+});
+
+test('who cannot learn gives way, but only to one that has executed what it lacks', () => {
+  const [second, third] = [follower(2), follower(3)];
+  const { offeredTo } = stage([second, third], Infinity, 0);
+  second.executedThrough = 4;
+  expect(offeredTo(stallMs + 1)).toEqual([]);
+  third.executedThrough = 5;
+  expect(stage([third], Infinity, 0).offeredTo(stallMs)).toEqual([]);
+  expect(offeredTo(stallMs + 2)).toEqual([3]);
 });
 
 test('the heir is whose log owes least, and of equals whoever has more', () => {

@@ -2,13 +2,15 @@ import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import type { Proposer } from './proposer.ts';
+import type { Slot } from './slot.ts';
 
 const pauseMsMax = 60_000;
 
 /**
- * A leader whose own log is stalled, or full, gives its place to a member that is better off (L3,
- * S5); if there is none it stays. It goes on leading until it hears from its heir, so that nothing
- * is lost if that one does not come; but it does not stand against it.
+ * A leader whose own log is stalled, or full, or that cannot learn what was decided before it led,
+ * gives its place to a member that is better off (L3, S5); if there is none it stays. It goes on
+ * leading until it hears from its heir, so that nothing is lost if that one does not come; but it
+ * does not stand against it.
  */
 export class HandOver {
   readonly #proposer: Proposer;
@@ -31,8 +33,9 @@ export class HandOver {
   /** For a leader, now and then. */
   onTick(full: boolean, nowMs: number, out: Outbox): void {
     const isStalled = this.#proposer.ownOutstandingMs(nowMs) > this.#stallMs;
-    if ((!isStalled && !full) || this.isOffered(nowMs)) return;
-    const heir = this.#heir(nowMs);
+    const isBehind = this.#proposer.unlearnedMs(nowMs) > this.#stallMs;
+    if ((!isStalled && !full && !isBehind) || this.isOffered(nowMs)) return;
+    const heir = this.#heir(isBehind ? this.#proposer.base - 1 : 0, nowMs);
     if (heir === undefined) return;
     if (this.#offeredAtMs > -Infinity) this.#pauseMs = Math.min(pauseMsMax, 2 * this.#pauseMs);
     this.#offeredAtMs = nowMs;
@@ -42,10 +45,11 @@ export class HandOver {
     ensures(() => this.isOffered(nowMs), 'hand-over-1 one offer at a time, ever more rarely (L6)');
   }
 
-  /** Whoever is quickest: it has room, answers, and its log keeps up. */
-  #heir(nowMs: number): ReplicaId | undefined {
+  /** Whoever is quickest: it has room, answers, has executed so far, and its log keeps up. */
+  #heir(executedThroughMin: Slot, nowMs: number): ReplicaId | undefined {
     const fit = this.#proposer
       .successors(nowMs)
+      .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
       .map((progress) => ({ progress, ms: progress.outstandingMs(nowMs) }))
       .filter(({ progress, ms }) => !progress.full && ms < this.#stallMs / 2);
     fit.sort((a, b) => a.ms - b.ms || b.progress.through - a.progress.through);

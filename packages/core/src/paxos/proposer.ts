@@ -302,12 +302,13 @@ export class Proposer implements Lead {
 
   /** A leader that cannot learn what lies below its base has to stand again (R7). */
   isLearningStalled(nowMs: number): boolean {
-    const { learner, settings } = this.#options;
-    if (!this.isLeading || learner.releasedThrough + 1 >= this.#base) {
-      this.#learningSinceMs = nowMs;
-      return false;
-    }
-    return nowMs - this.#learningSinceMs > settings.timings.learnStallMs;
+    return this.unlearnedMs(nowMs) > this.#options.settings.timings.learnStallMs;
+  }
+
+  /** For how long it has learned nothing of what it lacks below its base; 0 if it lacks nothing. */
+  unlearnedMs(nowMs: number): number {
+    if (!this.isLeading || this.#options.learner.releasedThrough + 1 >= this.#base) return 0;
+    return nowMs - this.#learningSinceMs;
   }
 
   /** Learning goes on: the stall is counted from here. */

@@ -157,6 +157,26 @@ test('whoever asks below firstSlot hears that it is gone', () => {
   expect(b.replica(3).view).toMatchObject({ firstSlot: 3, releasedThrough: 3 });
 });
 
+test('a leader that needs a snapshot gives its place to a member that has the state', () => {
+  // It can answer nobody until it has fetched it, however large it is; the others can (L3).
+  const b = new Bench({ limits: { cacheBytesMax: 1 } });
+  b.elect(1);
+  b.cutOff(3);
+  for (const text of ['a', 'b']) b.propose(1, text);
+  b.settle();
+  b.wait(100);
+  for (const id of [1, 2]) b.step(id, { kind: 'truncate', before: 3 });
+  b.cutOff(1);
+  b.rejoin(3);
+  b.elect(3);
+  expect(b.replica(3).view).toMatchObject({ role: 'phase2', releasedThrough: 0 });
+  b.wait(1_200);
+  expect(b.replica(2).view.role).toBe('phase2');
+  b.propose(2, 'c');
+  b.wait(100);
+  expect(b.replica(2).executed).toEqual(['a', 'b', 'c']);
+});
+
 test('an installed snapshot keeps the promise and the votes beyond it', () => {
   // It replaces slots and nothing else (P11). One that is not ahead changes nothing.
   const b = new Bench({ played: [1, 3] });
