@@ -30,7 +30,8 @@ npm run mutants -- --share 4                     # a quarter, another one each d
 npm run mutants -- --write                       # and puts what was found into this document
 \`\`\`
 
-Before the mutants their killers run on the sources as they are: a test that fails anyway kills
+The test that killed a mutant the last time is tried first, then all that the mutant names. In the
+end whatever has killed runs once more, on the sources as they are: a test that fails anyway kills
 nobody. The lists are in \`tools/mutants/list\`, the results in \`tools/mutants/results.json\`. How
 to add one: [CONTRIBUTING.md](../CONTRIBUTING.md).
 
@@ -46,7 +47,6 @@ quotation marks.
 | mutant | why |
 |---|---|
 | session table ahead of the state | both are saved by one call: there is no line to change |
-| void vote under decided-through | not tried |
 `;
 
 /** docs/mutants.md, from what the last whole run found. */

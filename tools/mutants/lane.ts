@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Copy } from './copy.ts';
 import type { Mutant } from './mutant.ts';
-import type { Answer, Build, Question } from './questions.ts';
+import type { Answer, Question, Trial } from './questions.ts';
 
 const session = fileURLToPath(new URL('session.ts', import.meta.url));
 const loader = new URL('../build/run-sources.mjs', import.meta.url).href;
@@ -32,15 +32,11 @@ export class Lane {
   }
 
   /** Undefined if there was no answer in time. */
-  async ask(
-    file: string,
-    build: Build,
-    answerMsMax = this.#answerMsMax,
-  ): Promise<Answer | undefined> {
+  async ask(trial: Trial, answerMsMax = this.#answerMsMax): Promise<Answer | undefined> {
     const child = await this.#started();
     const changed = this.#changed.splice(0);
     const told = next<Answer>(child, answerMsMax);
-    child.send({ build, file, changed } satisfies Question);
+    child.send({ ...trial, changed } satisfies Question);
     const answer = await told;
     if (answer === undefined) await this.#end();
     return answer;

@@ -3,12 +3,11 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { fixedSeeds } from './copy.ts';
 import { mutants } from './list/all.ts';
 import { Lane } from './lane.ts';
 import type { Mutant } from './mutant.ts';
-import { described, save, summaryOf } from './report.ts';
-import { brokenKillers, isSimulated, type Verdict, verdictOf } from './verdict.ts';
+import { described, save, savedResults, summaryOf } from './report.ts';
+import { deadlyTrials, seedsTrial, type Verdict, verdictOf, whyBroken } from './verdict.ts';
 
 const answerMsMax = 60_000;
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -53,17 +52,20 @@ async function main(list: readonly Mutant[]): Promise<number> {
     process.once(signal, () => void close().finally(() => process.exit(1)));
   }
   try {
-    const seeds = !isKillersOnly && list.some(isSimulated) ? [fixedSeeds] : [];
-    const killers = [...new Set([...seeds, ...list.flatMap((mutant) => mutant.killers)])];
-    const broken = await spread(killers, lanes, (file, lane) => brokenKillers([file], lane));
-    for (const problem of broken.flat()) console.error(`fails without any mutant: ${problem}`);
+    // What is written down is who reports first when all the killers run.
+    const saved = values.write ? [] : savedResults(root);
     const verdicts = await spread(list, lanes, async (mutant, lane) => {
-      const verdict = await verdictOf(mutant, lane, { isKillersOnly });
+      const earlier = saved.find((result) => result.mutant === mutant.name);
+      const verdict = await verdictOf(mutant, lane, { isKillersOnly, earlier });
       if (!values.json) console.log(described(verdict));
       return verdict;
     });
+    const seeds = verdicts.some((verdict) => verdict.seeds === 'found') ? [seedsTrial] : [];
+    const controls = await spread([...seeds, ...deadlyTrials(verdicts)], lanes, whyBroken);
+    const broken = controls.filter((why) => why !== undefined);
+    for (const why of broken) console.error(`FAIL without any mutant: ${why}`);
     const seconds = (performance.now() - startedMs) / 1_000;
-    return finish(verdicts, seconds, broken.flat().length);
+    return finish(verdicts, seconds, broken.length);
   } finally {
     await close();
   }
@@ -71,6 +73,9 @@ async function main(list: readonly Mutant[]): Promise<number> {
 
 function finish(verdicts: readonly Verdict[], seconds: number, broken: number): number {
   const summary = summaryOf(verdicts, seconds);
+  for (const verdict of verdicts) {
+    if (verdict.outcome !== 'killed') console.error(`FAIL ${described(verdict)}`);
+  }
   if (values.json) console.log(JSON.stringify(verdicts, null, 2));
   if (values.write) save(verdicts, mutants, root);
   console.log(JSON.stringify(summary));

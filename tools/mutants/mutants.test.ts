@@ -7,7 +7,7 @@ import { Lane } from './lane.ts';
 import { mutants } from './list/all.ts';
 import { type Mutant, mutated } from './mutant.ts';
 import { documentFile, resultsFile, summaryOf } from './report.ts';
-import { type Asked, brokenKillers, verdictOf } from './verdict.ts';
+import { type Asked, deadlyTrials, verdictOf, whyBroken } from './verdict.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -55,16 +55,29 @@ beforeAll(() => {
 afterAll(() => lane.close());
 
 test('the runner sees who dies and who does not', { timeout: 120_000 }, async () => {
-  expect(await brokenKillers(ballots.killers, lane)).toEqual([]);
   expect((await verdictOf(ballots, lane)).outcome).toBe('survived');
 
   const deadly = { ...ballots, replace: 'compareBallots(a, b) !== 0' };
-  const { outcome, contracts, plain } = await verdictOf(deadly, lane);
-  expect(outcome).toBe('killed');
-  expect([contracts?.file, plain?.file]).toEqual([...ballots.killers, ...ballots.killers]);
+  const verdict = await verdictOf(deadly, lane);
+  expect(verdict.outcome).toBe('killed');
+  const [file = ''] = ballots.killers;
+  expect(deadlyTrials([verdict, verdict])).toEqual([
+    { build: 'contracts', file },
+    { build: 'plain', file },
+  ]);
+
+  // Who has killed it is asked first, and alone; all of them if that one is gone.
+  const only = verdict.contracts?.test ?? '';
+  const earlier = { killer: file, test: only, plainKiller: file, plainTest: 'renamed (since' };
+  const trials = deadlyTrials([await verdictOf(deadly, lane, { earlier, isKillersOnly: true })]);
+  expect(trials).toEqual([
+    { build: 'contracts', file, only },
+    { build: 'plain', file },
+  ]);
+  expect(await lane.ask({ build: 'plain', file, only })).toEqual({ passed: 1 });
 
   // It leaves nothing behind: the next one begins with the sources as they are.
-  expect(await brokenKillers(ballots.killers, lane)).toEqual([]);
+  for (const trial of trials) expect(await whyBroken(trial, lane)).toBeUndefined();
 });
 
 test('a mutant that matches nothing, or changes nothing, does not apply', async () => {
@@ -97,9 +110,10 @@ test('what does not compile is no mutant', async () => {
 
 test('a killer that fails without a mutant, or has no test, is told', async () => {
   const failure = { test: 'it fails', message: 'anyway', contract: undefined };
-  expect(await brokenKillers(['a'], answering({ passed: 1, failure }))).toHaveLength(2);
-  expect(await brokenKillers(['a'], answering({ passed: 0, failure: undefined }))).toHaveLength(2);
-  expect(await brokenKillers(['a'], answering(undefined))).toHaveLength(2);
+  const trial = { build: 'plain', file: 'a' } as const;
+  expect(await whyBroken(trial, answering({ passed: 1, failure }))).toMatch('it fails: anyway');
+  expect(await whyBroken(trial, answering({ passed: 0, failure: undefined }))).toMatch('no test');
+  expect(await whyBroken(trial, answering(undefined))).toMatch('no answer');
 });
 
 test('who survives is counted as such', async () => {

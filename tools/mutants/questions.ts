@@ -3,10 +3,16 @@
 /** With contracts, or as what is published. */
 export type Build = 'contracts' | 'plain';
 
-export interface Question {
+/** Tests that are run in one go. */
+export interface Trial {
   readonly build: Build;
   /** A test file of the copy. */
   readonly file: string;
+  /** Of its tests only the one with this name. */
+  readonly only?: string;
+}
+
+export interface Question extends Trial {
   /** Sources that are not what they were at the last question. */
   readonly changed: readonly string[];
 }

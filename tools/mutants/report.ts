@@ -54,22 +54,25 @@ export function resultsOf(verdicts: readonly Verdict[]): Result[] {
       firstReport: firstReport(contracts),
       contract: contracts.contract ?? null,
       test: contracts.test,
-      killer: contracts.file,
+      killer: contracts.trial.file,
       plainTest: plain.test,
-      plainKiller: plain.file,
+      plainKiller: plain.trial.file,
       seeds: seeds ?? null,
     };
   });
 }
 
+export function savedResults(root: string): Result[] {
+  const file = join(root, resultsFile);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Result[]) : [];
+}
+
 /** Puts these results in the place of earlier ones of the same mutants, in the list's order. */
 export function save(verdicts: readonly Verdict[], mutants: readonly Mutant[], root: string): void {
-  const file = join(root, resultsFile);
-  const before = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Result[]) : [];
   const anew = new Set(verdicts.map(({ mutant }) => mutant.name));
-  const kept = before.filter(({ mutant }) => !anew.has(mutant));
+  const kept = savedResults(root).filter(({ mutant }) => !anew.has(mutant));
   const byName = new Map([...kept, ...resultsOf(verdicts)].map((one) => [one.mutant, one]));
   const results = mutants.flatMap(({ name }) => byName.get(name) ?? []);
-  writeFileSync(file, `${JSON.stringify(results, null, 2)}\n`);
+  writeFileSync(join(root, resultsFile), `${JSON.stringify(results, null, 2)}\n`);
   writeFileSync(join(root, documentFile), documentOf(results));
 }

@@ -57,13 +57,16 @@ function nameOf(place: string, build: Build): string {
   return `${place} ${build}`;
 }
 
-async function answer({ build, file, changed }: Question): Promise<Answer> {
+async function answer({ build, file, only, changed }: Question): Promise<Answer> {
   for (const path of changed) vitest.invalidateFile(join(folder, path));
   const name = nameOf(file.split('/')[1] ?? '', build);
   const asked = vitest
     .getModuleSpecifications(join(folder, file))
     .filter(({ project }) => project.name === name);
   if (asked.length === 0) throw new Error(`${file} is no test file`);
+  // The names of its suites stand before that of a test.
+  if (only === undefined) vitest.resetGlobalTestNamePattern();
+  else vitest.setGlobalTestNamePattern(new RegExp(`(^| )${only.replace(/\W/g, '\\$&')}$`));
   // It gives what it ran earlier as well.
   const { testModules } = await vitest.runTestSpecifications(asked);
   const [module] = testModules.filter(

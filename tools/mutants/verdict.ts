@@ -1,12 +1,13 @@
 /** Does a mutant die, of what, and with contracts as well as without? */
 import { fixedSeeds } from './copy.ts';
+import type { Result } from './document.ts';
 import type { Lane } from './lane.ts';
 import type { Mutant } from './mutant.ts';
-import type { Build, Failure } from './questions.ts';
+import type { Build, Failure, Trial } from './questions.ts';
 
 /** Of a test in a file, or of a contract that spoke in it first. */
 export interface Death {
-  readonly file: string;
+  readonly trial: Trial;
   readonly test: string;
   readonly contract: string | undefined;
 }
@@ -27,10 +28,19 @@ export interface Verdict {
   readonly seconds: number;
 }
 
+export interface VerdictOptions {
+  /** The seeds are left out. */
+  readonly isKillersOnly?: boolean;
+  /** What killed it the last time is tried first, without the other tests of its file. */
+  readonly earlier?: Earlier | undefined;
+}
+
+type Earlier = Pick<Result, 'killer' | 'test' | 'plainKiller' | 'plainTest'>;
+
 export async function verdictOf(
   mutant: Mutant,
   lane: Asked,
-  { isKillersOnly = false } = {},
+  { isKillersOnly = false, earlier }: VerdictOptions = {},
 ): Promise<Verdict> {
   const startedMs = performance.now();
   const told = (outcome: Outcome, deaths: Partial<Verdict> = {}): Verdict => {
@@ -40,8 +50,8 @@ export async function verdictOf(
   };
   try {
     return await lane.with(mutant, async () => {
-      const contracts = await deathOf(mutant, lane, 'contracts');
-      const plain = await deathOf(mutant, lane, 'plain');
+      const contracts = await deathOf(trialsOf(mutant, 'contracts', earlier), lane);
+      const plain = await deathOf(trialsOf(mutant, 'plain', earlier), lane);
       const seeds = isKillersOnly ? undefined : await foundBySeeds(mutant, lane);
       const deaths = { contracts: asDeath(contracts), plain: asDeath(plain), seeds };
       const wrong = [contracts, plain].filter((each) => typeof each === 'string');
@@ -56,59 +66,65 @@ export async function verdictOf(
 const asDeath = (death: Death | Outcome): Death | undefined =>
   typeof death === 'string' ? undefined : death;
 
+function trialsOf({ killers }: Mutant, build: Build, earlier: Earlier | undefined): Trial[] {
+  const whole = killers.map((file) => ({ build, file }));
+  if (earlier === undefined) return whole;
+  const [file, only] =
+    build === 'plain' ? [earlier.plainKiller, earlier.plainTest] : [earlier.killer, earlier.test];
+  return killers.includes(file) ? [{ build, file, only }, ...whole] : whole;
+}
+
 async function deathOf(
-  { killers }: Mutant,
+  trials: readonly Trial[],
   lane: Asked,
-  build: Build,
 ): Promise<Death | 'survived' | 'timed out'> {
   let alive: 'survived' | 'timed out' = 'survived';
-  for (const file of killers) {
-    const answer = await lane.ask(file, build);
+  for (const trial of trials) {
+    const answer = await lane.ask(trial);
     if (answer === undefined || isTimeOut(answer.failure)) alive = 'timed out';
-    else if (answer.failure !== undefined) return deathIn(file, answer.failure);
+    else if (answer.failure !== undefined) return deathIn(trial, answer.failure);
   }
   return alive;
 }
 
 /** What the simulator runs, apart from the network and the disk, which it has its own of. */
-export const isSimulated = ({ file }: Mutant): boolean =>
+const isSimulated = ({ file }: Mutant): boolean =>
   /^packages\/core\/src\/(paxos|host|codec)\//.test(file);
 
 async function foundBySeeds(mutant: Mutant, lane: Asked): Promise<Verdict['seeds']> {
   if (!isSimulated(mutant)) return undefined;
-  const answer = await lane.ask(fixedSeeds, 'plain', seedsMsMax);
+  const answer = await lane.ask(seedsTrial, seedsMsMax);
   if (answer === undefined) return 'no answer';
   return answer.failure === undefined ? 'not found' : 'found';
 }
 
+export const seedsTrial: Trial = { build: 'plain', file: fixedSeeds };
 const seedsMsMax = 4_000;
 
 /** What does not compile is no mutant: anything would find it. */
-function deathIn(file: string, { test, message, contract }: Failure): Death {
-  if (test === undefined) throw new Error(`with it ${file} does not load: ${message}`);
-  return { file, test, contract };
+function deathIn(trial: Trial, { test, message, contract }: Failure): Death {
+  if (test === undefined) throw new Error(`with it ${trial.file} does not load: ${message}`);
+  return { trial, test, contract };
 }
 
 /** Whoever waited in vain has not said what is wrong: that is no kill. */
 const isTimeOut = (failure: Failure | undefined): boolean =>
   failure !== undefined && / timed out in \d+ ?ms/.test(failure.message);
 
-/** Killers that fail, or take too long, without any mutant: they prove nothing. */
-export async function brokenKillers(
-  files: readonly string[],
-  lane: Asked,
-): Promise<readonly string[]> {
-  const broken: string[] = [];
-  for (const file of files) {
-    for (const build of ['contracts', 'plain'] as const) {
-      const answer = await lane.ask(file, build);
-      if (answer === undefined) broken.push(`${file}, ${build}: no answer in time`);
-      else if (answer.failure !== undefined) {
-        broken.push(
-          `${file}, ${build}: ${answer.failure.test ?? 'the file'}: ${answer.failure.message}`,
-        );
-      } else if (answer.passed === 0) broken.push(`${file}, ${build}: it has no test`);
-    }
-  }
-  return broken;
+/** What has killed these mutants, each once. */
+export function deadlyTrials(verdicts: readonly Verdict[]): Trial[] {
+  const trials = verdicts.flatMap(({ contracts, plain }) =>
+    [contracts, plain].flatMap((death) => death?.trial ?? []),
+  );
+  return [...new Map(trials.map((trial) => [JSON.stringify(trial), trial])).values()];
+}
+
+/** Says so if it fails, or takes too long, without any mutant: then it proves nothing. */
+export async function whyBroken(trial: Trial, lane: Asked): Promise<string | undefined> {
+  const which = `${trial.file}, ${trial.build}`;
+  const answer = await lane.ask(trial);
+  if (answer === undefined) return `${which}: no answer in time`;
+  const { failure, passed } = answer;
+  if (failure !== undefined) return `${which}: ${failure.test ?? 'the file'}: ${failure.message}`;
+  return passed === 0 ? `${which}: it has no test` : undefined;
 }

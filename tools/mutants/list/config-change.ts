@@ -32,6 +32,13 @@ const chain = inFile(
       replace: '      members,\n      previous: members,',
     },
     {
+      name: 'void vote under decided-through',
+      rule: 'R9',
+      find: "{ kind: 'decided-through', slot: released }",
+      replace: "{ kind: 'decided-through', slot: released + 1 }",
+      killers: [`${tests}/restarts.test.ts`],
+    },
+    {
       name: 'phase 1 skipped after a stop',
       rule: 'R10',
       find: "if (heir === self && (wasLed || isFresh)) this.#give({ kind: 'stand' }, nowMs);",
