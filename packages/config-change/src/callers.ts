@@ -17,13 +17,24 @@ interface Call {
   readonly onProgress: (waits: readonly Awaited[]) => void;
 }
 
+/** A call that the other half has not been told of. */
+interface Held {
+  readonly ask: () => void;
+  /** Ends its timer. */
+  readonly stop: () => void;
+}
+
 const defaultTimeoutMs = 60_000;
+/** How long a call waits at a replica that started in no group: it may just have been formed. */
+const formingMsMax = 2_000;
+const lookEveryMs = 50;
 
 /** The half beside the state machine: callers who change the members, and whoever watches. */
 export class Callers implements BesideLayer {
   readonly #context: PortContext;
   readonly #retiring: { readonly lingerMs: number; readonly onRetired: () => void };
   readonly #calls = new Map<Ticket, Call>();
+  readonly #held = new Map<Ticket, Held>();
   #host: BesideHost | undefined;
   #known: { readonly known: Known; readonly atMs: number } | undefined;
   /** Not where an earlier start of this replica began: its calls are others (see `Refusals`). */
@@ -62,16 +73,38 @@ export class Callers implements BesideLayer {
       const why = `is an integer from 1 to ${2 ** 31 - 1}, not ${timeoutMs}`;
       return Promise.reject(new InvalidOptionError('timeoutMs', why));
     }
-    if (this.#known === undefined) {
-      const why = 'this replica is in no group yet; bootstrap it, or add it from a member';
-      return Promise.reject(new IllegalChangeError('follows-the-newest', why));
-    }
     this.#ticket += 1;
     const ticket = this.#ticket;
     return new Promise((resolve, reject) => {
       this.#calls.set(ticket, { resolve, reject, onProgress });
-      host.answer({ kind: 'change', ticket, edit, isForced: force, forMs: timeoutMs });
+      const ask = (forMs: number): void =>
+        host.answer({ kind: 'change', ticket, edit, isForced: force, forMs });
+      if (this.#known === undefined) this.#hold(ticket, timeoutMs, ask);
+      else ask(timeoutMs);
     });
+  }
+
+  /** The other half begins a little after a start or a bootstrap; until then nobody keeps time. */
+  #hold(ticket: Ticket, timeoutMs: number, ask: (forMs: number) => void): void {
+    const { clock } = this.#context;
+    const hadGroup = this.#host?.group !== undefined;
+    const waitMs = hadGroup ? timeoutMs : Math.min(timeoutMs, formingMsMax);
+    const sinceMs = clock.nowMs();
+    const waitedMs = (): number => Math.floor(clock.nowMs() - sinceMs);
+    const stop = clock.everyMs(lookEveryMs, () => {
+      if (waitedMs() < waitMs) return;
+      stop();
+      this.#held.delete(ticket);
+      this.#end(ticket, hadGroup ? new ChangeUnfinishedError(lateOf([])) : inNoGroup());
+    });
+    this.#held.set(ticket, { stop, ask: () => ask(Math.max(1, timeoutMs - waitedMs())) });
+  }
+
+  #takeHeld(): readonly Held[] {
+    const held = [...this.#held.values()];
+    this.#held.clear();
+    for (const { stop } of held) stop();
+    return held;
   }
 
   // ---- the replica
@@ -85,6 +118,7 @@ export class Callers implements BesideLayer {
     switch (what.kind) {
       case 'known':
         this.#known = { known: what.known, atMs: this.#context.clock.nowMs() };
+        for (const { ask } of this.#takeHeld()) ask();
         return;
       case 'waits':
         return this.#calls.get(what.ticket)?.onProgress(what.of);
@@ -111,6 +145,7 @@ export class Callers implements BesideLayer {
 
   async close(): Promise<void> {
     this.#stopLingering?.();
+    this.#takeHeld();
     this.#host = undefined;
     const error = new ChangeUnfinishedError('the replica was closed before the change was made');
     for (const { reject } of this.#calls.values()) reject(error);
@@ -130,12 +165,17 @@ export class Callers implements BesideLayer {
     logger.info({ members: ids }, 'this replica was removed from its group, and ends soon');
     this.#retiring.onRetired();
     const endsAtMs = clock.nowMs() + this.#retiring.lingerMs;
-    this.#stopLingering ??= clock.everyMs(50, () => {
+    this.#stopLingering ??= clock.everyMs(lookEveryMs, () => {
       if (clock.nowMs() < endsAtMs) return;
       this.#stopLingering?.();
       this.#host?.fail(error);
     });
   }
+}
+
+function inNoGroup(): IllegalChangeError {
+  const why = 'this replica is in no group yet; bootstrap it, or add it from a member';
+  return new IllegalChangeError('follows-the-newest', why);
 }
 
 function lateOf(waits: readonly Awaited[]): string {

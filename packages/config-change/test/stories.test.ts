@@ -175,3 +175,31 @@ test('a replica that starts again is not given the answer of its last start', as
   const changed = await group.layer(asked).change({ cookie: 'x' }, { timeoutMs });
   expect(changed.membership.cookie).toBe('x');
 });
+
+test('a change may be asked for right after a start, or a bootstrap', async () => {
+  group = new Group();
+  await (await group.start(1)).bootstrap([memberAt(1)]);
+  const first = await group.layer(1).change({ cookie: 'formed' }, { timeoutMs });
+  await group.stop(1);
+  await group.start(1);
+  const second = await group.layer(1).change({ cookie: 'started' }, { timeoutMs });
+  expect([first, second].map(({ membership }) => membership.cookie)).toEqual(['formed', 'started']);
+});
+
+test('a change that waits for the group ends with its time, or with the replica', async () => {
+  group = new Group();
+  await group.start(1);
+  const refused = group.layer(1).change({ cookie: 'x' }, { timeoutMs });
+  await expect(refused).rejects.toThrow('in no group yet');
+  await group.stop(1);
+
+  await group.formed([1, 2, 3]);
+  expect(group.at(1).status().configuration).toBe(1);
+  for (const id of [1, 2, 3]) await group.stop(id);
+  await group.start(1);
+  const unfinished = { code: 'RSL_CHANGE_UNFINISHED' };
+  const late = group.layer(1).change({ cookie: 'x' }, { timeoutMs: 100 });
+  await expect(late).rejects.toMatchObject(unfinished);
+  const closed = group.layer(1).change({ cookie: 'x' }, { timeoutMs });
+  await Promise.all([expect(closed).rejects.toMatchObject(unfinished), group.stop(1)]);
+});
