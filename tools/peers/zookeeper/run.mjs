@@ -70,6 +70,17 @@ function start(i) {
   cluster.start(`n${i}`, 'java', ['-Xmx1g', '-XX:+UseG1GC', '-cp', classes, main, file]);
 }
 
+/** With one in flight it may answer nothing for a whole run: that gives no figure, good or bad. */
+async function answered(run, triesLeft = 4) {
+  try {
+    return await run();
+  } catch (error) {
+    if (triesLeft === 0) throw error;
+    console.error(`ZooKeeper: ${error.message}; once more`);
+    return answered(run, triesLeft - 1);
+  }
+}
+
 try {
   for (const i of [0, 1, 2]) start(i);
   for (const port of clients) await waitPort(port);
@@ -78,7 +89,8 @@ try {
     const sessions = Math.min(inflight, given.sessions);
     const args = [sessions, inflight, payload, 2_000, 0, 4_000, 5_000].map(String);
     const path = `/tmp/peers/bin/zk:${classes}`;
-    return runLoad('java', ['-Xmx512m', '-cp', path, 'ZkLoad', `127.0.0.1:${port}`, ...args]);
+    const line = ['-Xmx512m', '-cp', path, 'ZkLoad', `127.0.0.1:${port}`, ...args];
+    return answered(() => runLoad('java', line));
   };
   // Thrown away: the servers are compiled meanwhile.
   await load(given);
