@@ -36,3 +36,7 @@ test('a run that keeps going names what failed, and does not count it', async ()
     which: '1–4, 70–71, not 3, long',
   });
 });
+
+test('fresh seeds have their turn though the fixed ones would take all the time', async () => {
+  expect((await ran({ first: 10, seeds: 200, minutes: 5 })).which).toBe('10–12, 70–71');
+});

@@ -16,7 +16,10 @@ export interface Runner {
   readonly signal: AbortSignal;
 }
 
-/** Fixed seeds first, then fresh ones while there is time. `which` names those that have held. */
+/**
+ * Fixed seeds first, then fresh ones while there is time: at least half of it, however slow the
+ * machine is. `which` names those that have held.
+ */
 export async function runSeeds(
   wanted: Wanted,
   runner: Runner,
@@ -24,15 +27,16 @@ export async function runSeeds(
   const { first, fresh, minutes, seeds } = wanted;
   const held: Outcome[] = [];
   const failed: number[] = [];
-  let taken = 0;
+  const taken = { fixed: 0, fresh: 0 };
+  const secondsMax = (minutes ?? Infinity) * 60;
   const hasMore = (): boolean => {
     if (runner.signal.aborted || (failed.length > 0 && !wanted.keepsGoing)) return false;
-    return minutes === undefined ? taken < seeds : runner.seconds() < minutes * 60;
+    return minutes === undefined ? taken.fixed < seeds : runner.seconds() < secondsMax;
   };
   const lane = async (): Promise<void> => {
     while (hasMore()) {
-      const i = taken++;
-      const seed = i < seeds ? first + i : fresh + i - seeds;
+      const isFixed = taken.fixed < seeds && runner.seconds() <= secondsMax / 2;
+      const seed = isFixed ? first + taken.fixed++ : fresh + taken.fresh++;
       const outcome = await runner.run({ ...wanted.with, seed });
       if (outcome.failure === undefined) held.push(outcome);
       else {
@@ -42,8 +46,8 @@ export async function runSeeds(
     }
   };
   await Promise.all(Array.from({ length: wanted.jobs }, lane));
-  const words = [`${first}–${first + Math.min(taken, seeds) - 1}`];
-  if (taken > seeds) words.push(`${fresh}–${fresh + taken - seeds - 1}`);
+  const words = [`${first}–${first + taken.fixed - 1}`];
+  if (taken.fresh > 0) words.push(`${fresh}–${fresh + taken.fresh - 1}`);
   if (failed.length > 0) words.push(`not ${failed.toSorted((a, b) => a - b).join(' ')}`);
   if ((wanted.with.dayMsMax ?? 0) > 0) words.push('long');
   return { held, which: words.join(', ') };
