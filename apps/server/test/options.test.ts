@@ -84,7 +84,7 @@ test('what need not be said has a value', async () => {
 test.each([
   [['--timeout-ms', '0'], "'--timeout-ms <ms>' argument '0' is invalid. It must be a whole number"],
   [['--timeout-ms', '1e3'], "argument '1e3' is invalid."],
-  [['--window', '257'], 'a whole number of 1 … 256; leave it out for 64.'],
+  [['--window', '129'], 'a whole number of 1 … 128; leave it out for 64.'],
   [['--max-connections', '-1'], "argument '-1' is invalid."],
   [['--max-command-bytes', '2000000'], 'a whole number of 1024 … 1000000'],
   [['--snapshot-keep', '0'], 'a whole number of 1 … 64; leave it out for 2.'],

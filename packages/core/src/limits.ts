@@ -40,7 +40,8 @@ export const defaultLimits = {
   logReserveBytes: 16 * MiB,
   /** Recent values kept in memory to serve followers without reading the log. */
   cacheBytesMax: 32 * MiB,
-  /** Votes that a follower takes in beyond the first slot it misses; at least slotsInFlightMax. */
+  /** Votes that a follower takes in beyond the first slot it misses; at least twice
+   * slotsInFlightMax, for so far its leader sends. */
   voteAheadSlotsMax: 256,
   /** The newest executed slots, kept for streams of them: their values, and 256 bytes each. */
   streamBytesMax: 16 * MiB,

@@ -143,8 +143,9 @@ function checkTogether(limits: Limits, timings: Timings): void {
   if (limits.sendQueueBytesMax < limits.frameBytesMax) {
     throw new InvalidOptionError('limits.sendQueueBytesMax', 'at least frameBytesMax');
   }
-  if (limits.voteAheadSlotsMax < limits.slotsInFlightMax) {
-    throw new InvalidOptionError('limits.voteAheadSlotsMax', 'at least slotsInFlightMax');
+  // With less, who misses one slot has no room for the end of the window, and so misses the next.
+  if (limits.voteAheadSlotsMax < 2 * limits.slotsInFlightMax) {
+    throw new InvalidOptionError('limits.voteAheadSlotsMax', 'at least twice slotsInFlightMax');
   }
   if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {
     const why = 'at least three times heartbeatMs, or a late heartbeat looks like a dead leader';

@@ -27,7 +27,7 @@ test('seeds 1 to 20 hold, and give the traces they always gave', { timeout: 120_
     if (!report.beyond) expect(report.acknowledged).toBeGreaterThan(20);
     hash = crc32(report.traceHash, hash);
   }
-  expect(hash.toString(16).padStart(8, '0')).toBe('905a361a');
+  expect(hash.toString(16).padStart(8, '0')).toBe('4cc08217');
 });
 
 test('a whole seed is at least 60 s, 500 commands and 5 faults', { timeout: 60_000 }, async () => {

@@ -66,7 +66,7 @@ export const numberOptions = {
   window: {
     flags: '--window <slots>',
     from: 1,
-    through: 256,
+    through: 128,
     otherwise: 64,
     about: 'slots that a leader proposes ahead of the oldest undecided one',
   },

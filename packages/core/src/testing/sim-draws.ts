@@ -22,7 +22,7 @@ export function drawnLimits(random: SeededRandom): Partial<Limits> {
     pendingReadsMax: small ? 4 : 1_000,
     forwardsInFlightMax: random.pick([1, 4, 64]),
     logQueueBytesMax: random.pick([1, 4 * KiB, 1_024 * KiB]),
-    voteAheadSlotsMax: random.pick([64, 256]),
+    voteAheadSlotsMax: random.pick([128, 256]),
   };
 }
 
