@@ -190,8 +190,9 @@ export class Stranger {
     const likes = answers.includes(wanted) ? answers : [wanted];
     const find = () =>
       this.told.find((each) => likes.includes(each.type) && each.channel === channel);
-    await until(() => find() !== undefined, `'${type}' of channel ${channel}`, 5_000);
-    // The wrong answer is told at once, not waited for.
+    const isOver = (): boolean => find() !== undefined || this.closed;
+    await until(isOver, `'${type}' of channel ${channel}`, 5_000);
+    // The wrong answer, or the end of the connection, is told at once, not waited for.
     assert.equal(find()?.type, wanted, `'${type}' of channel ${channel}`);
     return find()?.body ?? Buffer.alloc(0);
   }

@@ -231,7 +231,8 @@ test('a join that another replica answers is no join', async () => {
   const local = { group: 'stage', id: 7, store: storeOf(7), instance: 7 };
   const { address } = await strangeProcess(() => local);
   one.knows({ id: 9, address });
-  await until(() => one.count('refusedBy.wrong-id') >= 3, 'it is refused, always', 5_000);
+  const isSettled = (): boolean => one.count('refusedBy.wrong-id') >= 3 || one.changes.length > 0;
+  await until(isSettled, 'it is refused, always', 5_000);
   expect(one.changes).toEqual([]);
   expect(one.count('links')).toBe(1);
 });
