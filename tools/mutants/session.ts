@@ -47,6 +47,8 @@ function projectOf(root: string, place: string, build: Build) {
       name: nameOf(place, build),
       root,
       include,
+      // As in vitest.config.ts: tests are written for that.
+      testTimeout: 30_000,
       ...how,
       setupFiles: [join(import.meta.dirname, 'setup.ts')],
     },

@@ -1,5 +1,9 @@
 // In each test file of a copy: the first contract that a test breaks goes with its result.
+import { configureGlobal } from 'fast-check';
 import { afterEach, beforeEach } from 'vitest';
+
+// The same cases every time, and nobody needs the smallest one that kills.
+configureGlobal({ seed: 1, endOnFailure: true });
 
 interface Broken {
   rslBroken?: string | undefined;

@@ -210,6 +210,7 @@ describe('story 6: bad media', () => {
     expect(stage.slots).toEqual([20, 10]);
     stage.clock.ms += 1;
     await stage.run(1);
+    expect(stage.progress).toContainEqual({ kind: 'saving', slot: 35, bytes: 0 });
     await stage.until('saved', () => stage.slots[0] === 35);
     expect(stage.slots).toEqual([35, 20]);
     expect(stage.failures).toEqual([]);

@@ -260,7 +260,7 @@ test('a link that no group uses is closed after the handshake timeout', async ()
   const one = await actor(1, { ...quiet, handshakeTimeoutMs: 100 });
   const { votes, bulk } = await strangeLink(one.address);
   votes.join({ group: 'none' });
-  await until(() => votes.closed && bulk.closed, 'it is closed', 5_000);
+  await until(() => votes.closed && bulk.closed, 'it is closed', 3_000);
   const used = await intruder(one);
   await until(() => used.votes.told.some(({ type }) => type === 5), 'it is joined');
   expect(used.votes.closed).toBe(false);
