@@ -30,11 +30,6 @@ const timeoutMs = 60_000;
 const restarts = 7;
 /** The shortest history is longer than what is executed between two saves. */
 const everyBytes = 1 * MiB;
-/**
- * The same history leaves 2 to 7 times `everyBytes` of log from one run to the next. One that is
- * small by chance counts as so much: the next is not to fail for it.
- */
-const logBytesUsual = 4 * everyBytes;
 const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
@@ -171,7 +166,6 @@ const grew = {
   restartMs: growth((row) => row.restartMsMedian),
   bytes: growth((row) => row.logBytesMax + row.snapshotBytesMax),
 };
-const judged = growth((row) => Math.max(row.logBytesMax, logBytesUsual) + row.snapshotBytesMax);
-const verdict = { isRight: judged <= growthMax, isFast: grew.restartMs <= growthMax };
+const verdict = { isRight: grew.bytes <= growthMax, isFast: grew.restartMs <= growthMax };
 console.log(JSON.stringify({ keys, valueBytes, everyBytes, rows, grew, growthMax, ...verdict }));
 process.exit(exitCodeOf(verdict));
