@@ -8,7 +8,9 @@
 
 namespace {
 
-constexpr size_t bytes_to_send = 20'000;
+// How many turns a conversation takes is up to the thread of the device. But in one turn a side
+// sends no more than its credits: so each needs 12 turns at least, however fast that thread is.
+constexpr size_t bytes_to_send = 12 * rsl::shape.credits * rsl::shape.slot_bytes;
 constexpr int moments_max = 10'000;
 
 struct Device {
