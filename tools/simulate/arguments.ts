@@ -31,6 +31,7 @@ const usage = `usage: npm run simulate -- [options]
   --fresh S             where fresh seeds begin; drawn and printed unless given
   --seed S              this one only
   --long                each group lives for up to an hour and more: see docs/simulation.md
+  --crossing            each has saves, cuts, fetches, installs, crashes and bad snapshots, or fails
   --with JSON           what is not left to the seed: see docs/simulation.md
   --trace               prints every frame, execution and fault; with --seed
   --shrink              looks for a smaller case that fails the same way; with --seed
@@ -56,7 +57,11 @@ export function parsedArguments(): Arguments {
     fresh:
       values.fresh === undefined ? randomInt(2 ** 20, 2 ** 32) : integer('fresh', values.fresh, 0),
     seed: seed === undefined ? undefined : integer('seed', seed, 0),
-    with: { ...(values.long ? { dayMsMax: longMs } : {}), ...given(values.with) },
+    with: {
+      ...(values.long ? { dayMsMax: longMs } : {}),
+      ...(values.crossing ? { crossing: true } : {}),
+      ...given(values.with),
+    },
     trace: values.trace,
     shrink: values.shrink,
     ledger: values.ledger,
@@ -83,6 +88,7 @@ const parseOptions = () =>
       fresh: { type: 'string' },
       seed: { type: 'string' },
       long: { type: 'boolean', default: false },
+      crossing: { type: 'boolean', default: false },
       with: { type: 'string', default: '{}' },
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },

@@ -49,6 +49,7 @@ export async function runSeeds(
   const words = [`${first}–${first + taken.fixed - 1}`];
   if (taken.fresh > 0) words.push(`${fresh}–${fresh + taken.fresh - 1}`);
   if (failed.length > 0) words.push(`not ${failed.toSorted((a, b) => a - b).join(' ')}`);
+  if (wanted.with.crossing === true) words.push('crossing');
   if ((wanted.with.dayMsMax ?? 0) > 0) words.push('long');
   return { held, which: words.join(', ') };
 }

@@ -1,4 +1,5 @@
 import { CheckFailed, type FaultKind, Simulation, type SimulationReport } from '@rsl/core/testing';
+import { crossed, lackingIn } from './crossing.ts';
 import { layersOf } from './drawn-layers.ts';
 import { KeyValueClients, keyValueMachine } from './key-value-clients.ts';
 
@@ -12,6 +13,8 @@ export interface Case {
   readonly stormMs?: number;
   readonly dayMsMax?: number;
   readonly beyond?: boolean;
+  /** See crossing.ts. */
+  readonly crossing?: boolean;
   readonly isApart?: boolean;
   readonly faults?: Partial<Record<FaultKind, 0 | 1 | 2 | 3>>;
 }
@@ -42,12 +45,12 @@ const machineOf = ({ seed, machine, dayMsMax = 0 }: Case): 'digest' | 'key-value
 
 export async function outcomeOf(given: Case, onTrace?: (line: string) => void): Promise<Outcome> {
   const machine = machineOf(given);
-  const { machine: _, ...options } = given;
+  const { crossing = false, machine: _, ...options } = given;
   const clients = new KeyValueClients();
   const simulation = new Simulation({
     layers: layersOf(given),
     spares: 4,
-    ...options,
+    ...(crossing ? crossed(options) : options),
     ...(machine === 'key-value' ? { stateMachine: keyValueMachine, client: clients.client } : {}),
     ...(onTrace === undefined ? {} : { onTrace }),
   });
@@ -60,6 +63,8 @@ export async function outcomeOf(given: Case, onTrace?: (line: string) => void): 
   try {
     const report = await simulation.run();
     clients.check();
+    const lacking = crossing ? lackingIn(report) : [];
+    if (lacking.length > 0) throw new CheckFailed('liveness', `none of: ${lacking.join(', ')}`);
     return { ...told(), report };
   } catch (error) {
     const kind = error instanceof CheckFailed ? error.kind : 'contract';

@@ -51,6 +51,20 @@ test('seeds save, cut, fetch and install, and their shelves are bad', {
   expect([...all]).toEqual(expect.arrayContaining(['full in a save']));
 });
 
+test('a crossing seed fails if something has not happened in it', { timeout: 60_000 }, async () => {
+  const short = { seed: 1, crossing: true, durationMs: 1, stormMs: 1_000 };
+  const { failure } = await outcomeOf({ ...short, faults: { crash: 0 } });
+  expect(failure?.message).toMatch(/none of: .*crashes/);
+});
+
+test('a seed goes on until it is enough', { timeout: 120_000 }, async () => {
+  const { Simulation } = await import('@rsl/core/testing');
+  const asked: number[] = [];
+  const isEnough = ({ rounds }: { readonly rounds: number }): boolean => asked.push(rounds) === 3;
+  const { rounds } = await new Simulation({ seed: 1, beyond: false, isEnough }).run();
+  expect(asked).toEqual([rounds - 2, rounds - 1, rounds]);
+});
+
 const failing = (seed: number, crash: 0 | 1 | 2 | 3, pause: 0 | 1): Outcome => ({
   case: { seed, faults: { crash, pause }, clients: 1, durationMs: 1, machine: 'digest' },
   drawn: { replicas: 3, faults: { crash, pause }, machine: 'digest', beyond: false },

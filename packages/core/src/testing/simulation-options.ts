@@ -4,6 +4,7 @@ import type { Client } from './client.ts';
 import type { Mix } from './mix.ts';
 import type { Clocks } from './sim-draws.ts';
 import type { SimLayers } from './sim-process.ts';
+import type { SimulationReport } from './sim-report.ts';
 
 /** What is simulated. Only the seed is needed; it draws whatever is not given. */
 export interface SimulationOptions {
@@ -28,6 +29,11 @@ export interface SimulationOptions {
   readonly beyond?: boolean;
   /** Ends after the round in which this time has come; else after 60 s, 500 commands, 5 faults. */
   readonly durationMs?: number;
+  /**
+   * Asked where the seed would end: while it says no there is another round, up to 100 in all. Of
+   * no effect with `durationMs`, without faults, or `beyond` what a group bears.
+   */
+  readonly isEnough?: (soFar: SimulationReport) => boolean;
   /** How long faults last before everything must work again; drawn for each round unless given. */
   readonly stormMs?: number;
   /** After each round the group does its work for up to so long, see `Day`; not unless given. */

@@ -226,7 +226,8 @@ export class Simulation {
   #isShort(durationMs: number): boolean {
     if (this.#rounds === 0 || this.world.nowMs < durationMs) return true;
     const { executed } = this.watch.outcomes;
-    const enough = executed >= commandsMin && this.#events >= faultsMin;
+    const { isEnough = () => true } = this.#options;
+    const enough = executed >= commandsMin && this.#events >= faultsMin && isEnough(this.#report());
     const mayGoOn = this.#options.durationMs === undefined && this.#rounds < roundsMax;
     return !enough && mayGoOn && !this.beyond && this.#options.faults !== 'none';
   }
