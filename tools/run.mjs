@@ -15,8 +15,8 @@ const turbo = (task) => ['turbo', task, '--output-logs=errors-only'];
 const sources = ['--conditions=@rsl/source', '--import', loader];
 /** A tool in TypeScript, against the sources with contracts, or against the production build. */
 const onSources = (name) => node(...sources, `tools/${name}/main.ts`, ...args);
-const onBuild = (name, file = 'main') =>
-  node('--import', loader, `tools/${name}/${file}.ts`, ...args);
+const onBuild = (name, file = 'main', flags = []) =>
+  node(...flags, '--import', loader, `tools/${name}/${file}.ts`, ...args);
 
 const scripts = {
   start: [turbo('build'), node('tools/cluster/main.mjs', ...args)],
@@ -47,7 +47,8 @@ const scripts = {
   'bench:allocations': [turbo('build'), onBuild('bench', 'allocations')],
   'bench:restart': [turbo('build'), onBuild('bench', 'restart')],
   'bench:saving': [turbo('build'), onBuild('bench', 'saving')],
-  'bench:behind': [turbo('build'), onBuild('bench', 'behind')],
+  // Its proxies pass on the whole snapshot: see "Memory" in docs/operations.md.
+  'bench:behind': [turbo('build'), onBuild('bench', 'behind', ['--initial-old-space-size=512'])],
   'bench:nvm': [turbo('build'), onBuild('nvm-latency')],
   'bench:messages': [
     turbo('build'),

@@ -1,8 +1,8 @@
 // How soon a replica is back that has nothing, when nobody keeps the log any more: three processes,
 // each with a replica, its engine on a thread, its log and snapshots in files, one machine. While
 // commands come, it copies a whole state; its connections are cut three times, and who gives the
-// snapshot is killed while it does. Compared with what the link and the disk can do by themselves,
-// in the same run. The last line is JSON.
+// snapshot is killed while it does. Compared with what the link can do by itself, in the same
+// run; the disk's speed is said too. The last line is JSON.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,6 +53,8 @@ const followerLag = 200;
 const cacheBytesMax = 64 * 1024;
 /** Whoever asks more often takes from what is measured. */
 const lookEveryMs = 10;
+/** Saves are over before anything is measured. */
+const byHand = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 
 const folder = mkdtempSync(join(tmpdir(), 'rsl-behind-'));
 const followerId = 3;
@@ -89,7 +91,7 @@ function setupOf(id: number): Setup {
     valueBytes,
     limits: { cacheBytesMax },
     // Only when it is told to; and nothing of the log is kept that need not be.
-    snapshots: { everySlots: 0, everyBytes: 0, keep: 1, spareSnapshots: 0, retainSlots: 0 },
+    snapshots: { ...byHand, keep: 1, spareSnapshots: 0, retainSlots: 0 },
   };
 }
 
@@ -229,8 +231,7 @@ try {
   const baseMiB = Math.round(at(followerId).memoryBytes / MiB);
   const snapshotBytes = await prepare();
   const back = await comeBack(snapshotBytes);
-  const limit = Math.min(link, disk);
-  const secondsMax = rounded((timesMax * snapshotBytes) / limit + overheadSeconds);
+  const secondsMax = rounded((timesMax * snapshotBytes) / link + overheadSeconds);
   const followerGrowthMiB = back.followerMiB - baseMiB - Math.round(snapshotBytes / MiB);
   const isSmall =
     back.sourceGrowthMiB <= growthMiBMax.source && followerGrowthMiB <= growthMiBMax.follower;
@@ -240,7 +241,6 @@ try {
     snapshotMiB: Math.round(snapshotBytes / MiB),
     linkMiBPerSecond: mibPerSecond(link),
     diskMiBPerSecond: mibPerSecond(disk),
-    limitedBy: link < disk ? 'link' : 'disk',
     ...back,
     secondsMax,
     followerGrowthMiB,

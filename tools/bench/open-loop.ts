@@ -94,6 +94,13 @@ export class OpenLoop {
     return Object.fromEntries([...this.#phases].map(([name, one]) => [name, one.told]));
   }
 
+  /** Of the commands of several phases together. */
+  p99Ms(names: readonly string[]): number {
+    const tookUs = createHistogram();
+    for (const name of names) tookUs.add((this.#phases.get(name) as Counted).tookUs);
+    return rounded(tookUs.percentile(99) / 1_000);
+  }
+
   /** All that have become due since the last time, however long ago that was. */
   #tick(): void {
     const due = Math.floor((performance.now() - this.#fromMs) * this.#perMs);

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { build } from 'tsup';
 import type { Answer, Given, Question, Setup, Wanted } from './words.ts';
 
 interface Waiter {
@@ -11,6 +12,20 @@ interface Waiter {
 }
 
 const sampleEveryMs = 20;
+
+const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+
+/** As a user's program is: a loader of TypeScript in each thread adds a second to every start. */
+async function compiled(): Promise<string> {
+  const outDir = beside('dist');
+  // The engine's thread imports the transport by itself.
+  const entry = ['process.ts', 'routed-tcp.ts'].map(beside);
+  const how = { format: 'esm', target: 'node20', config: false, silent: true } as const;
+  await build({ entry, outDir, external: [/^@rsl\//], clean: true, ...how });
+  return `${outDir}/process.js`;
+}
+
+const program = await compiled();
 
 /** A process that was started, and what it is asked to do. */
 export class Remote {
@@ -23,8 +38,9 @@ export class Remote {
   constructor(setup: Setup) {
     mkdirSync(setup.folder, { recursive: true });
     this.id = setup.id;
-    const file = fileURLToPath(new URL('./process.ts', import.meta.url));
-    this.#child = fork(file, [JSON.stringify(setup)], { execArgv: process.execArgv });
+    // As docs/operations.md asks for: else each few MiB of chunks make V8 collect everything.
+    const execArgv = ['--initial-old-space-size=512'];
+    this.#child = fork(program, [JSON.stringify(setup)], { execArgv });
     this.#child.on('message', ({ error, given, number }: Answer) => {
       const waiter = this.#waiting.get(number);
       this.#waiting.delete(number);

@@ -53,6 +53,8 @@ export class Seat {
         return undefined;
       case 'unload':
         return this.#load?.end();
+      case 'p99':
+        return this.#load?.p99Ms(wanted.phases);
       case 'save':
         return this.#save();
       case 'close':

@@ -60,15 +60,21 @@ export class Values implements StateMachine {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     this.#map.clear();
     const entryBytes = numberBytes + this.#valueBytes;
-    let rest: Uint8Array = nothing;
+    const take = (bytes: Buffer, at: number): void => {
+      const value = bytes.toString('latin1', at + numberBytes, at + entryBytes);
+      this.#map.set(bytes.readUInt32LE(at), value);
+    };
+    // Only an entry that lies in several chunks is put together.
+    const begun = Buffer.alloc(entryBytes);
+    let begunBytes = 0;
     for await (const chunk of chunks) {
-      const bytes = rest.length === 0 ? bufferOf(chunk) : Buffer.concat([rest, chunk]);
-      let at = 0;
-      for (; at + entryBytes <= bytes.length; at += entryBytes) {
-        const value = bytes.toString('latin1', at + numberBytes, at + entryBytes);
-        this.#map.set(bytes.readUInt32LE(at), value);
-      }
-      rest = bytes.subarray(at);
+      const bytes = bufferOf(chunk);
+      let at = bytes.copy(begun, begunBytes);
+      begunBytes += at;
+      if (begunBytes < entryBytes) continue;
+      take(begun, 0);
+      for (; at + entryBytes <= bytes.length; at += entryBytes) take(bytes, at);
+      begunBytes = bytes.copy(begun, 0, at);
     }
   }
 

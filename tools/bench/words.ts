@@ -50,6 +50,8 @@ export interface Load {
 
 export type Wanted =
   | { readonly kind: 'open' | 'bootstrap' | 'moment' | 'unload' | 'close' }
+  /** After `unload`: of all commands that were due in these phases, in milliseconds. */
+  | { readonly kind: 'p99'; readonly phases: readonly string[] }
   | { readonly kind: 'fill'; readonly from: number; readonly count: number }
   /** How many commands get through per second, when as many wait as may. */
   | { readonly kind: 'most'; readonly load: Load; readonly ms: number }
@@ -66,6 +68,7 @@ export interface Given {
   readonly open: undefined;
   readonly bootstrap: undefined;
   readonly moment: Moment;
+  readonly p99: number;
   readonly unload: Readonly<Record<string, Phase>>;
   readonly close: undefined;
   readonly fill: undefined;
