@@ -21,7 +21,7 @@ export const defaultKeeperOptions = {
    * Written by a save, and no more: others want disk and processors too. What changes before it
    * was written is kept as it was, so slower is more memory; 0: as fast as it goes.
    */
-  saveBytesPerSecondMax: 64 * MiB,
+  saveBytesPerSecondMax: 32 * MiB,
   /** Snapshots that peers copy from here at the same time. */
   readersMax: 4,
 } as const;

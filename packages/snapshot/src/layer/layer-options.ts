@@ -33,7 +33,7 @@ export const defaultLayerOptions = {
   /** How often everybody is asked what they have. */
   askMs: 1_000,
   /** How long is asked before a source is chosen: somebody may turn out to have the log. */
-  gatherMs: 1_000,
+  gatherMs: 250,
   /** A chunk that is missing for so long, while later ones come, is asked for again. */
   askAgainMs: 1_000,
   /** A source that has given nothing for so long is left for another. */
