@@ -3,7 +3,7 @@ import { MemoryShelf } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { saveCallersMax } from '../src/keeper/saver.ts';
 import { KeyValues } from './key-values.ts';
-import { Stage, turn } from './keeper-stage.ts';
+import { membershipOf, Stage, turn } from './keeper-stage.ts';
 
 test('what a peer needs and nobody has is saved, unless it is here', async () => {
   const stage = await new Stage(new KeyValues()).start(new MemoryShelf());
@@ -13,6 +13,21 @@ test('what a peer needs and nobody has is saved, unless it is here', async () =>
   stage.execute('8=8');
   stage.order({ kind: 'wanted', need: 7 });
   await stage.run(3);
+  expect(stage.slots).toEqual([7]);
+  await stage.close();
+});
+
+test('a leader that leaves saving to followers saves once for one without a state', async () => {
+  // Long seed 6982: each of the two waited for a snapshot of the other.
+  const stage = new Stage(new KeyValues());
+  stage.membership = membershipOf(2);
+  await stage.start(new MemoryShelf(), { everySlots: 3, followersOnly: true });
+  stage.order({ kind: 'leads', leads: true });
+  await stage.run(7);
+  expect(stage.slots).toEqual([]);
+  stage.order({ kind: 'wanted', need: 5 });
+  await stage.until('saved', () => stage.slots[0] === 7);
+  await stage.run(10);
   expect(stage.slots).toEqual([7]);
   await stage.close();
 });

@@ -32,7 +32,7 @@ type Numbers = { readonly [K in keyof typeof defaultKeeperOptions]: number };
 export interface KeeperOptions extends Numbers {
   /**
    * A leader with followers saves nothing by itself: it copies what one of them has saved, so that
-   * no command ever waits for a save.
+   * no command waits for a save. It does save for a peer that cannot go on from any that it has.
    */
   readonly followersOnly: boolean;
   /**

@@ -235,7 +235,7 @@ export class Keeper implements BesideLayer {
   #onWanted(need: Slot): void {
     const { kept, saver } = this.#begun;
     if (kept.loadable.some(({ slot }) => slot >= need)) return;
-    this.#policy.missing();
+    this.#policy.wanted();
     saver.consider();
   }
 

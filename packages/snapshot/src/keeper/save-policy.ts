@@ -62,6 +62,7 @@ export class SavePolicy {
   #isAtCommon = false;
   /** The last one failed, or turned out bad. */
   #isMissing = false;
+  #isWanted = false;
 
   constructor(options: PolicyOptions) {
     this.#options = options;
@@ -114,6 +115,7 @@ export class SavePolicy {
     }
     this.#bytes = 0;
     this.#isMissing = false;
+    this.#isWanted = false;
     this.#isAtCommon = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
@@ -123,8 +125,14 @@ export class SavePolicy {
     this.#isMissing = true;
   }
 
+  /** A peer cannot go on without one. Then a leader saves too: it may be the only one that can. */
+  wanted(): void {
+    this.#isWanted = true;
+  }
+
   get isDue(): boolean {
     if (this.#isStopped) return false;
+    if (this.#isWanted) return true;
     const { everyBytes, followersOnly } = this.#options;
     if (followersOnly && this.#leads && this.#members > 1) return false;
     if (this.#isMissing || this.#isAtCommon || this.#slots.isDue || this.#time.isDue) return true;
