@@ -1,8 +1,7 @@
 // What saving costs who is served meanwhile: three processes, each with a replica, its engine on a
 // thread, its log and snapshots in files, one machine. Commands are due at a steady rate, half of
-// what gets through, at the leader; while one after the other saves its whole state, twice, and
-// before each save while nobody does. Fails if throughput dips or latencies rise too much. The last
-// line is JSON.
+// what gets through, at the leader; while one after the other saves its whole state, and while
+// nobody does, twice. Fails if throughput dips or latencies rise too much. The last line is JSON.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +23,7 @@ const { values } = parseArgs({
 const MiB = 1024 * 1024;
 const stateMiB = Number(values['state-mib'] ?? (values.small ? 32 : 1_024));
 /** How long nobody saves. */
-const quietMs = 1_000 * Number(values['quiet-seconds'] ?? (values.small ? 1 : 20));
+const quietMs = 1_000 * Number(values['quiet-seconds'] ?? (values.small ? 2 : 20));
 if (!Number.isSafeInteger(stateMiB) || stateMiB < 1 || !(quietMs >= 1_000)) {
   console.error('--state-mib: an integer from 1; --quiet-seconds: from 1');
   process.exit(2);
@@ -81,13 +80,11 @@ async function measure(): Promise<Verdict> {
   await settled([leader, ...remotes]);
   const perSecond = Math.floor(most / 2);
   const { phases, saves } = await underLoad(leader, { ...load, perSecond });
-  // Of all such times together. V8 collects this heap once or twice in each of them, which holds
-  // up about one command in a hundred: the p99 of one phase says how those collections went.
-  const p99Ms = {
+  const p99OfAllMs = {
     quiet: await leader.ask({ kind: 'p99', phases: Object.keys(phases).filter(isQuiet) }),
     saving: await leader.ask({ kind: 'p99', phases: saves.map(({ phase }) => phase) }),
   };
-  return told({ most, perSecond, phases, saves, p99Ms });
+  return told({ most, perSecond, phases, saves, p99OfAllMs });
 }
 
 async function underLoad(
@@ -102,9 +99,9 @@ async function underLoad(
   await Promise.all(remotes.map((remote) => remote.ask({ kind: 'save' })));
   await sleep(2 * betweenMs);
   for (const round of [1, 2]) {
+    await phase(`${round} nobody saves`);
+    await sleep(quietMs);
     for (const remote of remotes) {
-      await phase(`${round} before ${remote.id}, nobody saves`);
-      await sleep(quietMs);
       const leads = remote === leader;
       const name = `${round} ${remote.id} saves${leads ? ', the leader' : ''}`;
       await phase(name);
@@ -123,11 +120,12 @@ interface Measured {
   readonly perSecond: number;
   readonly phases: Readonly<Record<string, Phase>>;
   readonly saves: readonly Save[];
-  readonly p99Ms: { readonly quiet: number; readonly saving: number };
+  /** Of all such times together, where one collection of V8's counts less. Told, not judged. */
+  readonly p99OfAllMs: { readonly quiet: number; readonly saving: number };
 }
 
 /** Prints all of it, and judges it. */
-function told({ most, perSecond, phases, saves, p99Ms }: Measured): Verdict {
+function told({ most, perSecond, phases, saves, p99OfAllMs }: Measured): Verdict {
   console.table(phases);
   console.table(saves);
   const all = Object.entries(phases);
@@ -136,18 +134,17 @@ function told({ most, perSecond, phases, saves, p99Ms }: Measured): Verdict {
   const quietPerSecond = mean(quiet.map((phase) => phase.acknowledgedPerSecond));
   const slowest = Math.min(...during.map((phase) => phase.acknowledgedPerSecond));
   const dip = rounded(1 - slowest / quietPerSecond);
-  const p99RangeMs = { quiet: p99RangeOf(quiet), saving: p99RangeOf(during) };
+  // The worst save against the best time without one: no chance makes it look better than it is.
+  const p99Ms = {
+    quiet: Math.min(...quiet.map((phase) => phase.p99Ms)),
+    saving: Math.max(...during.map((phase) => phase.p99Ms)),
+  };
   const p99Ratio = rounded(p99Ms.saving / p99Ms.quiet);
   const errors = all.reduce((sum, [, phase]) => sum + phase.errors, 0);
   const verdict = { isRight: errors === 0, isFast: dip <= dipMax && p99Ratio <= p99RatioMax };
-  const bars = { dip, dipMax, p99Ms, p99RangeMs, p99Ratio, p99RatioMax, errors };
+  const bars = { dip, dipMax, p99Ms, p99Ratio, p99RatioMax, p99OfAllMs, errors };
   console.log(JSON.stringify({ stateMiB, most, perSecond, phases, saves, ...bars, ...verdict }));
   return verdict;
-}
-
-function p99RangeOf(phases: readonly Phase[]): [least: number, most: number] {
-  const all = phases.map(({ p99Ms }) => p99Ms);
-  return [Math.min(...all), Math.max(...all)];
 }
 
 const isQuiet = (phase: string): boolean => phase.endsWith('nobody saves');
