@@ -50,6 +50,12 @@ export interface MachineOptions {
 /** Runs a command that is asked to end when the one who started it ends, however that was. */
 const endingWithUs = ['setpriv', '--pdeathsig', 'TERM'];
 
+/**
+ * The loader's lexer is WebAssembly. Under emulation it now and then ended with "memory access out
+ * of bounds", likely when V8 swapped its code from another thread: so that is compiled only once.
+ */
+const withLoader = ['--liftoff-only', '--import', loader];
+
 /** A virtual machine that runs one program; it does not outlive this process. */
 export class Machine {
   /** The program's exit code; 124 if it took too long, 137 if the machine was killed. */
@@ -59,7 +65,7 @@ export class Machine {
   constructor({ script = 'run-in-vm.sh', guest, environment, onLine }: MachineOptions) {
     // The emulator writes to pipes of the shell; it refuses the sockets that Node makes of pipes.
     const throughPipes = ['-o', 'pipefail', '-c', '"$@" 2> >(cat >&2) | cat', 'bash'];
-    const compiling = guest[0]?.endsWith('.ts') === true ? ['--import', loader] : [];
+    const compiling = guest[0]?.endsWith('.ts') === true ? withLoader : [];
     const machine = [...endingWithUs, join(here, script), 'node', ...compiling, ...guest];
     const [setpriv = '', ...rest] = [...endingWithUs, 'bash', ...throughPipes, ...machine];
     const child = spawn(setpriv, rest, {
