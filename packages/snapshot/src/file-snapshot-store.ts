@@ -18,6 +18,7 @@ import type {
 import type { DirectoryLock } from '@rsl/directory-lock';
 import { onMedium } from './failures.ts';
 import type { Files, OpenFile } from './files.ts';
+import { Freeing } from './freeing.ts';
 import { type Found, isFound, look } from './look.ts';
 import { committedFile, condemnedFile, copyFile, draftFile } from './names.ts';
 import { isCommitted, isCopy, isDraft, nameOfCopy } from './names.ts';
@@ -37,6 +38,9 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #files: Files;
   readonly #kept = new Map<Slot, SnapshotMeta>();
   readonly #readers = new Set<SnapshotReader>();
+  readonly #freeing: Freeing;
+  /** Readers that are not yet among the others. */
+  #opening = 0;
   #creating: SnapshotWriter | 'soon' | undefined;
   #copying: SnapshotWriter | 'soon' | undefined;
   #drafts = 0;
@@ -53,6 +57,9 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#options = options;
     this.#context = context;
     this.#files = files;
+    this.#freeing = new Freeing(options.freeBytesPerSecondMax, (err) =>
+      context.logger.warn({ err }, 'a snapshot was not freed in steps; look after the medium'),
+    );
   }
 
   /**
@@ -121,6 +128,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#mustBeOpen();
     if (this.#kept.get(meta.slot)?.digest !== meta.digest) throw new SnapshotGoneError(meta.slot);
     const name = committedFile(this.#directory, meta.slot);
+    this.#opening += 1;
     return onMedium(name, async () => {
       const file = await this.#files.open(name, 'read');
       try {
@@ -129,7 +137,7 @@ export class FileSnapshotStore implements SnapshotStore {
         await file.close();
         throw error;
       }
-    });
+    }).finally(() => (this.#opening -= 1));
   }
 
   /** The medium is looked at again: what was there at the start may not be any more. */
@@ -153,10 +161,24 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#mustBeOpen();
     const slots = [...this.#kept.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#kept.delete(slot);
-    await onMedium(this.#directory, async () => {
-      for (const slot of slots) await this.#files.remove(committedFile(this.#directory, slot));
-      if (slots.length > 0) await this.#files.syncDirectory(this.#directory);
-    });
+    for (const slot of slots) await onMedium(this.#directory, () => this.#remove(slot));
+  }
+
+  async #remove(slot: Slot): Promise<void> {
+    const name = committedFile(this.#directory, slot);
+    const isRead = this.#opening > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
+    const isAtOnce = isRead || this.#options.freeBytesPerSecondMax === 0;
+    // One that cannot be opened goes at once as well.
+    let held = isAtOnce ? undefined : await this.#files.open(name, 'write').catch(() => undefined);
+    try {
+      await this.#files.remove(name);
+      await this.#files.syncDirectory(this.#directory);
+      if (held === undefined || this.#closed) return;
+      this.#freeing.begin(held);
+      held = undefined;
+    } finally {
+      await held?.close();
+    }
   }
 
   async condemn({ digest, slot }: SnapshotMeta): Promise<void> {
@@ -170,6 +192,7 @@ export class FileSnapshotStore implements SnapshotStore {
     if (this.#closed) return;
     this.#closed = true;
     try {
+      await this.#freeing.finish();
       for (const reader of this.#readers) await reader.close();
       for (const writer of [this.#creating, this.#copying]) {
         if (typeof writer === 'object') await writer.leave();

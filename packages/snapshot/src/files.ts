@@ -15,6 +15,8 @@ export interface OpenFile {
    */
   read(position: number, bytesMax: number, memory?: Uint8Array): Promise<Uint8Array>;
   length(): Promise<number>;
+  /** How many names it has. */
+  links(): Promise<number>;
   cut(length: number): Promise<void>;
   /** Makes what was written durable, its length too. */
   sync(): Promise<void>;
@@ -111,6 +113,10 @@ class SystemFile implements OpenFile {
 
   async length(): Promise<number> {
     return (await this.#handle.stat()).size;
+  }
+
+  async links(): Promise<number> {
+    return (await this.#handle.stat()).nlink;
   }
 
   cut(length: number): Promise<void> {

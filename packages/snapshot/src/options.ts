@@ -14,11 +14,21 @@ export interface FileSnapshotsOptions {
    * otherwise stay readable.
    */
   readonly compression?: Compression;
+  /**
+   * How fast the room of a discarded snapshot is given back: 0 … 2^53 − 1; 0, at once, unless
+   * given. For large states on a file system that is mounted with `discard`. Another process that
+   * still reads that snapshot finds it cut short, unless it has made a hard link to it.
+   */
+  readonly freeBytesPerSecondMax?: number;
 }
 
 export type CompleteOptions = Required<FileSnapshotsOptions>;
 
-export const defaultOptions: CompleteOptions = { chunkBytes: 256 * 1024, compression: 'none' };
+export const defaultOptions: CompleteOptions = {
+  chunkBytes: 256 * 1024,
+  compression: 'none',
+  freeBytesPerSecondMax: 0,
+};
 
 /** RSL_INVALID_OPTION for anything that cannot be meant. */
 export function completeOptions(directory: string, given: FileSnapshotsOptions): CompleteOptions {
@@ -31,19 +41,24 @@ export function completeOptions(directory: string, given: FileSnapshotsOptions):
       throw new InvalidOptionError(name, `there is no such option; there are ${known}`);
     }
   }
-  const chunkBytes = given.chunkBytes ?? defaultOptions.chunkBytes;
-  if (
-    !Number.isSafeInteger(chunkBytes) ||
-    chunkBytes < chunkBytesMin ||
-    chunkBytes > chunkBytesMax
-  ) {
-    const wanted = `an integer from ${chunkBytesMin} to ${chunkBytesMax} is needed`;
-    throw new InvalidOptionError('chunkBytes', `${wanted}, not ${String(chunkBytes)}`);
-  }
+  const chunkBytes = integerOf(given, 'chunkBytes', chunkBytesMin, chunkBytesMax);
   const compression = given.compression ?? defaultOptions.compression;
   if (compression !== 'none' && compression !== 'deflate') {
     const wanted = "'none' or 'deflate' is needed";
     throw new InvalidOptionError('compression', `${wanted}, not ${JSON.stringify(compression)}`);
   }
-  return { chunkBytes, compression };
+  const freeBytesPerSecondMax = integerOf(given, 'freeBytesPerSecondMax', 0, 2 ** 53 - 1);
+  return { chunkBytes, compression, freeBytesPerSecondMax };
+}
+
+function integerOf(
+  given: FileSnapshotsOptions,
+  name: 'chunkBytes' | 'freeBytesPerSecondMax',
+  min: number,
+  max: number,
+): number {
+  const value = given[name] ?? defaultOptions[name];
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+  const wanted = `an integer from ${min} to ${max} is needed`;
+  throw new InvalidOptionError(name, `${wanted}, not ${String(value)}`);
 }

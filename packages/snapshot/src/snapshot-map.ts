@@ -229,11 +229,14 @@ const ranksPerStep = 2 ** 3;
 /** By rank, equal ones by key: numbers are sorted ten times as fast as entries. */
 function inOrder<K extends Key, V>(entries: [K, V][]): [K, V][] {
   if (entries.length < 2) return entries;
-  const steps = Float64Array.from(entries, ([key], place) => {
-    return Math.floor(rankOf(key) / ranksPerStep) * placesMax + place;
-  });
+  // Not `from`, which V8 does not optimize: commands wait for this.
+  const steps = new Float64Array(entries.length);
+  for (let place = 0; place < entries.length; place += 1) {
+    const rank = rankOf((entries[place] as [K, V])[0]);
+    steps[place] = Math.floor(rank / ranksPerStep) * placesMax + place;
+  }
   steps.sort();
-  const ordered = Array.from(steps, (step) => entries[step % placesMax] as [K, V]);
+  const ordered = entries.map((_, i) => entries[(steps[i] as number) & (placesMax - 1)] as [K, V]);
   const stepAt = (i: number): number => Math.floor((steps[i] as number) / placesMax);
   for (let from = 0, to = 1; to <= ordered.length; to += 1) {
     if (to < ordered.length && stepAt(to) === stepAt(from)) continue;

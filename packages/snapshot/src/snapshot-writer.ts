@@ -19,8 +19,11 @@ const MiB = 1024 * 1024;
 /** Chunks that are written at a time, while the next are filled; one if that is larger. */
 const runChunksMax = 4;
 const runBytesMax = MiB;
-/** So much is written before it is made durable: a log beside it never waits for more. */
-const unsyncedBytesMax = 2 * MiB;
+/**
+ * So much is made durable while as much is written: a log beside it never waits for more than both.
+ * Nobody waits for a save, but a group that is short of a replica waits for a copy.
+ */
+const stepBytes = { save: 2 * MiB, copy: 8 * MiB };
 
 export interface Draft {
   readonly files: Files;
@@ -56,6 +59,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #chunks = 0;
   /** The other run, on its way to the medium. */
   #writing: Promise<void> = Promise.resolve();
+  /** Of the step before. A medium tells of a failure once: the next sync waits for this one. */
+  #syncing: Promise<void> = Promise.resolve();
+  /** Written since that began. */
   #unsyncedBytes = 0;
   /** A sync has not succeeded: what is read as it was written may never be on the medium (S4). */
   #isInDoubt = false;
@@ -103,6 +109,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     if (this.#partBytes > 0) this.#endChunk();
     await this.#writeRun();
     await this.#writing;
+    await this.#syncing;
     const digest = this.#hash.digest('hex');
     if (wanted !== undefined && (wanted.bytes !== bytes || wanted.digest !== digest)) {
       await this.abort();
@@ -137,7 +144,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     if (this.#file === undefined) return;
     // Whoever goes on verifies what is there, also when not all of it has got there.
     await this.#writeRun().catch(() => {});
-    await this.#writing.catch(() => {});
+    await this.#rested();
     if (this.#isInDoubt) return this.abort();
     await onMedium(this.#draft.file, () => this.#close());
   }
@@ -148,8 +155,14 @@ export class FileSnapshotWriter implements SnapshotWriter {
     return file;
   }
 
-  async #close(): Promise<void> {
+  /** Nothing is on its way to the medium any more, whatever became of it. */
+  async #rested(): Promise<void> {
     await this.#writing.catch(() => {});
+    await this.#syncing.catch(() => {});
+  }
+
+  async #close(): Promise<void> {
+    await this.#rested();
     const file = this.#file;
     this.#file = undefined;
     this.#draft.ended();
@@ -219,18 +232,25 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async #store(run: Uint8Array, first: number): Promise<void> {
-    await onMedium(this.#draft.file, async () => {
-      await writeChunks(this.#opened, this.#places, first, run);
-      this.#unsyncedBytes += run.length;
-      if (this.#unsyncedBytes < unsyncedBytesMax) return;
-      this.#isInDoubt = true;
-      await this.#opened.sync();
-      this.#isInDoubt = false;
+    const { file, wanted } = this.#draft;
+    const bytesMax = wanted === undefined ? stepBytes.save : stepBytes.copy;
+    await onMedium(file, () => writeChunks(this.#opened, this.#places, first, run));
+    this.#unsyncedBytes += run.length;
+    if (this.#unsyncedBytes >= bytesMax) {
+      await this.#syncing;
       this.#unsyncedBytes = 0;
-    });
+      this.#syncing = onMedium(file, () => this.#sync());
+      this.#syncing.catch(() => {});
+    }
     ensures(
-      () => this.#unsyncedBytes < unsyncedBytesMax,
+      () => this.#unsyncedBytes < bytesMax,
       'snapshot-writer-2 a bounded part is not durable',
     );
+  }
+
+  async #sync(): Promise<void> {
+    this.#isInDoubt = true;
+    await this.#opened.sync();
+    this.#isInDoubt = false;
   }
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { aboutOf, bytesOf, metaFor } from './content.ts';
 import type { OpenFile } from '../src/files.ts';
@@ -6,6 +7,7 @@ import { openOn } from './stage.ts';
 
 // Single calls that fail, and the process that ends between two of them.
 
+const MiB = 1024 * 1024;
 const options = { chunkBytes: 512 };
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code });
@@ -72,6 +74,38 @@ test('what a failed sync may have lost of a copy is not gone on with (S4)', asyn
   await writer.leave();
   mend();
   expect(await store.copy(metaFor(7, 2_000))).toMatchObject({ bytes: 0 });
+  await store.close();
+});
+
+/** Its first sync fails, once nothing else is left to do; later ones succeed, as on Linux. */
+function failingLate(): PlayedMedium {
+  const medium = new PlayedMedium();
+  const { open } = medium;
+  let syncs = 0;
+  medium.open = async (file, how) => {
+    const opened = await open(file, how);
+    const fail = (): Promise<void> => setImmediate().then(() => Promise.reject(failure('EIO')));
+    return { ...opened, sync: () => ((syncs += 1) === 1 ? fail() : opened.sync()) };
+  };
+  return medium;
+}
+
+test.each([3, 5])('a sync that fails while more of %i MiB is written fails it (S4)', async (n) => {
+  const store = await openOn(failingLate(), '/data');
+  const writer = await store.create(aboutOf(7));
+  const saved = writer.write(bytesOf(n * MiB)).then(() => writer.commit());
+  await expect(saved).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  expect(await store.list()).toEqual([]);
+  await store.close();
+});
+
+test('a copy that is left while a sync fails is not gone on with (S4)', async () => {
+  const store = await openOn(failingLate(), '/data');
+  const meta = metaFor(7, 9 * MiB);
+  const writer = await store.copy(meta);
+  await writer.write(bytesOf(meta.bytes));
+  await writer.leave();
+  expect(await store.copy(meta)).toMatchObject({ bytes: 0 });
   await store.close();
 });
 

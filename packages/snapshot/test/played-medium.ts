@@ -123,6 +123,7 @@ export class PlayedMedium implements Files {
       },
       read: async (position, bytesMax) => content.bytes.slice(position, position + bytesMax),
       length: async () => content.bytes.length,
+      links: async () => [...this.#names.values()].filter((named) => named === content).length,
       cut: async (length) => {
         content.bytes = content.bytes.slice(0, length);
         this.onCall('cut');

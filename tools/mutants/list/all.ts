@@ -24,6 +24,7 @@ import { recoveryMutants } from './recovery.ts';
 import { replicaMutants } from './replica.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverStateMutants } from './server-state.ts';
+import { snapshotStepsMutants } from './snapshot-steps.ts';
 import { sleepMutants } from './sleep.ts';
 import { snapshotBoundMutants } from './snapshot-bounds.ts';
 import { snapshotLayerMutants } from './snapshot-layer.ts';
@@ -58,6 +59,7 @@ export const mutants: readonly Mutant[] = [
   ...lookingMutants,
   ...snapshotMutants,
   ...serverStateMutants,
+  ...snapshotStepsMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

@@ -29,7 +29,7 @@ export const defaultLayerOptions = {
   /** Asked for at a time. */
   chunkBytes: 256 * KiB,
   /** Chunks that are asked for and not yet written: memory is at most their product. */
-  windowChunks: 16,
+  windowChunks: 32,
   /** How often everybody is asked what they have. */
   askMs: 1_000,
   /** How long is asked before a source is chosen: somebody may turn out to have the log. */

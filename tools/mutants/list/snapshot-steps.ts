@@ -1,0 +1,58 @@
+import { inFile, type Mutant } from '../mutant.ts';
+
+const failing = 'packages/snapshot/test/failing-medium.test.ts';
+const freeing = 'packages/snapshot/test/freeing.test.ts';
+
+const writer = inFile(
+  'packages/snapshot/src/snapshot-writer.ts',
+  [failing],
+  [
+    {
+      name: 'a snapshot that is synced in steps is committed before the last one has ended',
+      rule: 'S4',
+      find: 'await this.#syncing;\n    const digest',
+      replace: 'const digest',
+    },
+    {
+      name: 'a snapshot that is synced in steps forgets that one has failed',
+      rule: 'S4',
+      find: 'await this.#syncing;\n      this.#unsyncedBytes',
+      replace: 'this.#unsyncedBytes',
+    },
+  ],
+);
+
+const store = inFile(
+  'packages/snapshot/src/file-snapshot-store.ts',
+  [freeing],
+  [
+    {
+      name: 'a snapshot is freed in steps under its reader',
+      rule: 'S6',
+      find: 'const isAtOnce = isRead || ',
+      replace: 'const isAtOnce = ',
+    },
+    {
+      name: 'a snapshot is freed in steps while it is opened',
+      rule: 'S6',
+      find: 'this.#opening > 0 || ',
+      replace: '',
+    },
+  ],
+);
+
+const links = inFile(
+  'packages/snapshot/src/freeing.ts',
+  [freeing],
+  [
+    {
+      name: 'a snapshot is freed in steps though it has another name',
+      rule: 'S6',
+      find: 'if ((await file.links()) > 0) return;',
+      replace: '',
+    },
+  ],
+);
+
+/** What goes on beside a writer or a reader of snapshots takes nothing from them. */
+export const snapshotStepsMutants: readonly Mutant[] = [...writer, ...store, ...links];
