@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { exitCodeOf, type Verdict } from '../lib/verdict.ts';
+import { holdingOf } from './holders.ts';
 import { freeAddresses } from './ports.ts';
 import { Proxy } from './proxy.ts';
 import { leading, Remote, settled } from './remote.ts';
@@ -18,6 +19,7 @@ import type { Given, Setup } from './words.ts';
 const { values } = parseArgs({
   options: {
     small: { type: 'boolean', default: false },
+    values: { type: 'string' },
     'state-mib': { type: 'string' },
     'per-second': { type: 'string', default: '2000' },
   },
@@ -31,6 +33,7 @@ if (!Number.isSafeInteger(stateMiB) || stateMiB < 1 || !(perSecond >= 1)) {
   process.exit(2);
 }
 
+const holding = holdingOf(values.values);
 const valueBytes = 1_024;
 const commandBytes = 100;
 const keys = (stateMiB * MiB) / valueBytes;
@@ -89,6 +92,7 @@ function setupOf(id: number): Setup {
     listen: listenOf(id),
     routes,
     valueBytes,
+    holding,
     limits: { cacheBytesMax },
     // Only when it is told to; and nothing of the log is kept that need not be.
     snapshots: { ...byHand, keep: 1, spareSnapshots: 0, retainSlots: 0 },
@@ -238,6 +242,7 @@ try {
   verdict = { isRight: isSmall, isFast: back.seconds <= secondsMax };
   const report = {
     stateMiB,
+    holding,
     snapshotMiB: Math.round(snapshotBytes / MiB),
     linkMiBPerSecond: mibPerSecond(link),
     diskMiBPerSecond: mibPerSecond(disk),

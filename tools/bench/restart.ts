@@ -56,7 +56,7 @@ async function start(id: number): Promise<void> {
   const replica = await startReplica({
     group: 'restarted',
     self: id,
-    stateMachine: new Values({ valueBytes }),
+    stateMachine: new Values({ valueBytes, holding: 'strings' }),
     log: fileLog(folderOf(id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(network, `memory:${id}`),
     // Nobody is behind for long; what stays of the log is not what is looked at.

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { exitCodeOf, type Verdict } from '../lib/verdict.ts';
+import { holdingOf } from './holders.ts';
 import { freeAddresses } from './ports.ts';
 import { leading, Remote, settled } from './remote.ts';
 import type { Load, Phase } from './words.ts';
@@ -15,6 +16,7 @@ import type { Load, Phase } from './words.ts';
 const { values } = parseArgs({
   options: {
     small: { type: 'boolean', default: false },
+    values: { type: 'string' },
     'state-mib': { type: 'string' },
     'quiet-seconds': { type: 'string' },
   },
@@ -29,6 +31,7 @@ if (!Number.isSafeInteger(stateMiB) || stateMiB < 1 || !(quietMs >= 1_000)) {
   process.exit(2);
 }
 
+const holding = holdingOf(values.values);
 const valueBytes = 1_024;
 const commandBytes = 100;
 const keys = (stateMiB * MiB) / valueBytes;
@@ -36,7 +39,10 @@ const keys = (stateMiB * MiB) / valueBytes;
 const dipMax = values.small ? 0.5 : 0.1;
 const p99RatioMax = values.small ? 50 : 2;
 const mostMs = values.small ? 2_000 : 6_000;
-const betweenMs = values.small ? 500 : 1_000;
+const settlingMs = values.small ? 1_000 : 2_000;
+const freeBytesPerSecondMax = 128 * MiB;
+/** The snapshot before is freed for so long after a save, with half as much to spare. */
+const freeingMs = (1_500 * stateMiB * MiB) / freeBytesPerSecondMax;
 
 interface Save {
   readonly id: number;
@@ -59,6 +65,8 @@ const remotes = ids.map(
       listen: addresses[i] as string,
       routes: {},
       valueBytes,
+      holding,
+      store: { freeBytesPerSecondMax },
       // Only when it is told to; one is enough, and leaves room on the disk.
       snapshots: { everySlots: 0, everyBytes: 0, keep: 1, spareSnapshots: 0 },
     }),
@@ -84,7 +92,10 @@ async function measure(): Promise<Verdict> {
     quiet: await leader.ask({ kind: 'p99', phases: Object.keys(phases).filter(isQuiet) }),
     saving: await leader.ask({ kind: 'p99', phases: saves.map(({ phase }) => phase) }),
   };
-  return told({ most, perSecond, phases, saves, p99OfAllMs });
+  const p99WithFreeingMs = await Promise.all(
+    saves.map(({ phase }) => leader.ask({ kind: 'p99', phases: [phase, after(phase)] })),
+  );
+  return told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs });
 }
 
 async function underLoad(
@@ -97,7 +108,7 @@ async function underLoad(
   // Nothing counts until code and heap of all three are what they are later on: who is slow in the
   // first quiet phase makes every save look good.
   await Promise.all(remotes.map((remote) => remote.ask({ kind: 'save' })));
-  await sleep(2 * betweenMs);
+  await sleep(settlingMs);
   for (const round of [1, 2]) {
     await phase(`${round} nobody saves`);
     await sleep(quietMs);
@@ -107,9 +118,8 @@ async function underLoad(
       await phase(name);
       const { bytes, ms } = await remote.ask({ kind: 'save' });
       saves.push({ id: remote.id, leads, bytes, ms, phase: name });
-      // What was due just before the end waits for what the save has left behind.
-      await phase(`${round} after ${remote.id}`);
-      await sleep(betweenMs);
+      await phase(after(name));
+      await sleep(freeingMs);
     }
   }
   return { phases: await leader.ask({ kind: 'unload' }), saves };
@@ -120,12 +130,14 @@ interface Measured {
   readonly perSecond: number;
   readonly phases: Readonly<Record<string, Phase>>;
   readonly saves: readonly Save[];
+  /** Of each save with the time after it: what is put off until then is judged as well. */
+  readonly p99WithFreeingMs: readonly number[];
   /** Of all such times together, where one collection of V8's counts less. Told, not judged. */
   readonly p99OfAllMs: { readonly quiet: number; readonly saving: number };
 }
 
 /** Prints all of it, and judges it. */
-function told({ most, perSecond, phases, saves, p99OfAllMs }: Measured): Verdict {
+function told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs }: Measured): Verdict {
   console.table(phases);
   console.table(saves);
   const all = Object.entries(phases);
@@ -137,16 +149,18 @@ function told({ most, perSecond, phases, saves, p99OfAllMs }: Measured): Verdict
   // The worst save against the best time without one: no chance makes it look better than it is.
   const p99Ms = {
     quiet: Math.min(...quiet.map((phase) => phase.p99Ms)),
-    saving: Math.max(...during.map((phase) => phase.p99Ms)),
+    saving: Math.max(...during.map((phase) => phase.p99Ms), ...p99WithFreeingMs),
   };
   const p99Ratio = rounded(p99Ms.saving / p99Ms.quiet);
   const errors = all.reduce((sum, [, phase]) => sum + phase.errors, 0);
   const verdict = { isRight: errors === 0, isFast: dip <= dipMax && p99Ratio <= p99RatioMax };
-  const bars = { dip, dipMax, p99Ms, p99Ratio, p99RatioMax, p99OfAllMs, errors };
-  console.log(JSON.stringify({ stateMiB, most, perSecond, phases, saves, ...bars, ...verdict }));
+  const bars = { dip, dipMax, p99Ms, p99Ratio, p99RatioMax, p99OfAllMs, p99WithFreeingMs, errors };
+  const what = { stateMiB, holding, most, perSecond };
+  console.log(JSON.stringify({ ...what, phases, saves, ...bars, ...verdict }));
   return verdict;
 }
 
+const after = (phase: string): string => `${phase}: after`;
 const isQuiet = (phase: string): boolean => phase.endsWith('nobody saves');
 const mean = (of: readonly number[]): number => of.reduce((sum, one) => sum + one, 0) / of.length;
 const rounded = (of: number): number => Number(of.toFixed(3));

@@ -21,10 +21,9 @@ export class Seat {
   #load: OpenLoop | undefined;
 
   constructor(setup: Setup) {
-    const { folder, valueBytes } = setup;
     this.#setup = setup;
-    this.#values = new Values({ valueBytes });
-    const store = fileSnapshots(join(folder, 'snapshots'));
+    this.#values = new Values(setup);
+    const store = fileSnapshots(join(setup.folder, 'snapshots'), setup.store);
     this.#snapshots = snapshots({ ...setup.snapshots, store });
   }
 

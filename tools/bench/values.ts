@@ -1,6 +1,7 @@
 /** A state machine of so many values by number: the state that is saved, copied and loaded. */
 import type { Batch, Results, StateMachine } from '@rsl/core';
-import { SnapshotMap } from '@rsl/snapshot';
+import { type Holder, holders, type Holding, type Put } from './holders.ts';
+import type { Setup } from './words.ts';
 
 const kinds = { fill: 1, patch: 2 } as const;
 const numberBytes = 4;
@@ -24,22 +25,19 @@ export function patchOf(key: number, bytes: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/**
- * Values are strings of one byte a character: what lies in a million buffers outside of V8's heap
- * makes it collect all of the heap again and again.
- */
 export class Values implements StateMachine {
   readonly #valueBytes: number;
-  readonly #map = new SnapshotMap<number, string>();
-  readonly #patched: Buffer;
+  readonly #holding: Holding;
+  #holder: Holder;
 
-  constructor({ valueBytes }: { readonly valueBytes: number }) {
+  constructor({ holding, valueBytes }: Pick<Setup, 'holding' | 'valueBytes'>) {
     this.#valueBytes = valueBytes;
-    this.#patched = Buffer.alloc(valueBytes);
+    this.#holding = holding;
+    this.#holder = new holders[holding](valueBytes);
   }
 
   get count(): number {
-    return this.#map.size;
+    return this.#holder.size;
   }
 
   execute(batch: Batch, results: Results): void {
@@ -47,22 +45,21 @@ export class Values implements StateMachine {
     for (let i = 0; i < batch.count; i += 1) {
       const at = batch.start(i);
       const key = bytes.readUInt32LE(at + 1);
-      if (bytes[at] === kinds.patch) this.#patch(key, bytes.subarray(at + 5, batch.end(i)));
+      if (bytes[at] === kinds.patch) this.#holder.patch(key, bytes.subarray(at + 5, batch.end(i)));
       else this.#fill(key, bytes.readUInt32LE(at + 5));
       results.push(nothing);
     }
   }
 
   save(): Iterable<Uint8Array> {
-    return this.#pieces(this.#map.freeze());
+    return this.#pieces(this.#holder.freeze());
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#map.clear();
+    this.#holder = new holders[this.#holding](this.#valueBytes);
     const entryBytes = numberBytes + this.#valueBytes;
     const take = (bytes: Buffer, at: number): void => {
-      const value = bytes.toString('latin1', at + numberBytes, at + entryBytes);
-      this.#map.set(bytes.readUInt32LE(at), value);
+      this.#holder.patch(bytes.readUInt32LE(at), bytes.subarray(at + numberBytes, at + entryBytes));
     };
     // Only an entry that lies in several chunks is put together.
     const begun = Buffer.alloc(entryBytes);
@@ -78,16 +75,16 @@ export class Values implements StateMachine {
     }
   }
 
-  *#pieces(frozen: Iterable<[number, string]>): Generator<Uint8Array> {
+  *#pieces(frozen: Iterable<[number, Put]>): Generator<Uint8Array> {
     const entryBytes = numberBytes + this.#valueBytes;
     let [piece, at] = [Buffer.allocUnsafeSlow(pieceBytes), 0];
-    for (const [key, value] of frozen) {
+    for (const [key, put] of frozen) {
       if (at + entryBytes > pieceBytes) {
         yield piece.subarray(0, at);
         [piece, at] = [Buffer.allocUnsafeSlow(pieceBytes), 0];
       }
       piece.writeUInt32LE(key, at);
-      piece.write(value, at + numberBytes, 'latin1');
+      put(piece, at + numberBytes);
       at += entryBytes;
     }
     yield piece.subarray(0, at);
@@ -97,17 +94,8 @@ export class Values implements StateMachine {
     const value = Buffer.alloc(this.#valueBytes, 1);
     for (let key = from; key < from + count; key += 1) {
       value.writeUInt32LE(key, 0);
-      this.#map.set(key, value.toString('latin1'));
+      this.#holder.patch(key, value);
     }
-  }
-
-  #patch(key: number, bytes: Uint8Array): void {
-    const value = this.#patched;
-    const before = this.#map.get(key);
-    if (before === undefined) value.fill(0);
-    else value.write(before, 'latin1');
-    value.set(bytes, 0);
-    this.#map.set(key, value.toString('latin1'));
   }
 }
 

@@ -1,6 +1,7 @@
 /** What a measurement and its processes say to each other. */
 import type { Limits, PeerAddress } from '@rsl/core';
-import type { SnapshotsOptions } from '@rsl/snapshot';
+import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
+import type { Holding } from './holders.ts';
 
 /** Of a process, which has one replica. */
 export interface Setup {
@@ -12,7 +13,9 @@ export interface Setup {
   /** Where it dials others, if not at their addresses. */
   readonly routes: Readonly<Record<number, string>>;
   readonly valueBytes: number;
+  readonly holding: Holding;
   readonly limits?: Partial<Limits>;
+  readonly store?: FileSnapshotsOptions;
   readonly snapshots: Omit<SnapshotsOptions, 'store' | 'onProgress'>;
 }
 
