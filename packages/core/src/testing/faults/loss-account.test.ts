@@ -25,3 +25,23 @@ test('who is gone for good is missed by the name of its old medium', () => {
   // With the media that they have now they have lost nothing.
   expect(account.bears(members.slice(2), [1, 2])).toBe(true);
 });
+
+test('who has lost something loses no more once a late change has brought in a lost store', () => {
+  // Long seed 8250: two of three voters were wiped, and the group was expected to go on.
+  const groupOf = (number: number, ids: number[]) => {
+    return { group: 'g', number, firstSlot: number, members: ids.map(member), previous: [] };
+  };
+  const configurations = [groupOf(1, [1, 2, 3])];
+  const account = new LossAccount({
+    storeOf: (id) => member(id).store,
+    configurations: () => configurations,
+    nowMs: () => 0,
+    isBeyond: false,
+  });
+  account.open();
+  account.lose(4);
+  account.lose(2);
+  expect(account.mayLose(2)).toBe(true);
+  configurations.push(groupOf(2, [1, 2, 4]));
+  expect(account.mayLose(2)).toBe(false);
+});

@@ -92,9 +92,9 @@ export class LossAccount {
     const needed = [...configurations()].filter(({ number }) => number >= this.#settled);
     return needed.every((membership) => {
       const voters = votersOf(membership).map(nameOf);
-      const lost = voters.filter((each) => this.#lost.has(each));
+      const others = voters.filter((each) => each !== name && this.#lost.has(each));
       const bearable = isBeyond ? voters.length : Math.floor((voters.length - 1) / 2);
-      return !voters.includes(name) || this.#lost.has(name) || lost.length < bearable;
+      return !voters.includes(name) || others.length < bearable;
     });
   }
 
