@@ -99,7 +99,8 @@ export class Simulation {
     const storeOf = (id: number): string => this.#all[id - 1]?.disk.store ?? '';
     const configurations = (): readonly Membership[] => this.watch.decisions.configurations;
     const nowMs = (): number => this.world.nowMs;
-    this.#account = new LossAccount({ storeOf, configurations, nowMs, isBeyond: this.beyond });
+    const group = { storeOf, configurations, mayCome: () => this.watch.decisions.mayCome };
+    this.#account = new LossAccount({ ...group, nowMs, isBeyond: this.beyond });
     const { world, network, mix, clocks, processes, watch } = this;
     const account = this.#account;
     const note = (what: string): void => this.#trace.note(what);

@@ -1,4 +1,4 @@
-import { encodeMembership } from '../../codec/membership-codec.ts';
+import { encodeMembership, readStop } from '../../codec/membership-codec.ts';
 import {
   type Ballot,
   compareBallots,
@@ -7,9 +7,9 @@ import {
   zeroBallot,
 } from '../../paxos/ballot.ts';
 import type { LogRecord } from '../../paxos/log-record.ts';
-import { type Membership, memberOf } from '../../paxos/membership.ts';
+import { type Member, type Membership, memberOf } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
-import { kindOf } from '../../paxos/value.ts';
+import { kindOf, type Value } from '../../paxos/value.ts';
 import type { Vote } from '../../paxos/vote.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check-failed.ts';
@@ -45,6 +45,8 @@ export class DecisionChecker {
   readonly #promised = new Map<number, Ballot>();
   /** The slot of the stop that ended each configuration. */
   readonly #ends = new Map<number, Slot>();
+  /** Stops of the newest configuration that somebody has voted for. */
+  #stops: { readonly slot: Slot; readonly value: Value }[] = [];
 
   /** How many slots are known to be decided. */
   get decided(): number {
@@ -54,6 +56,13 @@ export class DecisionChecker {
   /** All that are durable anywhere, the newest last. */
   get configurations(): readonly Membership[] {
     return [...this.#memberships.values()];
+  }
+
+  /** Who may be the next members: whoever leads finishes a stop that it finds, however late (P4). */
+  get mayCome(): readonly (readonly Member[])[] {
+    return this.#stops
+      .filter(({ slot, value }) => (this.checksumOf(slot) ?? value.checksum) === value.checksum)
+      .map(({ value }) => readStop(value, Infinity).members);
   }
 
   /** The highest promise that was ever durable at this member, by word or by vote. */
@@ -121,6 +130,7 @@ export class DecisionChecker {
     });
     this.#memberships.set(number, membership);
     this.#quorums.set(number, new Quorum(membership));
+    this.#stops = [];
   }
 
   /** Only a store that the ballot's configuration names promises and votes (S2). */
@@ -145,6 +155,8 @@ export class DecisionChecker {
     const { checksum } = value;
     const attempt = this.#attempt(ballot, slot, checksum);
     attempt.voters.add(member);
+    const isOpen = ballot.configuration === this.#memberships.size;
+    if (isOpen && kindOf(value) === 'stop') this.#stops.push({ slot, value });
     if (this.#quorums.get(ballot.configuration)?.includes(attempt.voters) !== true) return;
     if (slot > (this.#ends.get(ballot.configuration) ?? Infinity)) return;
     const decided = this.#decided.get(slot);

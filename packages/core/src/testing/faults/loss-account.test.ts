@@ -13,6 +13,7 @@ test('who is gone for good is missed by the name of its old medium', () => {
   const account = new LossAccount({
     storeOf: (id) => stores.get(id) ?? '',
     configurations: (): Membership[] => [],
+    mayCome: () => [],
     nowMs: () => 0,
     isBeyond: false,
   });
@@ -35,6 +36,7 @@ test('who has lost something loses no more once a late change has brought in a l
   const account = new LossAccount({
     storeOf: (id) => member(id).store,
     configurations: () => configurations,
+    mayCome: () => [],
     nowMs: () => 0,
     isBeyond: false,
   });
@@ -44,4 +46,18 @@ test('who has lost something loses no more once a late change has brought in a l
   expect(account.mayLose(2)).toBe(true);
   configurations.push(groupOf(2, [1, 2, 4]));
   expect(account.mayLose(2)).toBe(false);
+});
+
+test('nobody is lost whom a stop needs that was voted for, and may be decided at any time', () => {
+  // Long seed 12098: 3 was taken away after "remove 2" had timed out; the next leader finished it.
+  const members = [1, 2, 3].map(member);
+  const account = new LossAccount({
+    storeOf: (id) => member(id).store,
+    configurations: () => [{ group: 'g', number: 1, firstSlot: 1, members, previous: [] }],
+    mayCome: () => [[1, 3].map(member)],
+    nowMs: () => 0,
+    isBeyond: false,
+  });
+  account.open();
+  expect([1, 2, 3].filter((id) => account.mayLose(id))).toEqual([2]);
 });

@@ -11,6 +11,8 @@ export interface LossAccountOptions {
   readonly storeOf: (id: ReplicaId) => StoreId;
   /** Every configuration so far. */
   readonly configurations: () => Iterable<Membership>;
+  /** The members of each that may still follow, also if nobody waits for it any more. */
+  readonly mayCome: () => readonly (readonly Member[])[];
   readonly nowMs: () => number;
   /** More than a minority may lose something in this seed. */
   readonly isBeyond: boolean;
@@ -88,10 +90,10 @@ export class LossAccount {
     // Its new store may take the place of the lost one at any time.
     if (this.isWiped(id) && !this.#options.isBeyond) return false;
     const name = this.#nameOf(id);
-    const { configurations, isBeyond } = this.#options;
+    const { configurations, isBeyond, mayCome } = this.#options;
     const needed = [...configurations()].filter(({ number }) => number >= this.#settled);
-    return needed.every((membership) => {
-      const voters = votersOf(membership).map(nameOf);
+    return [...needed.map(({ members }) => members), ...mayCome()].every((members) => {
+      const voters = members.filter(({ role }) => role === 'voter').map(nameOf);
       const others = voters.filter((each) => each !== name && this.#lost.has(each));
       const bearable = isBeyond ? voters.length : Math.floor((voters.length - 1) / 2);
       return !voters.includes(name) || others.length < bearable;
