@@ -44,6 +44,7 @@ export {
   type ConnectionSurroundings,
   type ListenerSurroundings,
   type Surroundings,
+  clientSurroundingsOf,
   surroundingsOf,
 } from './surroundings.ts';
 export type { Wire } from './wire.ts';

@@ -34,6 +34,19 @@ export function surroundingsOf<Given extends LivenessSettings>(
   };
 }
 
+/**
+ * Between clients and replicas. Both have gathered what they say in a turn already, so it leaves
+ * when the call is over: a result does not wait for what the leader tells its followers.
+ */
+export function clientSurroundingsOf<Given extends LivenessSettings>(
+  settings: Given,
+  clock: Clock,
+  logger: Logger,
+): ConnectionSurroundings & { readonly settings: Given } {
+  const flusher = new Flusher(clock, (run) => process.nextTick(run));
+  return { ...surroundingsOf(settings, clock, logger), flusher };
+}
+
 /** What a listener uses. */
 export interface ListenerSurroundings extends ConnectionSurroundings {
   readonly settings: LivenessSettings & { readonly handshakeTimeoutMs: number };
@@ -56,21 +69,32 @@ export interface Flushable {
 /** Lets each connection write once at the end of a turn, with one wake-up for all of them. */
 export class Flusher {
   readonly #clock: Clock;
+  readonly #sooner: Clock['soon'] | undefined;
   #waiting: Flushable[] = [];
+  #isFlushing = false;
 
-  constructor(clock: Clock) {
+  /** `sooner` than the turn ends; but not what a flush brings about, or the turn might never. */
+  constructor(clock: Clock, sooner?: Clock['soon']) {
     this.#clock = clock;
+    this.#sooner = sooner;
   }
 
   add(connection: Flushable): void {
     this.#waiting.push(connection);
-    if (this.#waiting.length === 1) this.#clock.soon(this.#flush);
+    if (this.#waiting.length > 1) return;
+    if (this.#sooner === undefined || this.#isFlushing) this.#clock.soon(this.#flush);
+    else this.#sooner(this.#flush);
   }
 
   readonly #flush = (): void => {
     const now = this.#waiting;
     this.#waiting = [];
-    for (const connection of now) connection.flush();
+    this.#isFlushing = true;
+    try {
+      for (const connection of now) connection.flush();
+    } finally {
+      this.#isFlushing = false;
+    }
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type HostPort,
   type ListenerSurroundings,
   parseAddress,
-  surroundingsOf,
+  clientSurroundingsOf,
   tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionKeeper, TcpClientConnection } from './client-connection.ts';
@@ -47,7 +47,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionKeep
     const settings = connectorSettingsOf(options);
     this.limits = settings;
     this.#clock = options.clock ?? machineClock;
-    this.around = surroundingsOf(settings, this.#clock, options.logger ?? silentLogger);
+    this.around = clientSurroundingsOf(settings, this.#clock, options.logger ?? silentLogger);
   }
 
   connect(address: string, on: Dialed): ClientConnection {

@@ -11,7 +11,7 @@ import {
   formatAddress,
   type Greeter,
   type ListenerSurroundings,
-  surroundingsOf,
+  clientSurroundingsOf,
   tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionKeeper, TcpClientConnection } from './client-connection.ts';
@@ -37,7 +37,7 @@ export class TcpClientListener
 
   private constructor(numbers: ListenerNumbers, { clock, logger }: PortContext) {
     this.limits = numbers;
-    this.around = surroundingsOf(numbers, clock, logger);
+    this.around = clientSurroundingsOf(numbers, clock, logger);
     this.#connectionsMax = numbers.connectionsMax;
     this.#listener = new Listener(this.around, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
