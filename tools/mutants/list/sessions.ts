@@ -38,6 +38,20 @@ const sequences = inFile(
       replace: "return 'new';",
     },
     {
+      killers: [slots],
+      name: 'what comes behind a new sequence is taken for new',
+      rule: 'P9',
+      find: 'sequence > this.#through ? Math.min(countMax, inWindow) : 1;',
+      replace: 'Math.min(countMax, inWindow);',
+    },
+    {
+      killers: [slots],
+      name: 'sequences that begin together pass the window',
+      rule: 'bounds',
+      find: 'Math.min(countMax, inWindow)',
+      replace: 'countMax',
+    },
+    {
       name: 'acknowledged results are kept',
       rule: 'bounds',
       find: 'for (let s = this.acknowledged + 1; s <= last; s += 1) this.#forget(s, isNew);',
@@ -95,6 +109,27 @@ const sessions = inFile(
       replace: '',
     },
     {
+      killers: [slots],
+      name: 'results that are kept together pass the bounds',
+      rule: 'bounds',
+      find: 'if (more <= room && ',
+      replace: 'if (',
+    },
+    {
+      killers: [slots],
+      name: 'results are kept together that were acknowledged in their own slot',
+      rule: 'bounds',
+      find: ' && first > session.acknowledged) {',
+      replace: ') {',
+    },
+    {
+      killers: [table],
+      name: 'results that are kept together are never forgotten for others',
+      rule: 'bounds',
+      find: 'if (session.bytes === 0) this.#holding.set(session.id, session);',
+      replace: '',
+    },
+    {
       name: 'a session ends before its time',
       rule: 'P9',
       find: 'if (next.endMs >= this.ledMs) break;',
@@ -141,25 +176,25 @@ const plans = inFile(
     {
       name: 'results are not kept',
       rule: 'P9',
-      find: 'if (!isOpen) continue;',
-      replace: 'if (isOpen) continue;',
+      find: 'if (!this.#sessions.isOpen(session)) return;',
+      replace: 'if (this.#sessions.isOpen(session)) return;',
     },
     {
       name: 'the results of a closed session are kept',
       rule: 'bounds',
-      find: 'if (!isOpen) continue;',
+      find: 'if (!this.#sessions.isOpen(session)) return;',
       replace: '',
     },
     {
       name: 'a repeated command has no answer',
       rule: 'P9',
-      find: 'this.#answers.set(place, this.#resultOf(session, place));',
-      replace: '',
+      find: 'this.#answers.set(run.place, this.#resultOf(run));',
+      replace: 'continue;',
     },
     {
       name: 'a result is kept only where a caller waits for it',
       rule: 'P9',
-      find: 'return !this.#isWhole && this.#under[this.placeOf(i)] !== undefined;',
+      find: 'return !this.#isWhole && this.#runOf[this.placeOf(i)] !== 0;',
       replace: 'return false;',
     },
     {
@@ -185,8 +220,8 @@ const results = inFile(
     {
       name: 'whoever keeps one result keeps all of its slot',
       rule: 'bounds',
-      find: 'return this.end(last) - this.start(place) <= togetherBytesMax;',
-      replace: 'return true;',
+      find: 'if (end > togetherBytesMax && count > 0) break;',
+      replace: '',
     },
   ],
 );

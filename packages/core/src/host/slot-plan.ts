@@ -3,7 +3,7 @@ import type { SegmentHeader, SessionPart } from '../codec/segment.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
 import { decodeControl, encodeName } from '../sessions/control.ts';
-import { SlotResults, type Together } from './slot-results.ts';
+import { SlotResults } from './slot-results.ts';
 import type { Session } from '../sessions/session.ts';
 import type { SessionId } from '../sessions/session-name.ts';
 import type { Sessions } from '../sessions/sessions.ts';
@@ -12,8 +12,17 @@ import type { Sessions } from '../sessions/sessions.ts';
 export type Refusal = 'expired' | 'gone' | 'window' | 'sessions';
 export type Answer = Uint8Array | Refusal;
 
+/** Commands in consecutive places that are consecutive sequences of one session. */
+interface Run {
+  readonly session: Session;
+  readonly sequence: number;
+  readonly place: number;
+  readonly count: number;
+  /** One command, which is here once more. */
+  readonly isRepeat: boolean;
+}
+
 const nothing = new Uint8Array(0);
-const noResults: Together = { bytes: nothing, from: 0, to: 0 };
 
 /**
  * What becomes of each command of one slot, and the batch of those that execute: all of them, but
@@ -30,12 +39,10 @@ export class SlotPlan implements Batch {
   /** Of commands that do not execute. */
   readonly #answers = new Map<number, Answer>();
   #hasResult = new Uint8Array(16);
-  /** Of a command that was sent under a session: that, its sequence there, ... */
-  readonly #under: (Session | undefined)[] = [];
-  #sequences = new Float64Array(16);
-  /** ... and whether it is here once more. */
-  #isRepeat = new Uint8Array(16);
-  #hasRepeats = false;
+  /** Commands under sessions that execute or are repeated: most often a whole segment is one. */
+  #runs: Run[] = [];
+  /** For each place which of them has it, from 1; 0: none. */
+  #runOf = new Uint32Array(16);
   #isWhole = true;
   /** Sessions closed in this slot, in order. */
   closed: Session[] = [];
@@ -67,7 +74,7 @@ export class SlotPlan implements Batch {
   }
 
   session(i: number): SessionId | undefined {
-    return this.#isWhole ? undefined : this.#under[this.placeOf(i)]?.id;
+    return this.#isWhole ? undefined : this.#runAt(this.placeOf(i))?.session.id;
   }
 
   /** The place, among all commands of the slot, of the i-th one that executes. */
@@ -101,17 +108,14 @@ export class SlotPlan implements Batch {
   }
 
   #clear(count: number): void {
-    const has = this.#under.length;
-    this.#under.fill(undefined, 0, Math.min(has, count));
-    for (let i = has; i < count; i += 1) this.#under.push(undefined);
     this.results.begin(count);
     this.#answers.clear();
     this.#chosenCount = 0;
-    this.#hasRepeats = false;
-    this.#hasResult.fill(0, 0, Math.min(this.#hasResult.length, count));
-    if (this.#sequences.length >= count) return;
-    this.#sequences = new Float64Array(2 * count);
-    this.#isRepeat = new Uint8Array(2 * count);
+    this.#runs = [];
+    this.#runOf.fill(0, 0, count);
+    this.#hasResult.fill(0, 0, count);
+    if (this.#chosen.length >= count) return;
+    this.#runOf = new Uint32Array(2 * count);
     this.#hasResult = new Uint8Array(2 * count);
     this.#chosen = new Uint32Array(2 * count);
   }
@@ -120,7 +124,7 @@ export class SlotPlan implements Batch {
     if (isControl) {
       for (let i = at; i < at + count; i += 1) this.#answers.set(i, this.#control(i));
     } else if (session === undefined) {
-      for (let i = at; i < at + count; i += 1) this.#choose(i);
+      this.#choose(at, count);
     } else {
       this.#planUnder(session, at, count);
     }
@@ -133,28 +137,35 @@ export class SlotPlan implements Batch {
       return;
     }
     this.#sessions.acknowledge(session, part.acknowledged, count);
-    for (let i = 0; i < count; i += 1) this.#planOne(session, part.firstSequence + i, at + i);
+    for (let i = 0; i < count; ) {
+      i += this.#planRun(session, part.firstSequence + i, at + i, count - i);
+    }
   }
 
-  #planOne(session: Session, sequence: number, place: number): void {
+  /** Gives how many commands it has seen to. */
+  #planRun(session: Session, sequence: number, place: number, countMax: number): number {
     const standing = session.standingOf(sequence);
     if (standing === 'gone' || standing === 'refused') {
       this.#answers.set(place, standing === 'gone' ? 'gone' : 'window');
-      return;
+      return 1;
     }
     const isFirst = standing === 'new';
-    this.#under[place] = session;
-    this.#sequences[place] = sequence;
-    this.#isRepeat[place] = isFirst ? 0 : 1;
-    this.#hasRepeats ||= !isFirst;
-    if (!isFirst) return;
-    session.begin(sequence);
-    this.#choose(place);
+    const count = isFirst ? session.begin(sequence, countMax) : 1;
+    this.#runs.push({ session, sequence, place, count, isRepeat: !isFirst });
+    this.#runOf.fill(this.#runs.length, place, place + count);
+    if (isFirst) this.#choose(place, count);
+    return count;
   }
 
-  #choose(place: number): void {
-    this.#chosen[this.#chosenCount] = place;
-    this.#chosenCount += 1;
+  #runAt(place: number): Run | undefined {
+    const number = this.#runOf[place] as number;
+    return number === 0 ? undefined : this.#runs[number - 1];
+  }
+
+  #choose(place: number, count: number): void {
+    const [chosen, before] = [this.#chosen, this.#chosenCount];
+    for (let i = 0; i < count; i += 1) chosen[before + i] = place + i;
+    this.#chosenCount += count;
   }
 
   #control(place: number): Answer {
@@ -179,7 +190,7 @@ export class SlotPlan implements Batch {
 
   /** True if a session keeps the result of the i-th command that executes. */
   isKept(i: number): boolean {
-    return !this.#isWhole && this.#under[this.placeOf(i)] !== undefined;
+    return !this.#isWhole && this.#runOf[this.placeOf(i)] !== 0;
   }
 
   /** The result of the i-th command that executes. */
@@ -191,55 +202,23 @@ export class SlotPlan implements Batch {
 
   /** Every result is there; or none, if the state had the effect of this slot before. */
   finish(isKnown: boolean): void {
-    if (this.#isWhole) return;
-    this.#keepResults(isKnown);
-    if (!this.#hasRepeats) return;
-    const { count } = this.#reader;
-    for (let place = 0; place < count; place += 1) {
-      const session = this.#under[place];
-      if (session === undefined || this.#isRepeat[place] === 0) continue;
-      this.#answers.set(place, this.#resultOf(session, place));
-    }
+    for (const run of this.#runs) if (!run.isRepeat) this.#keepResults(run, isKnown);
+    for (const run of this.#runs)
+      if (run.isRepeat) this.#answers.set(run.place, this.#resultOf(run));
   }
 
-  /** Those of sessions that are open still: many together, for an object for each would be dear. */
-  #keepResults(isKnown: boolean): void {
-    const { results } = this;
-    const { count } = this.#reader;
-    let kept = noResults;
-    let last: Session | undefined;
-    let isOpen = false;
-    for (let place = 0; place < count; place += 1) {
-      const session = this.#under[place];
-      if (session === undefined || this.#isRepeat[place] === 1) continue;
-      if (session !== last) {
-        isOpen = this.#sessions.isOpen(session);
-        kept = noResults;
-        last = session;
-      }
-      if (!isOpen) continue;
-      const sequence = this.#sequences[place] as number;
-      if (!isKnown) {
-        this.#sessions.finish(session, sequence, undefined);
-        continue;
-      }
-      const end = results.end(place);
-      if (end > kept.to) kept = results.together(place, this.#lastBeside(place));
-      const { bytes, from } = kept;
-      this.#sessions.finish(session, sequence, bytes, results.start(place) - from, end - from);
+  /** If its session is open still: many together, for an object for each would be dear. */
+  #keepResults({ count, place, sequence, session }: Run, isKnown: boolean): void {
+    if (!this.#sessions.isOpen(session)) return;
+    if (!isKnown) {
+      for (let i = 0; i < count; i += 1) this.#sessions.finish(session, sequence + i, undefined);
+      return;
     }
-  }
-
-  /** The last of those behind it whose results the same session may keep together with its own. */
-  #lastBeside(place: number): number {
-    const { count } = this.#reader;
-    const session = this.#under[place];
-    let last = place;
-    for (let next = place + 1; next < count && this.#under[next] === session; next += 1) {
-      if (this.#isRepeat[next] === 1 || !this.results.fit(place, next)) break;
-      last = next;
+    for (let i = 0; i < count; ) {
+      const together = this.results.together(place + i, count - i);
+      this.#sessions.finishAll(session, sequence + i, together);
+      i += together.ends.length;
     }
-    return last;
   }
 
   /** It has executed, and somebody wanted its result: that is in `results`. */
@@ -252,14 +231,17 @@ export class SlotPlan implements Batch {
     return this.#answers.get(place);
   }
 
-  #resultOf(session: Session, place: number): Answer {
-    const sequence = this.#sequences[place] as number;
+  #resultOf({ sequence, session }: Run): Answer {
     const kept = session.resultOf(sequence);
     if (kept !== undefined) return kept;
     // Executed, closed or acknowledged in this very slot: the result is in it.
-    const first = this.#under.findIndex(
-      (other, at) => at < place && other === session && this.#sequences[at] === sequence,
-    );
-    return first >= 0 && this.hasResult(first) ? this.results.copy(first) : 'gone';
+    const run = this.#runs.find(
+      (other) => other.session === session && has(other, sequence),
+    ) as Run;
+    const first = run.place + sequence - run.sequence;
+    return this.hasResult(first) ? this.results.copy(first) : 'gone';
   }
 }
+
+const has = (run: Run, sequence: number): boolean =>
+  sequence >= run.sequence && sequence < run.sequence + run.count;

@@ -26,11 +26,23 @@ test('small results are kept together, and whoever keeps one keeps little beside
   for (let place = 0; place < 3_000; place += 1) {
     results.put(place, of(1_024 * KiB, place).subarray(5, 15));
   }
-  expect([1_637, 1_638, 1_639].map((last) => results.fit(0, last))).toEqual([true, false, false]);
-  const { bytes, from, to } = results.together(1_000, 1_001);
-  expect([from, to]).toEqual([10_000, 10_020]);
+  expect(results.together(0, 3_000).ends.length).toBe(1_638);
+  const { bytes, ends } = results.together(1_000, 2);
+  expect([...ends]).toEqual([10, 20]);
   expect(bytes).toEqual(Uint8Array.from([...of(10, 1_000), ...of(10, 1_001)]));
   expect(bytes.buffer.byteLength).toBe(20);
+});
+
+test('a large result is kept by itself, and the next slot does not write into it', () => {
+  const results = new SlotResults();
+  results.begin(2);
+  results.put(0, of(17 * KiB, 1));
+  results.put(1, of(1, 2));
+  const { bytes, ends } = results.together(0, 2);
+  expect([...ends]).toEqual([17 * KiB]);
+  results.begin(1);
+  results.put(0, of(1, 3));
+  expect(bytes).toEqual(of(17 * KiB, 1));
 });
 
 test('memory for large results is given back', () => {

@@ -1,16 +1,10 @@
 import { copied, copyTo } from '../codec/bytes.ts';
+import type { Together } from '../sessions/session.ts';
 
 /** Memory that a slot with large results has made larger is given back. */
 const bytesKeptMax = 1024 * 1024;
 /** Results that are kept together: whoever keeps one of them keeps all. */
 const togetherBytesMax = 16 * 1024;
-
-/** Some results of a slot, on their own: those that lie from `from` up to `to`. */
-export interface Together {
-  readonly bytes: Uint8Array;
-  readonly from: number;
-  readonly to: number;
-}
 
 /**
  * The results of one slot, one after the other, by the places of their commands: in memory that the
@@ -20,6 +14,7 @@ export class SlotResults {
   #bytes = new Uint8Array(4_096);
   #starts = new Uint32Array(16);
   #ends = new Uint32Array(16);
+  #endsTogether = new Uint32Array(16);
   #used = 0;
 
   /** Where they lie until the next slot begins. */
@@ -33,6 +28,7 @@ export class SlotResults {
     if (this.#starts.length >= count) return;
     this.#starts = new Uint32Array(2 * count);
     this.#ends = new Uint32Array(2 * count);
+    this.#endsTogether = new Uint32Array(2 * count);
   }
 
   /** A copy of it is the result of the command at that place; places only go up. */
@@ -59,15 +55,21 @@ export class SlotResults {
     return copied(this.#bytes, this.start(place), this.end(place));
   }
 
-  /** Whether all results from `place` through `last` are small enough to be kept together. */
-  fit(place: number, last: number): boolean {
-    return this.end(last) - this.start(place) <= togetherBytesMax;
-  }
-
-  /** A copy of the results from `place` through `last`. */
-  together(place: number, last: number): Together {
-    const [from, to] = [this.start(place), this.end(last)];
-    return { bytes: copied(this.#bytes, from, to), from, to };
+  /**
+   * A copy of the results from `place` on, which all have one: of so many as are small enough to be
+   * kept together, at least one and at most `countMax`.
+   */
+  together(place: number, countMax: number): Together {
+    const from = this.start(place);
+    const [all, ends] = [this.#ends, this.#endsTogether];
+    let count = 0;
+    for (; count < countMax; count += 1) {
+      const end = (all[place + count] as number) - from;
+      if (end > togetherBytesMax && count > 0) break;
+      ends[count] = end;
+    }
+    const to = this.end(place + count - 1);
+    return { bytes: copied(this.#bytes, from, to), ends: ends.subarray(0, count) };
   }
 
   #grow(length: number): void {

@@ -12,6 +12,18 @@ const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
  */
 export type Standing = 'new' | 'executed' | 'gone' | 'refused';
 
+/** Results of consecutive sequences, one after the other, and where each ends. */
+export interface Together {
+  /** Nobody writes them any more. */
+  readonly bytes: Uint8Array;
+  /** Valid during the call that is given them. */
+  readonly ends: Uint32Array;
+}
+
+/** What they count when they are kept. */
+export const bytesOf = ({ bytes, ends }: Together): number =>
+  bytes.length + ends.length * resultOverheadBytes;
+
 /** A session that waits for nothing gives back a ring that is larger than this. */
 const roomyAt = 256;
 /** But not one that it is about to fill again: up to so many times what comes at once. */
@@ -68,16 +80,25 @@ export class Session implements SessionName {
     return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'refused';
   }
 
-  /** It is executed now, whatever else comes in the same slot. */
-  begin(sequence: number): void {
+  /**
+   * It is executed now, whatever else comes in the same slot; and so are those behind it that are
+   * surely new as well, `countMax` in all. Gives how many they are.
+   */
+  begin(sequence: number, countMax = 1): number {
     requires(() => this.standingOf(sequence) === 'new', 'session-1 a sequence executes once (P9)');
-    this.#start(sequence);
+    const inWindow = this.acknowledged + sessionWindowMax - sequence + 1;
+    const count = sequence > this.#through ? Math.min(countMax, inWindow) : 1;
+    this.#start(sequence, count);
+    return count;
   }
 
-  #start(sequence: number): void {
-    this.#grow(sequence - this.acknowledged);
-    this.#through = Math.max(this.#through, sequence);
-    this.#states[this.#at(sequence)] = isExecuting;
+  #start(first: number, count: number): void {
+    const last = first + count - 1;
+    this.#grow(last - this.acknowledged);
+    this.#through = Math.max(this.#through, last);
+    const states = this.#states;
+    const [from, mask] = [this.#at(first), states.length - 1];
+    for (let i = 0; i < count; i += 1) states[(from + i) & mask] = isExecuting;
   }
 
   /**
@@ -103,6 +124,23 @@ export class Session implements SessionName {
     return bytes;
   }
 
+  /** As `finish` of each, for sequences from `first` on that are not acknowledged. */
+  finishAll(first: number, together: Together): void {
+    const { bytes, ends: theirs } = together;
+    const [states, results, starts, ends] = [this.#states, this.#results, this.#starts, this.#ends];
+    const [from, mask] = [this.#at(first), states.length - 1];
+    for (let i = 0, start = 0; i < theirs.length; i += 1) {
+      const at = (from + i) & mask;
+      requires(() => states[at] === isExecuting, 'session-6 all that finish have begun (P9)');
+      states[at] = isExecuted;
+      results[at] = bytes;
+      starts[at] = start;
+      start = theirs[i] as number;
+      ends[at] = start;
+    }
+    this.bytes += bytesOf(together);
+  }
+
   /** The result kept for a sequence that has executed. */
   resultOf(sequence: number): Uint8Array | undefined {
     if (sequence <= this.acknowledged || sequence > this.#through) return undefined;
@@ -122,7 +160,7 @@ export class Session implements SessionName {
   restore(sequence: number, result: Uint8Array | undefined): void {
     const order = this.#through < sequence && sequence - this.acknowledged <= sessionWindowMax;
     if (!order) throw new FrameError('executed sequences in no order, or too many');
-    this.#start(sequence);
+    this.#start(sequence, 1);
     this.finish(sequence, result);
   }
 

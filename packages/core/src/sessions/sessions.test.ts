@@ -155,3 +155,13 @@ test('sessions that are opened and closed again leave nothing behind', async () 
   const alive = refs.filter((ref) => ref.deref() !== undefined).length;
   expect(alive).toBeLessThanOrEqual(sessionsMax);
 });
+
+test('results that are kept together are held, counted and found as single ones are', () => {
+  const sessions = new Sessions();
+  const session = opened(sessions, 1);
+  expect(session.begin(1, 2)).toBe(2);
+  sessions.finishAll(session, 1, { bytes: Uint8Array.of(7, 8, 9), ends: Uint32Array.of(1, 3) });
+  expect([...sessions.holding()]).toEqual([session]);
+  expect(sessions.bytes).toBe(3 + 2 * resultOverheadBytes);
+  expect([1, 2].map((sequence) => [...(session.resultOf(sequence) ?? [])])).toEqual([[7], [8, 9]]);
+});

@@ -1,6 +1,6 @@
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { EndQueue } from './end-queue.ts';
-import { Session } from './session.ts';
+import { bytesOf, Session, type Together } from './session.ts';
 import { sessionLimits } from './session-limits.ts';
 import { type SessionId, sessionIdOf, type SessionName } from './session-name.ts';
 
@@ -83,6 +83,26 @@ export class Sessions {
       () => this.bytes === sum([...this.#open.values()].map(({ bytes }) => bytes)),
       'sessions-3 results are counted once, and those of an ended session not at all',
     );
+  }
+
+  /** As `finish` of each sequence from `first` on; in one go where that meets no bound. */
+  finishAll(session: Session, first: number, together: Together): void {
+    const more = bytesOf(together);
+    const room = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
+    if (more <= room && first > session.acknowledged) {
+      if (session.bytes === 0) this.#holding.set(session.id, session);
+      session.finishAll(first, together);
+      this.bytes += more;
+      invariant(
+        () => this.bytes === sum([...this.#open.values()].map(({ bytes }) => bytes)),
+        'sessions-6 results that are kept together are counted as single ones are',
+      );
+      return;
+    }
+    const { bytes, ends } = together;
+    for (const [i, end] of ends.entries()) {
+      this.finish(session, first + i, bytes, ends[i - 1] ?? 0, end);
+    }
   }
 
   /** False: it was not open. */

@@ -47,6 +47,12 @@ function opened(sessions: Sessions, slot: number, ttlMs: number): Session {
   return one;
 }
 
+breaking('session-6 all that finish have begun (P9)', () => {
+  const one = session();
+  one.begin(1);
+  one.finishAll(1, { bytes, ends: Uint32Array.of(4, 8) });
+});
+
 breaking('sessions-1 time never goes back (P10)', () => {
   new Sessions().pass(-1);
 });
@@ -78,6 +84,12 @@ breaking('sessions-4 none outlives its time-out (P9)', () => {
 breaking('sessions-5 only results that are there are held', () => {
   const sessions = new Sessions();
   sessions.hold(opened(sessions, 1, 1_000));
+});
+
+breaking('sessions-6 results that are kept together are counted as single ones are', () => {
+  const ended = session();
+  ended.begin(1);
+  new Sessions().finishAll(ended, 1, { bytes, ends: Uint32Array.of(8) });
 });
 
 breaking('own-session-1 nothing is acknowledged that was not proposed (P9)', () => {
