@@ -161,9 +161,15 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#mustBeOpen();
     const slots = [...this.#kept.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#kept.delete(slot);
-    for (const slot of slots) await onMedium(this.#directory, () => this.#remove(slot));
+    const last = slots.pop();
+    if (last === undefined) return;
+    await onMedium(this.#directory, async () => {
+      for (const slot of slots) await this.#files.remove(committedFile(this.#directory, slot));
+      await this.#remove(last);
+    });
   }
 
+  /** Durably, with all that were removed before it; only one is freed in steps. */
   async #remove(slot: Slot): Promise<void> {
     const name = committedFile(this.#directory, slot);
     const isRead = this.#opening > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);

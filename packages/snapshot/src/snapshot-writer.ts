@@ -61,6 +61,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #writing: Promise<void> = Promise.resolve();
   /** Of the step before. A medium tells of a failure once: the next sync waits for this one. */
   #syncing: Promise<void> = Promise.resolve();
+  #hasSyncFailed = false;
   /** Written since that began. */
   #unsyncedBytes = 0;
   /** A sync has not succeeded: what is read as it was written may never be on the medium (S4). */
@@ -222,6 +223,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Hands the run to the medium, once that has the one before; the other one is filled then. */
   async #writeRun(): Promise<void> {
     await this.#writing;
+    // Not a step later: whoever goes on after a crash would not know of it (S4).
+    if (this.#hasSyncFailed) await this.#syncing;
     if (this.#runBytes === 0) return;
     const run = this.#run.subarray(0, this.#runBytes);
     this.#writing = this.#store(run, this.#runFirst);
@@ -240,7 +243,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
       await this.#syncing;
       this.#unsyncedBytes = 0;
       this.#syncing = onMedium(file, () => this.#sync());
-      this.#syncing.catch(() => {});
+      this.#syncing.catch(() => (this.#hasSyncFailed = true));
     }
     ensures(
       () => this.#unsyncedBytes < bytesMax,

@@ -109,6 +109,29 @@ test('a copy that is left while a sync fails is not gone on with (S4)', async ()
   await store.close();
 });
 
+test('a copy hears of a failed sync with its next run, not a step later (S4)', async () => {
+  const store = await openOn(failingLate(), '/data');
+  const writer = await store.copy(metaFor(7, 20 * MiB));
+  await writer.write(bytesOf(10 * MiB));
+  await setImmediate();
+  await expect(writer.write(bytesOf(MiB))).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  await store.close();
+});
+
+test('a directory that cannot be synced leaves no discarded snapshot behind', async () => {
+  const medium = new PlayedMedium();
+  const store = await openOn(medium, '/data', options);
+  for (const slot of [1, 2, 3]) await (await store.create(aboutOf(slot))).commit();
+  const { syncDirectory } = medium;
+  medium.syncDirectory = () => Promise.reject(failure('EIO'));
+  await expect(store.discard(3)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  medium.syncDirectory = syncDirectory;
+  await store.close();
+  const again = await openOn(medium, '/data', options);
+  expect((await again.list()).map(({ slot }) => slot)).toEqual([3]);
+  await again.close();
+});
+
 test('a snapshot that cannot be begun leaves no open file, and no draft', async () => {
   const medium = new PlayedMedium();
   const store = await openOn(medium, '/data', options);

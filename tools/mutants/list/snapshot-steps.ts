@@ -14,6 +14,12 @@ const writer = inFile(
       replace: 'const digest',
     },
     {
+      name: 'a copy goes on for a step after a sync has failed',
+      rule: 'S4',
+      find: 'if (this.#hasSyncFailed) await this.#syncing;',
+      replace: '',
+    },
+    {
       name: 'a snapshot that is synced in steps forgets that one has failed',
       rule: 'S4',
       find: 'await this.#syncing;\n      this.#unsyncedBytes',
