@@ -66,14 +66,17 @@ export interface Flushable {
   flush(): void;
 }
 
+/** Then a flush waits for the end of the turn: who sends more after each must not keep it going. */
+const soonerInARowMax = 64;
+
 /** Lets each connection write once at the end of a turn, with one wake-up for all of them. */
 export class Flusher {
   readonly #clock: Clock;
   readonly #sooner: Clock['soon'] | undefined;
   #waiting: Flushable[] = [];
-  #isFlushing = false;
+  #soonerInARow = 0;
 
-  /** `sooner` than the turn ends; but not what a flush brings about, or the turn might never. */
+  /** `sooner`: when to write instead, before the turn ends. */
   constructor(clock: Clock, sooner?: Clock['soon']) {
     this.#clock = clock;
     this.#sooner = sooner;
@@ -82,19 +85,16 @@ export class Flusher {
   add(connection: Flushable): void {
     this.#waiting.push(connection);
     if (this.#waiting.length > 1) return;
-    if (this.#sooner === undefined || this.#isFlushing) this.#clock.soon(this.#flush);
-    else this.#sooner(this.#flush);
+    const sooner = this.#soonerInARow < soonerInARowMax ? this.#sooner : undefined;
+    this.#soonerInARow = sooner === undefined ? 0 : this.#soonerInARow + 1;
+    if (sooner === undefined) this.#clock.soon(this.#flush);
+    else sooner(this.#flush);
   }
 
   readonly #flush = (): void => {
     const now = this.#waiting;
     this.#waiting = [];
-    this.#isFlushing = true;
-    try {
-      for (const connection of now) connection.flush();
-    } finally {
-      this.#isFlushing = false;
-    }
+    for (const connection of now) connection.flush();
   };
 }
 

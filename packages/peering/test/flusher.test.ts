@@ -23,10 +23,16 @@ test('what is said to clients leaves before the turn ends, with one wake-up for 
   expect(flushed).toEqual(['a', 'b']);
 });
 
-test('a connection that has more after every flush does not keep the turn from ending', () => {
+test('who sends more after every flush does not keep the turn from ending', () => {
   const { atEndOfTurn, flusher, sooner } = stage();
-  const endless = { flush: (): void => flusher.add(endless) };
-  flusher.add(endless);
-  sooner.pop()?.();
-  expect([sooner.length, atEndOfTurn.length]).toEqual([0, 1]);
+  const connection = { flush: (): void => {} };
+  let flushes = 0;
+  for (; atEndOfTurn.length === 0 && flushes < 1_000; flushes += 1) {
+    flusher.add(connection);
+    sooner.pop()?.();
+  }
+  expect(flushes).toBe(65);
+  atEndOfTurn.pop()?.();
+  flusher.add(connection);
+  expect([sooner.length, atEndOfTurn.length]).toEqual([1, 0]);
 });
