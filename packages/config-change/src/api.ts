@@ -47,7 +47,7 @@ export interface GroupStatus {
   readonly cookie: string | undefined;
   /** See `Changed`. */
   readonly awaits: readonly ReplicaId[];
-  /** The change that is being made, on the leader only. */
+  /** The change that is being made; others than the leader are up to 2 s behind, 4 s at its end. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly waits: readonly Awaited[] }
     | undefined;

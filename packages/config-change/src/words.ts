@@ -50,12 +50,20 @@ export type Word =
     }
   /** What a change waits for: members that are not up, or not caught up. */
   | { readonly kind: 'waits'; readonly ticket: Ticket; readonly of: readonly Awaited[] }
+  /** Of a leader, once a second while it works on a change: for whoever looks, and no more. */
+  | ({ readonly kind: 'changing' } & Changing)
   | {
       readonly kind: 'refused';
       readonly ticket: Ticket;
       readonly rule: string;
       readonly why: string;
     };
+
+/** A change that a leader works on. */
+export interface Changing {
+  readonly wanted: Membership;
+  readonly waits: readonly Awaited[];
+}
 
 /** Somebody whom a change waits for. */
 export interface Awaited {
@@ -73,8 +81,7 @@ export interface Known {
   readonly seen: readonly Seen[];
   /** Members that have not said yet that they hold everything from before this configuration. */
   readonly awaits: readonly ReplicaId[];
-  /** The change that this leader works on. */
-  readonly change: { readonly wanted: Membership; readonly waits: readonly Awaited[] } | undefined;
+  readonly change: Changing | undefined;
 }
 
 /** A replica, as another one has heard of it. */

@@ -28,6 +28,8 @@ export class Group {
   readonly network = new MemoryNetwork({
     fate: (from, to) => (this.arrives(from, to) ? [0] : []),
   });
+  /** Of those who are not where `memberAt` says. */
+  readonly addresses = new Map<number, string>();
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, DigestMachine>();
@@ -51,7 +53,7 @@ export class Group {
       self: id,
       stateMachine,
       log: memoryLog({ disk }),
-      transport: memoryTransport(this.network, `memory:${id}`),
+      transport: memoryTransport(this.network, this.addresses.get(id) ?? `memory:${id}`),
       peers: peers.map(memberAt),
       limits: this.#options.limits ?? {},
       timings: this.#options.timings ?? {},

@@ -17,10 +17,7 @@ test('a newcomer that nobody has told anything is found, learns, and votes', asy
   group = await new Group().formed([1, 2, 3]);
   await group.work(1, 20);
   await group.start(4);
-  const waits: number[] = [];
-  const onProgress = (of: readonly { id: number }[]): void =>
-    void waits.push(...of.map((w) => w.id));
-  const changed = await group.layer(2).change({ add: [memberAt(4)] }, { timeoutMs, onProgress });
+  const changed = await group.layer(2).change({ add: [memberAt(4)] }, { timeoutMs });
   expect(changed.awaits).toEqual([]);
   expect(changed.membership.number).toBe(2);
   expect(changed.membership.members.map(({ id }) => id)).toEqual([1, 2, 3, 4]);
@@ -202,4 +199,90 @@ test('a change that waits for the group ends with its time, or with the replica'
   await expect(late).rejects.toMatchObject(unfinished);
   const closed = group.layer(1).change({ cookie: 'x' }, { timeoutMs });
   await Promise.all([expect(closed).rejects.toMatchObject(unfinished), group.stop(1)]);
+});
+
+test('members move to other addresses, and who stays is not started again', async () => {
+  group = await new Group().formed([1, 2, 3]);
+  const move = [2, 3].map((id) => ({ id, addresses: { memory: `elsewhere:${id}` } }));
+  await group.layer(1).change({ move }, { timeoutMs });
+  for (const { addresses, id } of move) {
+    await group.stop(id);
+    group.addresses.set(id, addresses.memory);
+    await group.start(id);
+    await group.leader([1, 2, 3]);
+  }
+  // Neither can be reached where it was, and they are the only quorum left.
+  await group.stop(1);
+  await group.leader([2, 3]);
+  await group.work(2, 5);
+  await group.areEqual([2, 3]);
+});
+
+test('an observer executes and reads at a slot, and counts only while it is promoted', async () => {
+  group = await new Group().formed([1, 2]);
+  await group.start(3);
+  await group.layer(1).change({ add: [{ ...memberAt(3), role: 'observer' }] }, { timeoutMs });
+  await group.work(1, 5);
+  const slot = group.at(1).executedThrough;
+  await group.at(3).barrier({ atLeast: slot });
+  expect(group.digest(3)).toBe(group.digest(1));
+
+  await group.stop(2);
+  const alone = group.at(1).propose(Uint8Array.of(1), { timeoutMs: 1_000 });
+  await expect(alone).rejects.toThrow();
+  await group.start(2);
+  await group.layer(1).change({ promote: [3] }, { timeoutMs });
+  await group.stop(2);
+  await group.leader([1, 3]);
+  await group.work(1, 5);
+
+  await group.start(2);
+  await group.layer(1).change({ demote: [3] }, { timeoutMs });
+  await group.stop(2);
+  await expect(group.at(1).propose(Uint8Array.of(2), { timeoutMs: 1_000 })).rejects.toThrow();
+});
+
+test('every replica knows the members, the cookie, who is behind and who is silent', async () => {
+  group = await new Group().formed([1, 2, 3]);
+  const events: number[] = [];
+  group.at(2).on('configuration', ({ membership }) => void events.push(membership.number));
+  const { membership } = await group.layer(1).change({ cookie: 'blue' }, { timeoutMs });
+  const { firstSlot } = membership;
+  await until('all know it', () => [1, 2, 3].every((id) => group.layer(id).group?.number === 2));
+  for (const id of [1, 2, 3]) {
+    expect(group.layer(id).group).toMatchObject({ cookie: 'blue', firstSlot, change: undefined });
+  }
+  expect(events).toEqual([2]);
+
+  await group.stop(3);
+  await group.leader([1, 2]);
+  await group.work(1, 5);
+  const through = group.at(1).executedThrough;
+  const seen = (id: number, by: number) => group.layer(by).group?.members[id - 1];
+  await until('they have heard of each other', () =>
+    [seen(1, 2), seen(2, 1)].every((one) => (one?.through ?? 0) >= through),
+  );
+  for (const by of [1, 2]) {
+    expect(seen(3, by)?.through).toBeLessThan(through);
+    await until('3 has long been silent', () => (seen(3, by)?.silentMs ?? 0) > 1_500);
+  }
+});
+
+test('every replica knows of a change that waits, and of its end; another is refused', async () => {
+  group = await new Group().formed([1, 2, 3]);
+  const changeAt = (id: number) => group.layer(id).group?.change;
+  const waits = [{ id: 4, behindSlots: undefined }];
+  let progress: unknown;
+  const onProgress = (of: unknown): void => void (progress = of);
+  const late = group.layer(2).change({ add: [memberAt(4)] }, { timeoutMs: 6_000, onProgress });
+  const ended = expect(late).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
+  await until('all know of it', () => [1, 2, 3].every((id) => changeAt(id)?.waits.length === 1));
+  for (const id of [1, 2, 3]) expect(changeAt(id)).toEqual({ members: [1, 2, 3, 4], waits });
+  const another = group.layer(3).change({ cookie: 'x' }, { timeoutMs });
+  await expect(another).rejects.toMatchObject({ rule: 'one-at-a-time' });
+  await ended;
+  expect(progress).toEqual(waits);
+  // Nothing is decided meanwhile: nobody has another reason to look again.
+  await until('all know that it is over', () => [1, 2, 3].every((id) => !changeAt(id)));
+  expect(group.at(1).status().configuration).toBe(1);
 });

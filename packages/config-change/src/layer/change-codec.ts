@@ -17,6 +17,7 @@ export const wordKinds: Readonly<Record<Word['kind'], number>> = {
   change: 5,
   waits: 6,
   refused: 7,
+  changing: 8,
 };
 
 const wordOfKind = new Map(
@@ -63,6 +64,9 @@ function write(word: Word, out: FrameWriter): void {
     case 'waits':
       fields.u64(word.ticket);
       return writeAwaited(word.of, out);
+    case 'changing':
+      out.bytes(encodeMembership(word.wanted));
+      return writeAwaited(word.waits, out);
     case 'refused':
       fields.u64(word.ticket);
       out.bytes(Buffer.from(word.rule));
@@ -92,6 +96,10 @@ function read(kind: Word['kind'], frame: Frame, membersMax: number): Word {
     }
     case 'waits':
       return { kind, ticket: fields.u64(), of: readAwaited(frame, membersMax) };
+    case 'changing': {
+      const wanted = decodeMembership(values.nextBytes(fields), membersMax);
+      return { kind, wanted, waits: readAwaited(frame, membersMax) };
+    }
     case 'refused': {
       const ticket = fields.u64();
       return { kind, ticket, rule: readText(frame), why: readText(frame) };

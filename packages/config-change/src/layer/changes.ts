@@ -8,7 +8,7 @@ import {
   type Slot,
   type Value,
 } from '@rsl/core/protocol';
-import type { Awaited, Word } from '../words.ts';
+import type { Awaited, Changing, Word } from '../words.ts';
 import { Change, type Scene } from './change.ts';
 import { edited, isRefusal, isSame, type Refusal, refusalOf } from './change-rules.ts';
 import { Pace } from './pace.ts';
@@ -60,7 +60,7 @@ export class Changes {
     return this.#old.length + this.#new.length > 0;
   }
 
-  get current(): { readonly wanted: Membership; readonly waits: readonly Awaited[] } | undefined {
+  get current(): Changing | undefined {
     return this.#change && { wanted: this.#change.wanted, waits: this.#waits };
   }
 

@@ -10,7 +10,7 @@ import {
   type ReplicaView,
   type StoreId,
 } from '@rsl/core/protocol';
-import type { Answer, Order, Word } from '../words.ts';
+import type { Answer, Changing, Order, Word } from '../words.ts';
 import { anyStore } from './change-rules.ts';
 import { Changes } from './changes.ts';
 import { Following } from './following.ts';
@@ -34,6 +34,8 @@ export interface ConversationParts {
 
 /** How often others are told how far this replica is, and callers how far all are. */
 const statusMs = 1_000;
+/** A change of which its leader has said nothing for so long is over. */
+const changingMs = 2.5 * statusMs;
 
 /** What replicas say to each other about configurations: where the group is, and where it goes. */
 export class Conversation {
@@ -51,8 +53,9 @@ export class Conversation {
   #isRetired = false;
   #toldMs = -Infinity;
   #toldThrough = 0;
-  /** Who was there, and how many are awaited. */
-  #told = '';
+  /** Callers were told of a change, and not yet of its end. */
+  #isChangeTold = false;
+  #heardOf: { readonly change: Changing; readonly atMs: number } | undefined;
   /** Nobody needs the members of the configuration before. */
   #isSettled = false;
 
@@ -80,7 +83,8 @@ export class Conversation {
   /** Who is no member has to ask for what is decided. */
   get isIdle(): boolean {
     const isSettled = this.#handOver.awaits.length === 0 && !this.#changes.hasOthers;
-    return this.#isMember && isSettled && this.#wishes.isEmpty && this.#changes.isIdle;
+    const isChanging = !this.#wishes.isEmpty || !this.#changes.isIdle || this.#isChangeTold;
+    return this.#isMember && isSettled && !isChanging;
   }
 
   heard(from: ReplicaId, nowMs: number): void {
@@ -145,6 +149,9 @@ export class Conversation {
         return this.#changes.onWord(from, word, this.#parts.view(), nowMs);
       case 'waits':
         return this.#wishes.onWaits(word.ticket, word.of);
+      case 'changing':
+        this.#heardOf = { change: { wanted: word.wanted, waits: word.waits }, atMs: nowMs };
+        return;
       case 'refused':
         return this.#wishes.onRefused(word);
     }
@@ -249,15 +256,33 @@ export class Conversation {
     const { about, out } = this.#parts;
     const isNews = this.#toldMs === -Infinity;
     const seen = this.#peers.seen(nowMs);
-    const who = seen.map(({ id, store }) => `${id} ${store}`).join();
+    const change = this.#sayChange() ?? this.#heardChange(nowMs);
+    this.#isChangeTold = change !== undefined;
     this.#toldMs = nowMs;
     if (view.releasedThrough !== this.#toldThrough || isNews) {
       this.#toldThrough = view.releasedThrough;
       for (const to of othersOf(this.#membership.members, about.self)) this.#sayStatus(to);
-    } else if (this.#told === `${who} ${awaits.length}` && this.#changes.isIdle) return;
-    this.#told = `${who} ${awaits.length}`;
-    const change = this.#changes.current;
+    }
     const known = { membership: this.#membership, seen, awaits, change };
     out.order({ kind: 'known', known });
+  }
+
+  /** The one that this leader works on: everybody hears of it. */
+  #sayChange(): Changing | undefined {
+    const change = this.#changes.current;
+    if (change === undefined) return undefined;
+    const { about, out } = this.#parts;
+    const others = new Set([
+      ...othersOf(this.#membership.members, about.self),
+      ...this.#peers.guests,
+    ]);
+    for (const to of others) out.say(to, { kind: 'changing', ...change });
+    return change;
+  }
+
+  #heardChange(nowMs: number): Changing | undefined {
+    if (this.#heardOf === undefined || nowMs - this.#heardOf.atMs >= changingMs) return undefined;
+    const { change } = this.#heardOf;
+    return change.wanted.number > this.#membership.number ? change : undefined;
   }
 }
