@@ -73,7 +73,8 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
     }),
   );
   const isWell = missing.every((count) => count === 0) && digests.size === 1;
-  if (!isWell || acknowledged.length === 0 || unexpected.length > 0) process.exitCode = 1;
+  const wasTried = acknowledged.length > 0 && killer.kills > 0;
+  if (!isWell || !wasTried || unexpected.length > 0) process.exitCode = 1;
 }
 
 /** What each has made of the same slots. */

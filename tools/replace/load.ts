@@ -2,8 +2,6 @@ import type { Endpoint } from '../lib/resp-connection.ts';
 import { ReplyError } from '../lib/resp-connection.ts';
 import { RoamingClient } from '../lib/roaming-client.ts';
 
-const keys = 10_000;
-
 /** What clients have seen since some moment. */
 export interface Seen {
   readonly ms: number;
@@ -28,6 +26,8 @@ export class Load {
   #answers: number[] = [];
   #longestWaitMs = 0;
   readonly errors: string[] = [];
+  /** Keys, each with itself as its value. */
+  readonly acknowledged: string[] = [];
 
   constructor(endpoints: readonly Endpoint[], given: { clients: number; perSecond: number }) {
     const { clients, perSecond } = given;
@@ -91,8 +91,10 @@ export class Load {
     const dueMs = this.#fromMs + number / this.#perMs;
     const client = this.#clients[number % this.#clients.length] as RoamingClient;
     this.#open += 1;
-    const reply = await client.call('SET', `k${number % keys}`, String(number));
+    const key = `k${number}`;
+    const reply = await client.call('SET', key, key);
     if (reply instanceof ReplyError) this.errors.push(reply.text);
+    else this.acknowledged.push(key);
     const nowMs = performance.now();
     this.#answers.push(nowMs);
     this.#longestWaitMs = Math.max(this.#longestWaitMs, nowMs - dueMs);

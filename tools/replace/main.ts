@@ -1,8 +1,8 @@
 // All three members of a group are replaced, one after the other, under load of Redis clients that
-// know all six addresses: no command may fail. Says how much slower the group was meanwhile, and
-// for how long nobody was answered. Everything is on one machine, where a process that starts takes
-// the processors of those that serve: so the new servers follow the group before anything is
-// measured. The last line is JSON.
+// know all six addresses: no command may fail, or be missing at a new member. Says how much slower
+// the group was meanwhile, and for how long nobody was answered. Everything is on one machine,
+// where a process that starts takes the processors of those that serve: so the new servers follow
+// the group before anything is measured. The last line is JSON.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +11,7 @@ import { localHosts } from '../lib/hosts.ts';
 import { type Server, serversOn, until } from '../lib/servers.ts';
 import { exitCodeOf } from '../lib/verdict.ts';
 import { Operator } from '../members/operator.ts';
+import { missingAt } from '../migrate/judge.ts';
 import { Load } from './load.ts';
 
 const { values } = parseArgs({ options: { 'per-second': { type: 'string', default: '2000' } } });
@@ -72,14 +73,22 @@ async function replaceAll(): Promise<void> {
   await load.end();
   const dip = 100 * (1 - meanwhile.perSecond / calm.perSecond);
   const exitCodes = servers.slice(0, 3).map(({ exitCode }) => exitCode);
-  const { errors, moves: reconnects } = load;
-  const failed = { failed: errors.length, errors: errors.slice(0, 3), reconnects, exitCodes };
+  const { acknowledged, errors, moves: reconnects } = load;
+  const missing = await Promise.all(servers.slice(3).map((one) => missingAt(one, acknowledged)));
+  const kept = { acknowledged: acknowledged.length, missing };
+  const failed = {
+    ...kept,
+    failed: errors.length,
+    errors: errors.slice(0, 3),
+    reconnects,
+    exitCodes,
+  };
   const dips = { dipPercent: Number(dip.toFixed(1)), dipPercentMax };
   const { longestPauseMs } = meanwhile;
   console.log(
     JSON.stringify({ calm, meanwhile, pauses, ...failed, ...dips, longestPauseMs, pauseMsAim }),
   );
-  const isWell = errors.length === 0 && exitCodes.every((code) => code === 0);
+  const isWell = [errors.length, ...missing, ...exitCodes].every((count) => count === 0);
   process.exitCode = exitCodeOf({ isRight: isWell, isFast: dip <= dipPercentMax });
 }
 
