@@ -17,6 +17,8 @@ const notCopied = new Set(['dist', 'coverage', '.turbo', 'mutants']);
 
 /** A test file that only copies have. */
 export const fixedSeeds = 'packages/core/test/fixed-seeds.test.ts';
+/** Another: the seeds in which members change. */
+export const memberSeeds = 'packages/core/test/member-seeds.test.ts';
 
 export class Copy {
   readonly folder = mkdtempSync(join(tmpdir(), 'rsl-mutants-'));
@@ -30,6 +32,8 @@ export class Copy {
     }
     symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'));
     copyFileSync(join(import.meta.dirname, 'fixed-seeds.ts'), join(this.folder, fixedSeeds));
+    const seeds = "import '../../../tools/simulate/member-seeds.ts';";
+    writeFileSync(join(this.folder, memberSeeds), seeds);
     this.#recordContracts();
   }
 

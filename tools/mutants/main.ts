@@ -3,13 +3,13 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { memberSeeds } from './copy.ts';
 import { mutants } from './list/all.ts';
 import { Lane } from './lane.ts';
 import type { Mutant } from './mutant.ts';
 import { described, save, savedResults, summaryOf } from './report.ts';
 import { deadlyTrials, seedsTrial, type Verdict, verdictOf, whyBroken } from './verdict.ts';
 
-const answerMsMax = 60_000;
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const { values } = parseArgs({
   options: {
@@ -18,13 +18,16 @@ const { values } = parseArgs({
     jobs: { type: 'string', default: String(Math.min(2, availableParallelism())) },
     json: { type: 'boolean', default: false },
     'killers-only': { type: 'boolean', default: false },
+    simulated: { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
 
-const { only, 'killers-only': isKillersOnly } = values;
+const { only, simulated } = values;
+const isKillersOnly = values['killers-only'] || simulated;
+const answerMsMax = simulated ? 240_000 : 60_000;
 if (isKillersOnly && values.write) {
-  console.error('--write needs what the seeds find: leave --killers-only out');
+  console.error('--write needs killers and seeds: leave --killers-only and --simulated out');
   process.exit(2);
 }
 /** One in so many: others each day, so that all have their turn. */
@@ -34,7 +37,17 @@ if (!Number.isSafeInteger(share) || share < 1) {
   process.exit(2);
 }
 const today = Math.floor(Date.now() / 86_400_000);
-const chosen = mutants
+/** With --simulated nobody but the simulator is asked: R2, R8 and S2. */
+const ofChanges = [
+  'leave a configuration before its stop',
+  'snapshot with the wrong membership',
+  'membership by id only',
+  'a store that is not named promises',
+];
+const bySimulator = mutants
+  .filter(({ name }) => ofChanges.includes(name))
+  .map((mutant) => ({ ...mutant, killers: [memberSeeds] }));
+const chosen = (simulated ? bySimulator : mutants)
   .filter((_, i) => i % share === today % share)
   .filter(
     ({ name, file }) => only === undefined || only.some((part) => `${file} ${name}`.includes(part)),

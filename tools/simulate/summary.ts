@@ -23,6 +23,8 @@ export interface Summary {
   readonly retried: number;
   /** How often a replica was found asleep. */
   readonly sleepers: number;
+  /** How many configurations there were, by the number of their voters. */
+  readonly configurations: Readonly<Record<string, number>>;
   readonly frames: number;
   readonly operations: number;
   readonly unjudged: number;
@@ -56,6 +58,7 @@ export function summaryOf(outcomes: readonly Outcome[]): Summary {
     reads: sum(reports.map((r) => r.reads)),
     retried: sum(reports.map((r) => r.retried)),
     sleepers: sum(reports.map((r) => r.sleepers)),
+    configurations: added(reports.flatMap((r) => r.voters.map((size) => ({ [size]: 1 })))),
     frames: sum(reports.map((r) => r.frames)),
     operations: sum(outcomes.map((o) => o.operations)),
     unjudged: sum(outcomes.map((o) => o.unjudged)),

@@ -1,4 +1,5 @@
 import type { Slot } from '../paxos/slot.ts';
+import type { SnapshotMeta } from '../ports/snapshot-store.ts';
 import { check } from './checkers/check-failed.ts';
 import { covers } from './faults/shelf-faults.ts';
 import type { SimProcess } from './sim-process.ts';
@@ -19,6 +20,9 @@ export interface SnapshotCounts {
   readonly met: Readonly<Record<string, number>>;
 }
 
+/** Of what a snapshot of that replica says of itself. */
+type Judge = (id: number, meta: SnapshotMeta) => void;
+
 /**
  * Sees what happens to snapshots: a log and the snapshots beside it leave no hole, what is loaded
  * is what some replica’s state was, and a bounded number of them stays.
@@ -35,6 +39,11 @@ export class ShelfWatch {
   };
   /** Of every state that was saved: what the state machine gave. */
   readonly #saved = new Map<string, number>();
+  readonly #judge: Judge;
+
+  constructor(judge: Judge = () => {}) {
+    this.#judge = judge;
+  }
 
   /** Its medium is another one now, or the first one. */
   onMedium(process: SimProcess, guarded: (run: () => void) => void): void {
@@ -81,6 +90,7 @@ export class ShelfWatch {
     if (how === 'copy') this.counts.fetches += 1;
     else this.counts.saves += 1;
     shelf.isLost = false;
+    for (const { meta } of shelf.snapshots.values()) this.#judge(id, meta);
     const { size } = shelf.snapshots;
     const max = shelf.snapshotsMax + shelf.undiscarded + newOnesMax;
     check(size <= max, () => `replica ${id} has ${size} snapshots, beyond ${max}`);

@@ -22,6 +22,8 @@ export interface SimulationReport {
   readonly sleepers: number;
   /** Configurations that came of changes of members. */
   readonly changes: number;
+  /** How many voted in each configuration, in their order. */
+  readonly voters: readonly number[];
   readonly frames: number;
   readonly faults: Readonly<Record<string, number>>;
   /** All 0 where no layer keeps any. */

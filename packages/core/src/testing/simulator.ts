@@ -1,5 +1,5 @@
 import { defaultTimings, type Timings } from '../limits.ts';
-import type { Membership } from '../paxos/membership.ts';
+import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailed } from './checkers/check-failed.ts';
@@ -96,11 +96,8 @@ export class Simulation {
     this.clocks = options.clocks ?? drawnClocks(this.#random.fork('clocks'), timings);
     this.#all = this.#processesOf(members, { ...timings, sleepAfterMs }, r);
     this.processes = this.#all.slice(0, members);
-    const storeOf = (id: number): string => this.#all[id - 1]?.disk.store ?? '';
     const configurations = (): readonly Membership[] => this.watch.decisions.configurations;
-    const nowMs = (): number => this.world.nowMs;
-    const group = { storeOf, configurations, mayCome: () => this.watch.decisions.mayCome };
-    this.#account = new LossAccount({ ...group, nowMs, isBeyond: this.beyond });
+    this.#account = this.#accountOf(configurations);
     const { world, network, mix, clocks, processes, watch } = this;
     const account = this.#account;
     const note = (what: string): void => this.#trace.note(what);
@@ -115,10 +112,11 @@ export class Simulation {
       field: this.#field,
       inPlay: processes,
       all,
-      membership: () => configurations().at(-1),
+      configurations,
       addressOf,
       replaced: (process) => this.watch.onDisk(process),
     });
+    watch.onFirstToKnow = (process) => this.#changes.onFirstToKnow(process);
     for (const process of all) this.watch.onDisk(process);
     const client = options.client ?? digestClient;
     const failed = (error: unknown): void => this.#fail(error);
@@ -292,14 +290,22 @@ export class Simulation {
     });
   }
 
+  #accountOf(configurations: () => readonly Membership[]): LossAccount {
+    return new LossAccount({
+      storeOf: (id) => this.#all[id - 1]?.disk.store ?? '',
+      configurations,
+      mayCome: () => this.watch.decisions.mayCome,
+      nowMs: () => this.world.nowMs,
+      isBeyond: this.beyond,
+    });
+  }
+
   /** A replica may stop by itself only for what was done to it. */
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.note(`stopped ${process.id} ${code} ${this.world.nowMs}`);
     if (code === 'RSL_OLD_COPY') this.#onRenewed(process);
-    if (code === 'RSL_RETIRED' && !this.#changes.isMember(process)) {
-      return this.#changes.retired(process);
-    }
+    if (code === 'RSL_RETIRED' && this.#changes.onRetires(process)) return;
     if ([...process.excuses].some((excuse) => excuse === code)) return;
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
@@ -377,6 +383,7 @@ export class Simulation {
       retried: this.#clients.retried,
       sleepers: this.#night.sleepers,
       changes: this.#changes.made,
+      voters: this.watch.decisions.configurations.map((each) => votersOf(each).length),
       frames: this.#trace.frames,
       faults: this.#field.counts,
       snapshots: this.watch.shelves.counts,

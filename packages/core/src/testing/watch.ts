@@ -15,8 +15,12 @@ export class Watch {
   readonly reads = new ReadChecker();
   readonly calls = new CallChecker();
   readonly decisions = new DecisionChecker();
-  readonly shelves = new ShelfWatch();
+  readonly shelves = new ShelfWatch((id, { membership, slot }) =>
+    this.decisions.mustGovern(id, slot, membership),
+  );
   readonly #revelations = new RevelationChecker(this.decisions);
+  /** A configuration has become durable at this one, before any other. */
+  onFirstToKnow: (process: SimProcess) => void = () => {};
   readonly #failed: (error: unknown) => void;
 
   constructor(failed: (error: unknown) => void) {
@@ -25,8 +29,8 @@ export class Watch {
 
   /** Its disk is another one now, or the first one. */
   onDisk(process: SimProcess): void {
-    const { id, disk } = process;
-    disk.onKept = (record) => this.guarded(() => this.#onKept(id, disk.store, record));
+    const { disk } = process;
+    disk.onKept = (record) => this.guarded(() => this.#onKept(process, disk.store, record));
     this.shelves.onMedium(process, (run) => this.guarded(run));
   }
 
@@ -53,9 +57,14 @@ export class Watch {
     }
   }
 
-  #onKept(id: number, store: string | undefined, record: LogRecord): void {
+  #onKept(process: SimProcess, store: string | undefined, record: LogRecord): void {
+    const { id } = process;
+    const isNews =
+      record.kind === 'configuration' &&
+      record.membership.number > this.decisions.configurations.length;
     if (record.kind === 'promise') this.decisions.mustBeVoter(id, store, record.ballot);
     if (record.kind === 'vote') this.decisions.mustBeVoter(id, store, record.vote.ballot);
     this.decisions.onKept(id, record);
+    if (isNews) this.onFirstToKnow(process);
   }
 }

@@ -58,7 +58,7 @@ export class DecisionChecker {
     return [...this.#memberships.values()];
   }
 
-  /** Who may be the next members: whoever leads finishes a stop that it finds, however late (P4). */
+  /** Who may be the next members: a leader finishes a stop that it finds, however late (P4). */
   get mayCome(): readonly (readonly Member[])[] {
     return this.#stops
       .filter(({ slot, value }) => (this.checksumOf(slot) ?? value.checksum) === value.checksum)
@@ -131,6 +131,14 @@ export class DecisionChecker {
     this.#memberships.set(number, membership);
     this.#quorums.set(number, new Quorum(membership));
     this.#stops = [];
+  }
+
+  /** A snapshot has the configuration that governs the slot behind it (R8). */
+  mustGovern(replica: number, slot: Slot, { number }: Membership): void {
+    const wanted = 1 + [...this.#ends.values()].filter((end) => end <= slot).length;
+    check(number === wanted, () => {
+      return `replica ${replica} saves slot ${slot} in configuration ${number}, not ${wanted} (R8)`;
+    });
   }
 
   /** Only a store that the ballot's configuration names promises and votes (S2). */

@@ -19,7 +19,8 @@ export interface MemberChangesOptions {
   readonly inPlay: SimProcess[];
   /** All that there are. */
   readonly all: readonly SimProcess[];
-  readonly membership: () => Membership | undefined;
+  /** Every one so far, the newest last. */
+  readonly configurations: () => readonly Membership[];
   readonly addressOf: (id: ReplicaId) => PeerAddress;
   /** Its medium is another one now. */
   readonly replaced: (process: SimProcess) => void;
@@ -28,11 +29,15 @@ export interface MemberChangesOptions {
 /** One after the other most often, and sometimes two at a time. */
 const pauseMs = 400;
 const lateMs = 2_500;
+/** For each level of `gone`. */
+const goneAtOncePercent = 20;
+const announcedMs = 0.15;
 
 /** Who is a member changes while all else goes wrong; and some are gone for good. */
 export class MemberChanges {
   readonly #options: MemberChangesOptions;
   readonly #random: SeededRandom;
+  readonly #chance: SeededRandom;
   #nextMs = 0;
   /** Until then a change that was asked for may still come. */
   #openUntilMs = 0;
@@ -43,6 +48,7 @@ export class MemberChanges {
   constructor(options: MemberChangesOptions) {
     this.#options = options;
     this.#random = options.field.random.fork('members');
+    this.#chance = options.field.random.fork('first to know');
   }
 
   tick(): void {
@@ -55,7 +61,7 @@ export class MemberChanges {
     if (nowMs < this.#nextMs || !field.happens('change', this.#random)) return;
     this.#nextMs = nowMs + this.#random.pick([0, pauseMs, 5 * pauseMs]);
     const hands = inPlay.filter(({ hand, replica }) => hand !== undefined && replica !== undefined);
-    const membership = this.#options.membership();
+    const membership = this.#options.configurations().at(-1);
     if (hands.length === 0 || membership === undefined) return;
     const forMs = this.#random.pick([1_000, 5_000, 15_000]);
     if (!field.account.mayChange(forMs)) return;
@@ -66,8 +72,35 @@ export class MemberChanges {
     this.#ask(hand as MembersHand, edit, forMs);
   }
 
-  /** It was removed, and has ended by itself: it may come back, with its store or another. */
-  retired(process: SimProcess): void {
+  /**
+   * It is the first that has the next configuration durably. It may be gone for good as soon as it
+   * has announced that: then only the votes of the others say what was decided (R2).
+   */
+  onFirstToKnow(process: SimProcess): void {
+    const { field, inPlay } = this.#options;
+    if (!field.isStormy || !this.#chance.chance(field.mix.gone * goneAtOncePercent)) return;
+    field.world.later(announcedMs, () => {
+      if (field.isStormy && inPlay.includes(process)) this.#takeAway(process);
+    });
+  }
+
+  /**
+   * It ends by itself; false if it was never removed. One that was named again, and has not heard
+   * of that in time, is started again as any member is.
+   */
+  onRetires(process: SimProcess): boolean {
+    if (!this.isMember(process)) {
+      this.#retire(process);
+      return true;
+    }
+    const { disk, id } = process;
+    const all = this.#options.configurations();
+    const isIn = all.map((each) => memberOf(each, id, disk.store ?? '') !== undefined);
+    return isIn.includes(false, isIn.indexOf(true));
+  }
+
+  /** It was removed, and has ended: it may come back, with its store or another. */
+  #retire(process: SimProcess): void {
     this.#leave(process);
     this.#retired.add(process);
   }
@@ -93,12 +126,12 @@ export class MemberChanges {
     }
     for (const process of inPlay.filter(({ id, replica }) => replica && !finds.has(id))) {
       process.kill();
-      this.retired(process);
+      this.#retire(process);
     }
   }
 
   isMember({ disk, id }: SimProcess): boolean {
-    const membership = this.#options.membership();
+    const membership = this.#options.configurations().at(-1);
     return membership !== undefined && memberOf(membership, id, disk.store ?? '') !== undefined;
   }
 

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import type { Member, Membership } from '../../paxos/membership.ts';
+import { SeededRandom } from '../seeded-random.ts';
+import type { SimProcess } from '../sim-process.ts';
+import type { Field } from './field.ts';
+import { MemberChanges } from './member-changes.ts';
+
+/** Whether replica 2 may end as retired after these sets of members, and if it stays in play. */
+function afterRetiring(...sets: number[][]): [boolean, boolean] {
+  const member = (id: number): Member => ({ id, addresses: {}, role: 'voter', store: `${id}` });
+  const configurations = sets.map((ids, i): Membership => {
+    return { group: 'g', number: i + 1, firstSlot: i + 1, members: ids.map(member), previous: [] };
+  });
+  const process = { id: 2, disk: { store: '2' } } as SimProcess;
+  const inPlay = [process];
+  const changes = new MemberChanges({
+    field: { random: new SeededRandom(1) } as Field,
+    inPlay,
+    all: [process],
+    configurations: () => configurations,
+    addressOf: member,
+    replaced: () => {},
+  });
+  return [changes.onRetires(process), inPlay.includes(process)];
+}
+
+test('who was removed may end, also if it was named again and has not heard of that', () => {
+  expect(afterRetiring([1, 2], [1])).toEqual([true, false]);
+  expect(afterRetiring([1, 2], [1], [1, 2])).toEqual([true, true]);
+  expect(afterRetiring([1], [1, 2], [1, 2, 3])).toEqual([false, true]);
+});
