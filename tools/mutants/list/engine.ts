@@ -87,6 +87,12 @@ const commands: readonly Mutant[] = [
         replace: '',
       },
       {
+        name: 'the first commands that wait speak for those of another leader',
+        rule: 'P9',
+        find: '(!this.#isMixed && isKept(first))',
+        replace: 'isKept(first)',
+      },
+      {
         name: 'room for commands is never given back',
         rule: 'S5',
         find: 'Atomics.add(this.#done, 0, bytes);',

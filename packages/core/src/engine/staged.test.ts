@@ -60,3 +60,13 @@ test('what is taken or dropped gives room again', () => {
   expect(credit.left).toBe(100);
   expect(staged.bytes).toBe(0);
 });
+
+test('the first segment does not speak for those of another ballot behind it', () => {
+  const { staged } = stage();
+  for (const round of [2, 3, 2]) staged.add(ballot(round), segment(round));
+  staged.requeueBelow(ballot(1));
+  expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2), segment(2)]);
+  for (const round of [1, 2, 3]) staged.add(ballot(round), segment(round));
+  staged.requeueBelow(ballot(2));
+  expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
+});

@@ -19,6 +19,8 @@ export class Staged implements CommandSource {
   readonly #done: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
+  /** Of several ballots. If not, the first speaks for all: without a quorum thousands wait. */
+  #isMixed = false;
   /** Segments that went to nobody. */
   dropped = 0;
 
@@ -32,6 +34,8 @@ export class Staged implements CommandSource {
   }
 
   add(ballot: Ballot, bytes: Uint8Array): void {
+    const [first] = this.#segments;
+    this.#isMixed = first !== undefined && (this.#isMixed || !sameBallot(first.ballot, ballot));
     this.#segments.push({ ballot, bytes });
     this.#bytes += bytes.length;
   }
@@ -62,9 +66,11 @@ export class Staged implements CommandSource {
   }
 
   #keep(isKept: (segment: StagedSegment) => boolean): void {
-    if (this.#segments.every(isKept)) return;
+    const [first] = this.#segments;
+    if (first === undefined || (!this.#isMixed && isKept(first))) return;
     const dropped = this.#segments.filter((segment) => !isKept(segment));
     this.#segments = this.#segments.filter(isKept);
+    this.#isMixed = isMixed(this.#segments);
     this.dropped += dropped.length;
     this.#gone(dropped);
   }
@@ -75,6 +81,9 @@ export class Staged implements CommandSource {
     Atomics.add(this.#done, 0, bytes);
   }
 }
+
+const isMixed = ([first, ...others]: readonly StagedSegment[]): boolean =>
+  first !== undefined && others.some(({ ballot }) => !sameBallot(ballot, first.ballot));
 
 const commandsOf = (segment: Uint8Array): number =>
   new DataView(segment.buffer, segment.byteOffset).getUint32(4, true);
