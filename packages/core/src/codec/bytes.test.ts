@@ -71,12 +71,21 @@ test('a copy of a Buffer is a copy', () => {
 });
 
 test('a copy is of the kind of the original, however long, and nothing else is copied', () => {
-  for (const length of [0, 4, 32, 33, 1_000]) {
+  for (const length of [0, 4, 32, 33, 1_000, 5_000]) {
     expect(copied(Buffer.alloc(length, 7))).toBeInstanceOf(Buffer);
     expect(copied(new Uint8Array(length).fill(7)).constructor).toBe(Uint8Array);
     expect([...copied(new Uint8Array(length).fill(7))]).toEqual(Array(length).fill(7));
   }
   for (const none of ['OK', 4, [1, 2]]) expect(() => copied(none as never)).toThrow(TypeError);
+});
+
+test('a long copy has its memory for itself, and no byte from beyond the end', () => {
+  const input = Uint8Array.from({ length: 9_000 }, (_, i) => i);
+  const wanted = input.slice(7, 8_000);
+  const copy = copied(input.subarray(0, 8_000), 7, 8_500);
+  input.fill(0);
+  expect(copy).toEqual(wanted);
+  expect(copy.buffer.byteLength).toBe(wanted.length);
 });
 
 test('safe integers survive as 64 bits, larger ones are refused', () => {

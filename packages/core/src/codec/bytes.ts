@@ -6,12 +6,17 @@ const two32 = 2 ** 32;
 
 /** Fewer bytes are copied here: to call somebody who does takes longer. */
 const bytesCopiedHereMax = 32;
+/** `slice` writes zeros first, the constructor does not: for more than this it is worth a view. */
+const bytesSlicedMax = 4_096;
 
 /**
  * A copy, also of a Buffer, whose own `slice` makes none (P12). Of the same kind as the original,
  * however long; TypeError for what has no bytes.
  */
 export function copied(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
+  if (end - start > bytesSlicedMax && bytes.constructor === Uint8Array) {
+    return new Uint8Array(bytes.subarray(start, end));
+  }
   if (end - start > bytesCopiedHereMax || bytes.constructor !== Uint8Array) {
     return Uint8Array.prototype.slice.call(bytes, start, end);
   }
