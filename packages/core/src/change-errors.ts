@@ -22,11 +22,14 @@ export class ChangeUnfinishedError extends RslError {
 /** This replica was removed, and the others have all that it had. */
 export class RetiredError extends RslError {
   override readonly name = 'RetiredError';
+  /** Number of the configuration that it was told of, and is not in. */
+  readonly configuration: number;
   /** Ids of the members that the group has now, as far as this replica knows. */
   readonly members: readonly number[];
   constructor(configuration: number, members: readonly number[]) {
     const left = `this replica is no member since configuration ${configuration}`;
     super('RSL_RETIRED', 'not-executed', `${left}; the members are ${members.join(', ')}`);
+    this.configuration = configuration;
     this.members = members;
   }
 }

@@ -1,3 +1,4 @@
+import type { RetiredError } from '../change-errors.ts';
 import { defaultTimings, type Timings } from '../limits.ts';
 import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { PeerAddress } from '../ports/transport.ts';
@@ -305,7 +306,7 @@ export class Simulation {
     const { code } = error as { readonly code?: string };
     this.#trace.note(`stopped ${process.id} ${code} ${this.world.nowMs}`);
     if (code === 'RSL_OLD_COPY') this.#onRenewed(process);
-    if (code === 'RSL_RETIRED' && this.#changes.onRetires(process)) return;
+    if (code === 'RSL_RETIRED' && this.#changes.onRetires(process, error as RetiredError)) return;
     if ([...process.excuses].some((excuse) => excuse === code)) return;
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';

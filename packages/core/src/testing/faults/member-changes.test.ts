@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
+import { RetiredError } from '../../change-errors.ts';
 import type { Member, Membership } from '../../paxos/membership.ts';
 import { SeededRandom } from '../seeded-random.ts';
 import type { SimProcess } from '../sim-process.ts';
 import type { Field } from './field.ts';
 import { MemberChanges } from './member-changes.ts';
 
-/** Whether replica 2 may end as retired after these sets of members, and if it stays in play. */
-function afterRetiring(...sets: number[][]): [boolean, boolean] {
+/** Whether replica 2 may end for the `named` one of these sets, and if it stays in play. */
+function afterRetiring(named: number, ...sets: number[][]): [boolean, boolean] {
   const member = (id: number): Member => ({ id, addresses: {}, role: 'voter', store: `${id}` });
   const configurations = sets.map((ids, i): Membership => {
     return { group: 'g', number: i + 1, firstSlot: i + 1, members: ids.map(member), previous: [] };
@@ -21,11 +22,17 @@ function afterRetiring(...sets: number[][]): [boolean, boolean] {
     addressOf: member,
     replaced: () => {},
   });
-  return [changes.onRetires(process), inPlay.includes(process)];
+  return [changes.onRetires(process, new RetiredError(named, [])), inPlay.includes(process)];
 }
 
 test('who was removed may end, also if it was named again and has not heard of that', () => {
-  expect(afterRetiring([1, 2], [1])).toEqual([true, false]);
-  expect(afterRetiring([1, 2], [1], [1, 2])).toEqual([true, true]);
-  expect(afterRetiring([1], [1, 2], [1, 2, 3])).toEqual([false, true]);
+  expect(afterRetiring(2, [1, 2], [1])).toEqual([true, false]);
+  expect(afterRetiring(2, [1, 2], [1], [1, 2])).toEqual([true, true]);
+});
+
+test('nobody may end for a configuration that has it, came before it, or never was', () => {
+  expect(afterRetiring(3, [1, 2], [1], [1, 2])).toEqual([false, true]);
+  expect(afterRetiring(1, [1, 2], [1])).toEqual([false, true]);
+  expect(afterRetiring(1, [1], [1, 2], [1, 2, 3])).toEqual([false, true]);
+  expect(afterRetiring(3, [1, 2], [1])).toEqual([false, true]);
 });

@@ -1,3 +1,4 @@
+import type { RetiredError } from '../../change-errors.ts';
 import {
   type Member,
   type Membership,
@@ -85,18 +86,19 @@ export class MemberChanges {
   }
 
   /**
-   * It ends by itself; false if it was never removed. One that was named again, and has not heard
-   * of that in time, is started again as any member is.
+   * It ends by itself; false unless the configuration that its error names is without it. One
+   * that was named again, and has not heard of that in time, is started again as any member is.
    */
-  onRetires(process: SimProcess): boolean {
-    if (!this.isMember(process)) {
-      this.#retire(process);
-      return true;
-    }
+  onRetires(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
+    const isIn = (each: Membership): boolean => memberOf(each, id, disk.store ?? '') !== undefined;
     const all = this.#options.configurations();
-    const isIn = all.map((each) => memberOf(each, id, disk.store ?? '') !== undefined);
-    return isIn.includes(false, isIn.indexOf(true));
+    const named = all.find(({ number }) => number === configuration);
+    if (named === undefined || isIn(named)) return false;
+    if (this.isMember(process))
+      return all.some((each) => each.number < configuration && isIn(each));
+    this.#retire(process);
+    return true;
   }
 
   /** It was removed, and has ended: it may come back, with its store or another. */
