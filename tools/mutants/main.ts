@@ -44,9 +44,11 @@ const ofChanges = [
   'membership by id only',
   'a store that is not named promises',
 ];
-const bySimulator = mutants
-  .filter(({ name }) => ofChanges.includes(name))
-  .map((mutant) => ({ ...mutant, killers: [memberSeeds] }));
+const bySimulator = ofChanges.map((name) => {
+  const mutant = mutants.find((each) => each.name === name);
+  if (mutant === undefined) throw new Error(`no mutant is named '${name}' any more`);
+  return { ...mutant, killers: [memberSeeds] };
+});
 const chosen = (simulated ? bySimulator : mutants)
   .filter((_, i) => i % share === today % share)
   .filter(
