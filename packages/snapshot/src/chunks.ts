@@ -37,7 +37,7 @@ async function deflated(content: Uint8Array): Promise<Uint8Array> {
 
 /**
  * Verified content of chunk `number`, of so many bytes in all; undefined if what is there is no
- * such chunk. It may lie in `memory`.
+ * such chunk. It may lie in `memory`, if that has the content's length; else it is nobody else's.
  */
 export async function readChunk(
   file: OpenFile,
@@ -45,19 +45,26 @@ export async function readChunk(
   { bytes, number }: { readonly number: number; readonly bytes: number },
   memory?: Uint8Array,
 ): Promise<Uint8Array | undefined> {
-  const room = places.lengthOf(number, bytes);
-  const stored = decodeChunk(number, await file.read(places.startOf(number), room, memory));
-  const contentBytes = room - chunkPrefixBytes;
+  const contentBytes = places.lengthOf(number, bytes) - chunkPrefixBytes;
+  const prefix = new Uint8Array(chunkPrefixBytes);
+  const room = memory?.length === contentBytes ? memory : unwritten(contentBytes);
+  const restBytes = (await file.read([prefix, room], places.startOf(number))) - chunkPrefixBytes;
+  const stored = decodeChunk(number, prefix, room.subarray(0, Math.max(0, restBytes)));
   if (stored === undefined || stored.length === contentBytes) return stored;
   return places.compression === 'deflate' ? inflated(stored, contentBytes) : undefined;
 }
+
+/** Not zeros: nobody gets it unless all is written over. No Buffer: its `slice` makes no copy. */
+const unwritten = (bytes: number): Uint8Array =>
+  new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 
 async function inflated(stored: Uint8Array, bytes: number): Promise<Uint8Array | undefined> {
   try {
     const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
-    // No Buffer: its `slice` makes no copy.
-    return new Uint8Array(content.buffer, content.byteOffset, bytes);
+    // No Buffer, whose `slice` makes no copy; and no part of zlib's larger one.
+    const isAlone = content.buffer.byteLength === bytes;
+    return isAlone ? new Uint8Array(content.buffer) : new Uint8Array(content);
   } catch {
     return undefined;
   }

@@ -9,11 +9,8 @@ import { type DirectoryLock, lockDirectory } from '@rsl/directory-lock';
 export interface OpenFile {
   /** All of the parts, one after the other, from `position` on. */
   write(parts: readonly Uint8Array[], position: number): Promise<void>;
-  /**
-   * At most `bytesMax` bytes, fewer only at the end of the file. In `memory`, if that is given and
-   * the file wants it.
-   */
-  read(position: number, bytesMax: number, memory?: Uint8Array): Promise<Uint8Array>;
+  /** Fills the parts from `position` on, and says how many bytes: fewer only at the file's end. */
+  read(parts: readonly Uint8Array[], position: number): Promise<number>;
   length(): Promise<number>;
   /** How many names it has. */
   links(): Promise<number>;
@@ -37,6 +34,16 @@ export interface Files {
   makeDirectory(directory: string): Promise<void>;
   /** Until it is released nobody else gets it, in no process: RSL_STORAGE_LOCKED (S7). */
   lock(directory: string): Promise<DirectoryLock>;
+}
+
+/** At most `bytesMax` bytes, fewer only at the end of the file. */
+export async function bytesAt(
+  file: OpenFile,
+  position: number,
+  bytesMax: number,
+): Promise<Uint8Array> {
+  const bytes = new Uint8Array(bytesMax);
+  return bytes.subarray(0, await file.read([bytes], position));
 }
 
 const flags = { create: 'wx+', write: 'r+', read: 'r' } as const;
@@ -100,15 +107,14 @@ class SystemFile implements OpenFile {
     }
   }
 
-  async read(position: number, bytesMax: number, memory?: Uint8Array): Promise<Uint8Array> {
-    const bytes = memory ?? new Uint8Array(bytesMax);
+  async read(parts: readonly Uint8Array[], position: number): Promise<number> {
     let done = 0;
-    while (done < bytesMax) {
-      const { bytesRead } = await this.#handle.read(bytes, done, bytesMax - done, position + done);
+    for (let left = behind(parts, 0); left.length > 0; left = behind(parts, done)) {
+      const { bytesRead } = await this.#handle.readv(left, position + done);
       if (bytesRead === 0) break;
       done += bytesRead;
     }
-    return bytes.subarray(0, done);
+    return done;
   }
 
   async length(): Promise<number> {
@@ -130,6 +136,17 @@ class SystemFile implements OpenFile {
   close(): Promise<void> {
     return this.#handle.close();
   }
+}
+
+/** What is left of the parts behind their first so many bytes. */
+export function behind(parts: readonly Uint8Array[], bytes: number): Uint8Array[] {
+  const left: Uint8Array[] = [];
+  let skipped = bytes;
+  for (const part of parts) {
+    if (skipped < part.length) left.push(skipped === 0 ? part : part.subarray(skipped));
+    skipped = Math.max(0, skipped - part.length);
+  }
+  return left;
 }
 
 const eio = { code: 'EIO' };

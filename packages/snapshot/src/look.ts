@@ -1,5 +1,5 @@
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import type { OpenFile } from './files.ts';
+import { bytesAt, type OpenFile } from './files.ts';
 import {
   decodeEnd,
   decodeHeader,
@@ -41,7 +41,7 @@ export async function look(file: OpenFile): Promise<Found | Unbelievable> {
   }
   const fileBytes = await file.length();
   const endAt = Math.max(bytes.length, fileBytes - endBytes);
-  const end = decodeEnd(bytes, await file.read(endAt, endBytes));
+  const end = decodeEnd(bytes, await bytesAt(file, endAt, endBytes));
   if (end === undefined)
     return { header, offset: endAt, problem: 'this is no end that fits the header' };
   const places = new Places(bytes.length, header);
@@ -65,6 +65,6 @@ export async function lookAtHeader(
 
 /** None if it does not begin like one. */
 async function headerBytes(file: OpenFile): Promise<Uint8Array> {
-  const length = headerLength(await file.read(0, prefixBytes));
-  return length === undefined ? new Uint8Array(0) : file.read(0, length);
+  const length = headerLength(await bytesAt(file, 0, prefixBytes));
+  return length === undefined ? new Uint8Array(0) : bytesAt(file, 0, length);
 }

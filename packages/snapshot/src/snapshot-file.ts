@@ -129,12 +129,15 @@ export function encodeChunkPrefix(number: number, stored: Uint8Array): Uint8Arra
   return prefix;
 }
 
-/** What is stored of chunk `number`, prefix in front; undefined unless whole and of this place. */
-export function decodeChunk(number: number, chunk: Uint8Array): Uint8Array | undefined {
-  if (chunk.length <= chunkPrefixBytes) return undefined;
-  const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
+/** What is stored of chunk `number`, if whole and of this place. `rest` follows the prefix. */
+export function decodeChunk(
+  number: number,
+  prefix: Uint8Array,
+  rest: Uint8Array,
+): Uint8Array | undefined {
+  const bytes = Buffer.from(prefix.buffer, prefix.byteOffset, chunkPrefixBytes);
   const length = bytes.readUInt32LE(0);
-  const stored = chunk.subarray(chunkPrefixBytes, chunkPrefixBytes + length);
+  const stored = rest.subarray(0, length);
   if (length === 0 || stored.length !== length) return undefined;
   return bytes.readUInt32LE(4) === chunkChecksum(number, stored) ? stored : undefined;
 }

@@ -4,7 +4,7 @@ import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
 import { ensures, requires } from '@rsl/contracts';
 import { readChunk, writeChunks } from './chunks.ts';
 import { onMedium } from './failures.ts';
-import type { Files, OpenFile } from './files.ts';
+import { bytesAt, type Files, type OpenFile } from './files.ts';
 import {
   chunkPrefixBytes,
   encodeChunkPrefix,
@@ -173,29 +173,37 @@ export class FileSnapshotWriter implements SnapshotWriter {
   async #open(leftBehind: boolean): Promise<void> {
     const { file, files } = this.#draft;
     this.#file = await files.open(file, leftBehind ? 'write' : 'create');
-    if (leftBehind && (await this.#goOn(this.#file))) return;
+    if (leftBehind) await this.#goOn(this.#file);
     await this.#file.write([this.#headerBytes], 0);
+    if (this.#chunks > 0) await this.#sync();
   }
 
-  /** Takes in every whole chunk that is there; what comes behind the last one is cut off. */
-  async #goOn(file: OpenFile): Promise<boolean> {
+  /**
+   * Takes in every whole chunk that is there; what comes behind the last one is cut off. The last
+   * two steps are written again: whoever was killed may not have heard that their sync had failed.
+   * They are read as they were written then, and no later sync brings them to the medium (S4).
+   */
+  async #goOn(file: OpenFile): Promise<void> {
     const { wanted } = this.#draft;
-    const header = await file.read(0, this.#headerBytes.length);
-    if (Buffer.compare(header, this.#headerBytes) !== 0) {
-      await file.cut(0);
-      return false;
-    }
+    const header = await bytesAt(file, 0, this.#headerBytes.length);
+    if (Buffer.compare(header, this.#headerBytes) !== 0) return file.cut(0);
+    const durableBytes = (await file.length()) - 2 * (stepBytes.copy + this.#run.length);
     const full = this.#places.chunkOf(wanted?.bytes ?? 0);
     while (this.#chunks < full) {
       const which = { number: this.#chunks, bytes: Infinity };
       const content = await readChunk(file, this.#places, which);
       if (content === undefined) break;
+      if (this.#places.startOf(this.#chunks + 1) > durableBytes) await this.#writeAgain(content);
       this.#hash.update(content);
       this.#chunks += 1;
     }
     this.#runFirst = this.#chunks;
     await file.cut(this.#places.startOf(this.#chunks));
-    return true;
+  }
+
+  #writeAgain(content: Uint8Array): Promise<void> {
+    const chunk = Buffer.concat([encodeChunkPrefix(this.#chunks, content), content]);
+    return writeChunks(this.#opened, this.#places, this.#chunks, chunk);
   }
 
   #newRun(): Buffer {

@@ -142,3 +142,49 @@ test('a snapshot that cannot be begun leaves no open file, and no draft', async 
   expect(await medium.list('/data')).toEqual([]);
   await store.close();
 });
+
+/** Its first sync fails. As on Linux, what that lost is read as before, and no sync brings it. */
+function losing() {
+  const medium = new PlayedMedium();
+  const { open } = medium;
+  const pageBytes = 4_096;
+  const [dirty, lost] = [new Set<number>(), new Set<number>()];
+  let syncs = 0;
+  medium.open = async (file, how) => {
+    const opened = await open(file, how);
+    const write: OpenFile['write'] = (parts, position) => {
+      const end = parts.reduce((sum, { length }) => sum + length, position);
+      for (let page = Math.floor(position / pageBytes); page * pageBytes < end; page += 1) {
+        dirty.add(page);
+        lost.delete(page);
+      }
+      return opened.write(parts, position);
+    };
+    const sync = async (): Promise<void> => {
+      syncs += 1;
+      if (syncs === 1) for (const page of dirty) lost.add(page);
+      dirty.clear();
+      if (syncs === 1) throw failure('EIO');
+    };
+    return { ...opened, write, sync };
+  };
+  return { medium, lost };
+}
+
+test('the copy of a killed process is gone on with, whatever its last sync lost (S4)', async () => {
+  const { lost, medium } = losing();
+  const meta = metaFor(7, 10 * MiB);
+  const content = bytesOf(meta.bytes);
+  const killed = await (await openOn(medium, '/data')).copy(meta);
+  await killed.write(content.subarray(0, 9 * MiB));
+  await setImmediate();
+  expect(lost.size).toBeGreaterThan(2_000);
+
+  const store = await openOn(medium, '/data');
+  const writer = await store.copy(meta);
+  expect(writer.bytes).toBe(9 * MiB);
+  await writer.write(content.subarray(writer.bytes));
+  await writer.commit();
+  expect(lost.size).toBe(0);
+  await store.close();
+});

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { DigestMachine, MemoryShelf, memorySnapshots } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { inspectSnapshots } from '../src/inspect/index.ts';
-import { systemFiles } from '../src/files.ts';
+import { bytesAt, systemFiles } from '../src/files.ts';
 import { aboutOf, bytesOf } from './content.ts';
 import { membershipOf, Stage } from './keeper-stage.ts';
 import { PlayedMedium } from './played-medium.ts';
@@ -40,7 +40,7 @@ test('inspection says of them what they are', async () => {
   const store = await openOn(systemFiles, directory);
   const meta = await (await store.create(aboutOf(7))).commit();
   const file = await systemFiles.open(store.where(meta), 'write');
-  const header = await file.read(0, 4_096);
+  const header = await bytesAt(file, 0, 4_096);
   asOfVersion3(header);
   await file.write([header], 0);
   await file.close();

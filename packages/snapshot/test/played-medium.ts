@@ -121,7 +121,15 @@ export class PlayedMedium implements Files {
         }
         this.onCall('write');
       },
-      read: async (position, bytesMax) => content.bytes.slice(position, position + bytesMax),
+      read: async (parts, position) => {
+        let done = 0;
+        for (const part of parts) {
+          const bytes = content.bytes.subarray(position + done, position + done + part.length);
+          part.set(bytes);
+          done += bytes.length;
+        }
+        return done;
+      },
       length: async () => content.bytes.length,
       links: async () => [...this.#names.values()].filter((named) => named === content).length,
       cut: async (length) => {

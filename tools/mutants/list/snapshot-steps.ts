@@ -20,6 +20,12 @@ const writer = inFile(
       replace: '',
     },
     {
+      name: 'a copy is gone on with from what a failed sync has left in the cache',
+      rule: 'S4',
+      find: ' await this.#writeAgain(content);',
+      replace: ' void 0;',
+    },
+    {
       name: 'a snapshot that is synced in steps forgets that one has failed',
       rule: 'S4',
       find: 'await this.#syncing;\n      this.#unsyncedBytes',
@@ -60,5 +66,24 @@ const links = inFile(
   ],
 );
 
+const reader = inFile(
+  'packages/snapshot/src/snapshot-reader.ts',
+  ['packages/snapshot/test/reader.test.ts'],
+  [
+    {
+      name: 'a chunk that was read ahead is given for another one',
+      rule: 'S6',
+      find: 'if (!isNext) await this.#rested();',
+      replace: '',
+    },
+    {
+      name: 'a chunk that was given away is read into again',
+      rule: 'P12',
+      find: 'this.#content = undefined;\n    return content;',
+      replace: 'return content;',
+    },
+  ],
+);
+
 /** What goes on beside a writer or a reader of snapshots takes nothing from them. */
-export const snapshotStepsMutants: readonly Mutant[] = [...writer, ...store, ...links];
+export const snapshotStepsMutants: readonly Mutant[] = [...writer, ...reader, ...store, ...links];

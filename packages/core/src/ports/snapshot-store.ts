@@ -87,7 +87,10 @@ export interface SnapshotWriter {
   leave(): Promise<void>;
 }
 
-/** An open snapshot, which stays readable whatever is discarded, until it is closed. */
+/**
+ * An open snapshot, which stays readable whatever is discarded, until it is closed. A replica makes
+ * one call at a time.
+ */
 export interface SnapshotReader {
   readonly meta: SnapshotMeta;
   /**
