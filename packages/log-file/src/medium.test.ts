@@ -25,6 +25,7 @@ test('a file that is not written to any more may go while it is looked for', asy
     directory,
     clock: testClock,
     written: () => files.shift() ?? { file: current, inode: fs.statSync(current).ino },
+    drafts: () => [],
     answered: () => (answers += 1),
     vanished: (cause) => problems.push(cause),
   });

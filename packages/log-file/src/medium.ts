@@ -17,6 +17,8 @@ export interface MediumOptions {
   readonly clock: Clock;
   /** Which file is written to now. */
   written(this: void): WrittenFile;
+  /** Files that are being made: all of one is `taken` when it is whole, and nothing before. */
+  drafts(this: void): readonly string[];
   /** After each answer. */
   answered(this: void): void;
   /** What is written would be found by nobody. */
@@ -65,10 +67,15 @@ export class Medium {
   async #ask(): Promise<void> {
     const takenBytes = this.#takenBytes;
     try {
+      const drafts = this.#options.drafts();
+      // First, as they grow: so it is never more than what the answer lacks for them.
+      const draftBytes = drafts.length === 0 ? 0 : await allocatedBytesOf(drafts);
       const freeBytes = freeOf(await fs.promises.statfs(this.#options.directory));
+      // One that has failed meanwhile was removed.
+      const areThere = drafts.every((draft) => this.#options.drafts().includes(draft));
       // What was allocated while the question was under way is in the answer, or is not.
       if (this.#takenBytes === takenBytes) {
-        this.#freeBytes = freeBytes;
+        this.#freeBytes = freeBytes + (areThere ? draftBytes : 0);
         this.#takenBytes = 0;
       }
     } catch {
@@ -95,6 +102,12 @@ export class Medium {
   close(): void {
     this.#closed = true;
   }
+}
+
+/** Nothing for one that is not there. */
+async function allocatedBytesOf(files: readonly string[]): Promise<number> {
+  const all = await Promise.all(files.map((file) => fs.promises.stat(file).catch(() => undefined)));
+  return all.reduce((sum, one) => sum + Math.min(512 * (one?.blocks ?? 0), one?.size ?? 0), 0);
 }
 
 /** Some file systems do not say. */

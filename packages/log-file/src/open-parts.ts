@@ -107,6 +107,7 @@ function joined<S extends Catalog>(
     directory,
     clock,
     written: () => sync.written,
+    drafts: () => pool.drafts,
     answered: () => sync.roomFound(),
     vanished: (cause) => sync.fail(vanished(sync.written.file, cause)),
   });
@@ -123,7 +124,7 @@ function joined<S extends Catalog>(
     segmentsBytes: () => state.bytesUsed,
     taken: (bytes: number) => medium.taken(bytes),
   };
-  const pool = new SegmentPool(poolOptions, writer);
+  const pool: SegmentPool = new SegmentPool(poolOptions, writer);
   const moved = (isOtherFile: boolean) => {
     if (isOtherFile) medium.ask();
     else medium.look();

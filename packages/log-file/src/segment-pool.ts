@@ -37,6 +37,7 @@ export class SegmentPool {
   readonly #options: PoolOptions;
   readonly #writer: Writer;
   readonly #spares: string[];
+  readonly #drafts = new Set<string>();
   #nextFile: number;
   #preparing = false;
   #preparingBytes = 0;
@@ -55,6 +56,11 @@ export class SegmentPool {
 
   get bytesUsed(): number {
     return this.#spares.length * this.#options.segmentBytes;
+  }
+
+  /** Files that are being made. */
+  get drafts(): readonly string[] {
+    return [...this.#drafts];
   }
 
   get ready(): boolean {
@@ -137,8 +143,10 @@ export class SegmentPool {
     const file = spareFile(this.#options.directory, n);
     const draft = draftFile(this.#options.directory, n);
     this.#preparingBytes += bytes;
+    this.#drafts.add(draft);
     this.#writer.run({ kind: 'prepare', draft, file, bytes }, (error) => {
       this.#preparingBytes -= bytes;
+      this.#drafts.delete(draft);
       if (error === undefined) this.#options.taken(bytes);
       prepared(error, error === undefined ? file : undefined);
     });
