@@ -90,6 +90,7 @@ export class FileSnapshotReader implements SnapshotReader {
     const isNext = number === this.#number + 1;
     this.#spare = this.#content;
     this.#content = undefined;
+    // Should this one fail, none is the next.
     this.#number = NaN;
     // One that has failed leaves those behind it: they are of no use to whoever comes next.
     if (!isNext) await this.#rested();
