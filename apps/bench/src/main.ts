@@ -4,6 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { answer, partWord } from './parts/part.ts';
 import type { CompareSettings } from './compare/compare.ts';
 import { printComparison } from './compare/print.ts';
+import { printExplanation } from './microscope/print.ts';
+import { spansOf } from './microscope/spans.ts';
 import { print } from './print.ts';
 import { type ExplainOutput, type Output, program } from './program.ts';
 import type { RunSettings } from './run.ts';
@@ -41,16 +43,17 @@ async function measure(settings: RunSettings, output: Output): Promise<void> {
 }
 
 async function explain(
-  { directory, workload }: RunSettings,
-  { json, trace }: ExplainOutput,
+  settings: RunSettings,
+  { costPairs, json, trace }: ExplainOutput,
 ): Promise<void> {
   const { watch } = await import('./run.ts');
-  const { explained, traceOf } = await import('./microscope/explain.ts');
-  const spans = await watch(workload, directory);
-  const rows = spans.map(explained);
-  console.table(rows);
-  if (trace !== undefined) writeFileSync(trace, traceOf(spans));
-  if (json) console.log(JSON.stringify(rows));
+  const { explanationOf, traceOf } = await import('./microscope/explain.ts');
+  const { cost, watched } = await watch(settings, costPairs);
+  const explanation = explanationOf(watched, cost);
+  printExplanation(explanation);
+  if (trace !== undefined)
+    writeFileSync(trace, traceOf(spansOf(watched.replicas, watched.clients)));
+  if (json) console.log(JSON.stringify(explanation));
 }
 
 async function compareWith(settings: CompareSettings, isJson: boolean): Promise<void> {

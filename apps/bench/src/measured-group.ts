@@ -3,9 +3,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaMetrics } from '@rsl/core';
+import { Clients } from './clients.ts';
 import { freePorts } from './free-ports.ts';
-import type { ClientAnswers } from './parts/client.ts';
-import { type Span, spansOf } from './microscope/explain.ts';
+import { turnMs } from './microscope/cost.ts';
+import type { Watched } from './microscope/explain.ts';
+import type { Marked } from './microscope/marks.ts';
+import type { ClientView } from './microscope/spans.ts';
 import { Part } from './parts/part.ts';
 import type { ReplicaMoment } from './parts/measured-replica.ts';
 import type { ReplicaAnswers } from './parts/replica.ts';
@@ -23,17 +26,18 @@ export interface GroupSeen extends Seen {
   readonly leader: ReplicaMetrics | undefined;
 }
 
-/** A group of replicas, each in a process or all in one, and its clients in one more. */
+/** A group of replicas, each in a process or all in one, and its clients in others. */
 export class MeasuredGroup {
   readonly #workload: Workload;
   /** In the order of their replicas. */
   readonly #processes: readonly Part<ReplicaAnswers>[];
-  readonly #client = new Part<ClientAnswers>('client');
+  readonly #clients: Clients;
 
   constructor(workload: Workload) {
     this.#workload = workload;
     const length = workload.processes === 'one' ? 1 : workload.replicas;
     this.#processes = Array.from({ length }, () => new Part('replica'));
+    this.#clients = new Clients(workload);
   }
 
   /** Resolves once commands are on their way. */
@@ -55,14 +59,14 @@ export class MeasuredGroup {
       addresses: { [workload.transport]: address, client: clients[i] ?? '' },
     }));
     await this.#processes[0]?.ask('bootstrap', members);
-    await this.#client.ask('open', { addresses: clients, workload });
+    await this.#clients.open(clients);
   }
 
   async measure(): Promise<GroupSeen> {
     await this.#each((process) => process.ask('mark'));
-    await this.#client.ask('begin');
+    await this.#clients.begin();
     await sleep(this.#workload.measureMs);
-    const seen = await this.#client.ask('seen');
+    const seen = await this.#clients.seen();
     const cores = await this.#each((process) => process.ask('cores'));
     const memory = await this.#each((process) => process.ask('memory'));
     const leaderAt = await this.#leaderAt();
@@ -75,38 +79,51 @@ export class MeasuredGroup {
   }
 
   /** One more measurement: what happened to each slot, and to some commands. */
-  async watch(): Promise<Span[]> {
-    await Promise.all([this.#client.ask('watch'), this.#each((process) => process.ask('watch'))]);
+  async watch(): Promise<Watched> {
+    await this.#each((process) => process.ask('mark'));
+    await this.#beginWatching();
     await sleep(this.#workload.measureMs);
-    const commands = await this.#client.ask('watched');
-    const seen = (await this.#each((process) => process.ask('watched'))).flat();
+    const metrics = (await this.#each((process) => process.ask('metrics'))).flat();
+    const [clients, marked] = await this.#endWatching();
     const leaderAt = await this.#leaderAt();
-    const views = seen.map((one, i) => ({ ...one, id: i + 1, leads: i === leaderAt }));
-    return spansOf(views, commands);
+    const replicas = marked.flat().map((one, i) => {
+      return { ...one, id: i + 1, leads: i === leaderAt, metrics: metrics[i] as ReplicaMetrics };
+    });
+    return { replicas, clients };
+  }
+
+  /** Commands a second for a moment, while it is looked at or not. */
+  async turn(isWatched: boolean): Promise<number> {
+    if (isWatched) await this.#beginWatching();
+    await this.#clients.perSecond();
+    await sleep(turnMs);
+    const perSecond = await this.#clients.perSecond();
+    if (isWatched) await this.#endWatching();
+    return perSecond;
   }
 
   /** One more measurement, which counts for nothing, with a profile of each process. */
   async profile(directory: string): Promise<void> {
     mkdirSync(directory, { recursive: true });
-    const parts = [this.#client, ...this.#processes];
     const leaderAt = await this.#leaderAt();
-    const names = this.#processes.map((_, i) => {
-      if (this.#workload.processes === 'one') return 'replicas';
-      return i === leaderAt ? 'leader' : `follower-${i + 1}`;
-    });
-    await Promise.all(parts.map((part) => part.ask('beginProfile')));
+    const fileOf = (i: number): string => {
+      const own = i === leaderAt ? 'leader' : `follower-${i + 1}`;
+      return join(directory, `${this.#workload.processes === 'one' ? 'replicas' : own}.cpuprofile`);
+    };
+    await Promise.all([
+      this.#clients.beginProfile(),
+      this.#each((process) => process.ask('beginProfile')),
+    ]);
     await sleep(this.#workload.measureMs);
-    await Promise.all(
-      parts.map((part, i) => {
-        const name = ['client', ...names][i] ?? '';
-        return part.ask('endProfile', join(directory, `${name}.cpuprofile`));
-      }),
-    );
+    await Promise.all([
+      this.#clients.endProfile(directory),
+      this.#each((process, i) => process.ask('endProfile', fileOf(i))),
+    ]);
   }
 
   /** Ends the load, and makes sure that all replicas are in the same state. */
   async end(): Promise<void> {
-    await this.#client.end();
+    await this.#clients.kill();
     try {
       const untilMs = performance.now() + settledMsMax;
       for (;;) {
@@ -123,7 +140,15 @@ export class MeasuredGroup {
   }
 
   async kill(): Promise<void> {
-    await Promise.all([this.#client, ...this.#processes].map((part) => part.end()));
+    await Promise.all([this.#clients.kill(), this.#each((process) => process.end())]);
+  }
+
+  async #beginWatching(): Promise<void> {
+    await Promise.all([this.#clients.watch(), this.#each((process) => process.ask('watch'))]);
+  }
+
+  #endWatching(): Promise<[ClientView, (readonly Marked[])[]]> {
+    return Promise.all([this.#clients.watched(), this.#each((process) => process.ask('watched'))]);
   }
 
   async #moments(): Promise<ReplicaMoment[]> {
@@ -139,7 +164,7 @@ export class MeasuredGroup {
     );
   }
 
-  #each<T>(ask: (process: Part<ReplicaAnswers>) => Promise<T>): Promise<T[]> {
+  #each<T>(ask: (process: Part<ReplicaAnswers>, i: number) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#processes.map(ask));
   }
 }

@@ -1,12 +1,12 @@
 import type { Distribution, ReplicaMetrics } from '@rsl/core';
-import type { Summary } from './summary.ts';
+import type { Run, Summary } from './summary.ts';
 
 /** For people: the runs, the yardstick, and what they come to. */
 export function print(summary: Summary): void {
   const { commandsPerSecond, errors, firstError, leader, runs, yardstick } = summary;
   const { p50Us, p99Us } = summary;
   console.table({
-    ...Object.fromEntries(runs.map((one, i) => [`run ${i + 1}`, { ...one, tenths: undefined }])),
+    ...Object.fromEntries(runs.map((one, i) => [`run ${i + 1}`, withoutTenths(one)])),
     ...Object.fromEntries(
       yardstick.map((one, i) => [`yardstick ${i === 0 ? 'before' : 'after'}`, one]),
     ),
@@ -18,6 +18,10 @@ export function print(summary: Summary): void {
   else console.log(`${summary.yardstickRatio} of what the bare pipeline does`);
   if (firstError !== undefined) console.log(`the first error: ${firstError}`);
 }
+
+/** They are too many for a table. */
+const withoutTenths = (run: Run): object =>
+  Object.fromEntries(Object.entries(run).filter(([name]) => name !== 'tenths'));
 
 /** Where time goes at the leader, and how large its batches are. */
 function stagesOf(leader: ReplicaMetrics): Record<string, unknown> {

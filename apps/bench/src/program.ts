@@ -21,6 +21,7 @@ interface Given {
   readonly rdmaAddress?: string;
   readonly group?: readonly string[];
   readonly groupName: string;
+  readonly clients: number;
   readonly sessions?: number;
   readonly warmUp: number;
   readonly seconds: number;
@@ -48,6 +49,8 @@ export interface Output {
 export interface ExplainOutput {
   readonly json: boolean;
   readonly trace: string | undefined;
+  /** So many turns with and without looking, to see what it costs. */
+  readonly costPairs: number | undefined;
 }
 
 export interface Actions {
@@ -79,11 +82,16 @@ export function program({ compare, explain, run }: Actions): Command {
   withWorkload(bench.command('explain'))
     .description('Says where the time of a command goes.')
     .option('--trace <file>', 'where events are put, for chrome://tracing')
-    .action((given: Given & { trace?: string }, command: Command) => {
+    .option('--cost <pairs>', 'of short turns with and without looking', integer(2, 10_000))
+    .action((given: Given & { trace?: string; cost?: number }, command: Command) => {
       if (given.group !== undefined) command.error('error: --group: only own replicas are seen');
       if (given.isolation === 'thread') command.error('error: --isolation: only inline is seen');
-      const { json = false, trace } = given;
-      return explain(settingsOf(given, command), { json, trace });
+      if (given.reads !== undefined) command.error('error: --reads: only commands are followed');
+      if (given.cost !== undefined && given.rate !== undefined) {
+        command.error('error: --cost: not with --rate, where as many are done either way');
+      }
+      const { cost: costPairs, json = false, trace } = given;
+      return explain(settingsOf(given, command), { costPairs, json, trace });
     });
   withWorkload(bench.command('compare'))
     .description('Measures a group and another program in turn.')
@@ -146,7 +154,8 @@ function withWorkload(command: Command): Command {
         .conflicts(ownGroupOnly),
     )
     .option('--group-name <name>', 'of that group', 'default')
-    .option('--sessions <n>', 'of the client process, each with a connection', integer(1, 256))
+    .option('--clients <n>', 'processes that share the load', integer(1, 64), 1)
+    .option('--sessions <n>', 'of each of them, each with a connection', integer(1, 256))
     .option('--warm-up <seconds>', 'before anything counts', integer(0, 3_600), 10)
     .option('--seconds <n>', 'of one run', integer(1, 86_400), 3)
     .option('--directory <path>', 'where logs are made, and removed again')
@@ -170,7 +179,7 @@ const ownGroupOnly = [
 /** What no client would take is said before anything starts. */
 function settingsOf(given: Given, command: Command): RunSettings {
   const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = given;
-  const { runs = 1 } = given;
+  const { clients, runs = 1 } = given;
   const server = serverOf(given, runs);
   const replicas = server?.addresses.length ?? Number(given.replicas);
   // Where every replica may be asked, each is.
@@ -187,7 +196,8 @@ function settingsOf(given: Given, command: Command): RunSettings {
     transport: given.transport,
     host: given.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
-    sessions: given.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight)),
+    clients,
+    sessions: given.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
     warmUpMs: 1_000 * given.warmUp,
     measureMs: 1_000 * given.seconds,
     ...(server === undefined ? {} : { server }),
@@ -223,18 +233,20 @@ function transportProblemOf({
 }
 
 function problemOf(workload: Workload): string | undefined {
-  const { inFlight, payloadBytes, perSecond, server, sessions } = workload;
+  const { clients, inFlight, payloadBytes, perSecond, server, sessions } = workload;
   if (server !== undefined && payloadBytes > serverValueBytesMax) {
     return `--payload: with --group ${serverValueBytesMax} at most`;
   }
+  if (clients > (perSecond ?? inFlight)) return '--clients: more than there are commands for';
   if (perSecond !== undefined) return undefined;
   const { sessionWindowMax } = sessionLimits;
   const { pendingBytesMax } = defaultClientLimits;
-  if (inFlight > sessions * sessionWindowMax) {
+  if (inFlight > clients * sessions * sessionWindowMax) {
     return `--sessions: each has ${sessionWindowMax} commands on their way at most`;
   }
-  if (inFlight * payloadBytes <= pendingBytesMax) return undefined;
-  return `--in-flight: with this --payload ${Math.floor(pendingBytesMax / payloadBytes)} at most`;
+  const inFlightMax = clients * Math.floor(pendingBytesMax / payloadBytes);
+  if (inFlight <= inFlightMax) return undefined;
+  return `--in-flight: with this --payload ${inFlightMax} at most`;
 }
 
 /** With its key and the command around it, it is one that a group takes. */

@@ -3,7 +3,8 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type GroupSeen, MeasuredGroup } from './measured-group.ts';
-import type { Span } from './microscope/explain.ts';
+import { type Cost, costOf } from './microscope/cost.ts';
+import type { Watched } from './microscope/explain.ts';
 import { RunningGroup } from './running-group.ts';
 import { type CurvePoint, figuresOf, type Summary, summaryOf } from './summary.ts';
 import { sessionsFor, type Workload } from './workload.ts';
@@ -44,16 +45,24 @@ async function tryOut(workload: Workload, folder: string): Promise<void> {
   }
 }
 
-/** Where time goes: a group of its own, looked at for as long as a measurement lasts. */
-export function watch(workload: Workload, directory: string | undefined): Promise<Span[]> {
+/**
+ * Where time goes: a group of its own, looked at for as long as a measurement lasts. Then, if
+ * `costPairs` are wanted, what looking costs.
+ */
+export function watch(
+  { directory, workload }: RunSettings,
+  costPairs: number | undefined,
+): Promise<{ readonly watched: Watched; readonly cost: Cost | undefined }> {
   return inFolder(directory, async (folder) => {
     const group = new MeasuredGroup({ ...workload, isWatched: true });
     try {
       await group.start(folder);
       await sleep(workload.warmUpMs);
-      const spans = await group.watch();
+      const watched = await group.watch();
+      const turn = (isWatched: boolean): Promise<number> => group.turn(isWatched);
+      const cost = costPairs === undefined ? undefined : await costOf(costPairs, turn);
       await group.end();
-      return spans;
+      return { watched, cost };
     } finally {
       await group.kill();
     }
@@ -68,9 +77,10 @@ export async function curveOf(
 ): Promise<CurvePoint[]> {
   const points: CurvePoint[] = [];
   for (const inFlight of numbers) {
-    const sessions = sessionsFor(inFlight);
+    const clients = Math.min(workload.clients, inFlight);
+    const sessions = sessionsFor(inFlight / clients);
     const seen = await measureOnce(
-      { ...workload, inFlight, sessions, perSecond: undefined },
+      { ...workload, inFlight, clients, sessions, perSecond: undefined },
       directory,
     );
     points.push({ inFlight, ...figuresOf(seen) });

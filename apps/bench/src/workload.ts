@@ -33,7 +33,9 @@ export interface Workload {
   readonly inFlight: number;
   /** Commands that are due every second, whatever becomes of them. */
   readonly perSecond: number | undefined;
-  /** Sessions that the client process has: each has a connection of its own. */
+  /** Processes that share the load. */
+  readonly clients: number;
+  /** Sessions that each of them has: each has a connection of its own. */
   readonly sessions: number;
   /** What happens to each slot is marked, if somebody wants to see it; not on another thread. */
   readonly isWatched?: boolean;
@@ -46,6 +48,10 @@ export interface Workload {
 /** As few as may have so many commands on their way. */
 export const sessionsFor = (inFlight: number): number =>
   Math.ceil(inFlight / sessionLimits.sessionWindowMax);
+
+/** What number `i` of so many has of `all`: whole, and together they have all of it. */
+export const shareOf = (all: number, i: number, count: number): number =>
+  Math.floor((all + i) / count);
 
 export const group = 'measured';
 

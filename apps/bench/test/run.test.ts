@@ -1,7 +1,7 @@
 // The whole program, on small workloads: every command answered, each with its own result.
 import { expect, test } from 'vitest';
 import type { Comparison } from '../src/compare/compare.ts';
-import type { Explained } from '../src/microscope/explain.ts';
+import type { Explanation } from '../src/microscope/explain.ts';
 import type { Summary } from '../src/summary.ts';
 import { lastLine } from './program.ts';
 
@@ -27,6 +27,16 @@ test('one replica in memory, with commands that are due at a rate', async () => 
   // What is due is done, however slow the machine: half of it within that very second at least.
   expect(summary.commandsPerSecond).toBeGreaterThan(1_000);
   expect(summary.commandsPerSecond).toBeLessThan(4_000);
+}, 60_000);
+
+test('clients in several processes share a rate', async () => {
+  const given = ['--replicas', '1', '--store', 'memory', '--clients', '4'];
+  const summary = await measured(...given, '--rate', '2000');
+  expect(summary.errors).toBe(0);
+  // Neither the share of one of them, nor all of it for each.
+  expect(summary.commandsPerSecond).toBeGreaterThan(1_000);
+  expect(summary.commandsPerSecond).toBeLessThan(4_000);
+  await expect(measured(...given, '--in-flight', '3')).rejects.toThrow(/--clients: more than/);
 }, 60_000);
 
 test('logs in files that are not synced', async () => {
@@ -85,16 +95,22 @@ test('a number that cannot be meant is refused by its name', async () => {
   await expect(tooMany).rejects.toThrow(/--in-flight: with this --payload 16 at most/);
 }, 60_000);
 
-test('the parts of a command’s way are all of it', async () => {
-  const wanted = ['explain', ...quick, '--in-flight', '1'];
-  const rows = (await lastLine(...wanted)) as readonly Explained[];
-  const command = rows.filter(({ of }) => of === 'a command');
+test('every stage is seen, on every replica, and what looking costs', async () => {
+  const wanted = ['explain', ...quick, '--in-flight', '1', '--cost', '2'];
+  const { cost, gauges, longest, stages } = (await lastLine(...wanted)) as Explanation;
+  const command = stages.filter(({ of }) => of === 'a command');
   expect(command.map(({ name }) => name).at(-1)).toBe('all of it');
-  expect(command[0]?.count).toBeGreaterThan(0);
   expect(new Set(command.map(({ count }) => count)).size).toBe(1);
-  const replicas = new Set(rows.map(({ of }) => of));
+  const replicas = new Set(stages.map(({ of }) => of));
   expect([...replicas].filter((of) => of.startsWith('follower'))).toHaveLength(2);
-  expect(rows.every(({ count }) => count > 0)).toBe(true);
+  // Frames that are read wrongly name no slot that a log has seen.
+  const unseen = stages.filter(({ count, name }) => count === 0 && !name.startsWith('garbage'));
+  expect(unseen).toEqual([]);
+  expect(gauges.filter(({ count }) => count === 0)).toEqual([]);
+  expect(gauges.find(({ name }) => name === 'slots in flight')?.p50).toBe(1);
+  expect(longest?.name).toMatch(/proposed|decided|result/);
+  expect(cost).toMatchObject({ pairs: 2, percent: expect.any(Number) as number });
+  await expect(lastLine(...wanted, '--rate', '10')).rejects.toThrow(/--cost: not with --rate/);
 }, 60_000);
 
 /** Another program, which says this at its end. */

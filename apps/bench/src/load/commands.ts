@@ -3,18 +3,21 @@ import { answerTo } from '../tally.ts';
 
 /** More than may be on their way in one session, also where large ones are fewer. */
 const drawnMax = 16_384;
+/** Of all sessions of a process: with more, its own garbage collector would be measured. */
+const drawnInAllMax = 65_536;
 const drawnBytesMax = 64 * 1024 * 1024;
 
-/** Commands that do not compress, always the same ones, and what each must give. */
+/** Commands that do not compress, the same ones for the same seed, and what each must give. */
 export class Commands {
   readonly #commands: Uint8Array[];
   readonly #answers: Uint32Array;
   readonly #followed: ReadonlyMap<number, number>;
   #next = 0;
 
-  constructor(payloadBytes: number, oneIn = 1_024) {
-    const drawn = Math.min(drawnMax, Math.floor(drawnBytesMax / payloadBytes));
-    let state = 1;
+  constructor(payloadBytes: number, { oneIn = 1_024, seed = 1, sessions = 1 } = {}) {
+    const share = Math.ceil(drawnInAllMax / sessions);
+    const drawn = Math.min(drawnMax, share, Math.floor(drawnBytesMax / payloadBytes));
+    let state = seed;
     const word = (): number => {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
       return state;

@@ -42,7 +42,8 @@ export class Latencies {
 
   /** Microseconds that so many percent of all took at most. */
   at(percent: number): number {
-    return this.#all.getValueAtPercentile(percent);
+    // The histogram rounds up.
+    return Math.min(this.#all.getValueAtPercentile(percent), this.max);
   }
 
   get max(): number {

@@ -1,7 +1,7 @@
 import type { ManyResults } from '@rsl/core';
 import { coresSince, markCpu } from '../cores.ts';
-import type { FollowedCommand } from '../microscope/explain.ts';
-import { nowMs } from '../microscope/marks.ts';
+import { nowMs } from '../microscope/clock.ts';
+import type { FollowedCommand } from '../microscope/spans.ts';
 import type { Seen } from '../workload.ts';
 import type { Commands } from './commands.ts';
 import { Latencies } from './latencies.ts';
@@ -19,6 +19,7 @@ export class Tallied {
   #tenths: number[] = [];
   #errors = 0;
   #firstError: string | undefined;
+  #asked = { done: 0, atMs: this.#fromMs };
   /** Of commands that are followed, if somebody wants to see them. */
   commands: FollowedCommand[] | undefined;
 
@@ -29,6 +30,15 @@ export class Tallied {
     this.#firstError = undefined;
     this.#cpu = markCpu();
     this.#fromMs = performance.now();
+    this.#asked = { done: 0, atMs: this.#fromMs };
+  }
+
+  /** Answered each second since the last such call, or since `begin`. */
+  perSecond(): number {
+    const before = this.#asked;
+    const done = this.#tenths.reduce((sum, count) => sum + count, 0);
+    this.#asked = { done, atMs: performance.now() };
+    return (1_000 * (done - before.done)) / (this.#asked.atMs - before.atMs);
   }
 
   /** One is answered now that was sent, or due, at that time. */

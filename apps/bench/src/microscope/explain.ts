@@ -1,27 +1,23 @@
+/** What was seen, as figures and as a trace. */
+import type { Distribution, ReplicaMetrics } from '@rsl/core';
 import { Latencies } from '../load/latencies.ts';
-import type { Marks, Stage } from './marks.ts';
+import type { Cost } from './cost.ts';
+import { slotsInFlight } from './moments.ts';
+import {
+  type ClientView,
+  ledBy,
+  nameOf,
+  ofCommand,
+  type ReplicaView,
+  type Span,
+  spansOf,
+  wholeWay,
+} from './spans.ts';
 
-/** What one replica has seen. */
-export interface ReplicaView {
-  readonly id: number;
-  readonly leads: boolean;
-  readonly marks: Marks;
-  /** `[word, slot]` of the commands that are followed. */
-  readonly followed: readonly (readonly [number, number])[];
-}
-
-/** A command that was followed, as its client has seen it: by the clock of `nowMs`. */
-export interface FollowedCommand {
-  readonly word: number;
-  readonly sentMs: number;
-  readonly answeredMs: number;
-}
-
-/** From one moment to another, for every slot or command that has both. */
-export interface Span {
-  readonly name: string;
-  readonly of: string;
-  readonly pairs: readonly (readonly [fromMs: number, toMs: number])[];
+/** One measurement, from every side. */
+export interface Watched {
+  readonly replicas: readonly (ReplicaView & { readonly metrics: ReplicaMetrics })[];
+  readonly clients: ClientView;
 }
 
 export interface Explained {
@@ -33,76 +29,24 @@ export interface Explained {
   readonly maxUs: number;
 }
 
-type At = Record<Stage, ReadonlyMap<number, number>>;
-
-/** The way of a command, from its client and back, and what each slot takes on the way. */
-export function spansOf(
-  replicas: readonly ReplicaView[],
-  commands: readonly FollowedCommand[],
-): Span[] {
-  const leader = replicas.find(({ leads }) => leads);
-  if (leader === undefined) throw new Error('nobody has led meanwhile');
-  const at = momentsOf(leader.marks);
-  const followers = replicas.filter((each) => each !== leader);
-  return [
-    ...commandSpans(commands, leader, at),
-    between('written', 'the leader', at.appended, at.durable),
-    ...followers.flatMap(({ id, marks }) => {
-      const there = momentsOf(marks);
-      const of = `follower ${id}`;
-      return [
-        between('on its way', of, at.appended, there.appended),
-        between('written', of, there.appended, there.durable),
-        between('executed, after it was by the leader', of, at.executed, there.executed),
-      ];
-    }),
-  ];
+/** Something that is no stage; its name says the unit. */
+export interface Gauge extends Pick<Distribution, 'count' | 'max' | 'p50' | 'p99'> {
+  readonly name: string;
+  readonly of: string;
 }
 
-/** Its four parts come one after the other, and are all of it. */
-function commandSpans(commands: readonly FollowedCommand[], leader: ReplicaView, at: At): Span[] {
-  const slots = new Map<number, number[]>();
-  for (const [word, slot] of leader.followed) slots.set(word, [...(slots.get(word) ?? []), slot]);
-  const whole = commands.flatMap(({ answeredMs, sentMs, word }) => {
-    // The same command comes round again: this is the time when it was on its way.
-    const moments = (slots.get(word) ?? []).map((slot) => [
-      sentMs,
-      ...[at.appended, at.executing, at.executed].map((stage) => stage.get(slot) ?? NaN),
-      answeredMs,
-    ]);
-    return moments.filter((all) => all.every((ms, i) => i === 0 || ms >= (all[i - 1] ?? NaN)));
-  });
-  const of = 'a command';
-  const part = (name: string, from: number, to: number): Span => {
-    return { name, of, pairs: whole.map((all) => [all[from] ?? NaN, all[to] ?? NaN]) };
-  };
-  return [
-    part('from its client into a batch', 0, 1),
-    part('until its slot is decided', 1, 2),
-    part('executed', 2, 3),
-    part('until its client has the result', 3, 4),
-    part('all of it', 0, 4),
-  ];
+export interface Explanation {
+  readonly stages: readonly Explained[];
+  readonly gauges: readonly Gauge[];
+  /** The part of their way in which commands were longest, if any was followed: 0 … 100 %. */
+  readonly longest: { readonly name: string; readonly percent: number } | undefined;
+  readonly cost: Cost | undefined;
 }
 
-const momentsOf = (marks: Marks): At => ({
-  appended: new Map(marks.appended),
-  durable: new Map(marks.durable),
-  executing: new Map(marks.executing),
-  executed: new Map(marks.executed),
-});
-
-function between(
-  name: string,
-  of: string,
-  from: ReadonlyMap<number, number>,
-  to: ReadonlyMap<number, number>,
-): Span {
-  const pairs = [...from].flatMap(([slot, fromMs]) => {
-    const toMs = to.get(slot);
-    return toMs === undefined ? [] : [[fromMs, toMs] as const];
-  });
-  return { name, of, pairs };
+export function explanationOf({ clients, replicas }: Watched, cost?: Cost): Explanation {
+  const spans = spansOf(replicas, clients);
+  const gauges = gaugesOf(replicas);
+  return { stages: spans.map(explained), gauges, longest: longestOf(spans), cost };
 }
 
 export function explained({ name, of, pairs }: Span): Explained {
@@ -112,11 +56,38 @@ export function explained({ name, of, pairs }: Span): Explained {
   return { name, of, count, p50Us: latencies.at(50), p99Us: latencies.at(99), maxUs };
 }
 
+/** By sums: those of the parts are that of the whole, which percentiles are not. */
+export function longestOf(spans: readonly Span[]): Explanation['longest'] {
+  const parts = spans
+    .filter(({ name, of }) => of === ofCommand && name !== wholeWay)
+    .map(({ name, pairs }) => ({ name, ms: pairs.reduce((sum, [a, b]) => sum + b - a, 0) }));
+  const allMs = parts.reduce((sum, { ms }) => sum + ms, 0);
+  const [longest] = parts.toSorted((a, b) => b.ms - a.ms);
+  if (longest === undefined || allMs === 0) return undefined;
+  return { name: longest.name, percent: Math.round((100 * longest.ms) / allMs) };
+}
+
+function gaugesOf(replicas: Watched['replicas']): Gauge[] {
+  const { decided, leader, proposed } = ledBy(replicas);
+  const window = slotsInFlight(proposed, decided).sort((a, b) => a - b);
+  const at = (share: number): number => window[Math.ceil(share * window.length) - 1] ?? 0;
+  const inFlight = { count: window.length, p50: at(0.5), p99: at(0.99), max: at(1) };
+  return replicas.flatMap((replica) => {
+    const { appendUs, batchBytes, batchCommands, turnDelayUs } = replica.metrics;
+    const own = { 'delay of the event loop, µs': turnDelayUs, 'append and sync, µs': appendUs };
+    const batches = { 'commands of a batch': batchCommands, 'bytes of a batch': batchBytes };
+    const all = replica === leader ? { ...own, ...batches, 'slots in flight': inFlight } : own;
+    return Object.entries(all).map(([name, { count, max, p50, p99 }]) => {
+      return { name, of: nameOf(replica), count, p50, p99, max };
+    });
+  });
+}
+
 const eventsMax = 100_000;
 
 /** For `chrome://tracing` and Perfetto: a row for each span, time in microseconds. */
 export function traceOf(spans: readonly Span[]): string {
-  const all = spans.filter(({ name }) => name !== 'all of it');
+  const all = spans.filter(({ name }) => name !== wholeWay);
   const perSpan = Math.floor(eventsMax / all.length);
   const beginMs = Math.min(...all.flatMap(({ pairs }) => pairs.slice(0, 1).map(([from]) => from)));
   const events = all.flatMap(({ name, of, pairs }) =>

@@ -5,19 +5,23 @@ import { Commands } from '../load/commands.ts';
 import type { Keys } from '../load/keys.ts';
 import { type Carry, Load, Tallied } from '../load/load.ts';
 import { steadily } from '../load/steadily.ts';
-import type { FollowedCommand } from '../microscope/explain.ts';
+import { Collections } from '../microscope/collections.ts';
 import { followedOneIn } from '../microscope/marks.ts';
-import { group, type Seen, type Workload } from '../workload.ts';
+import type { ClientView } from '../microscope/spans.ts';
+import { group, type Seen, shareOf, type Workload } from '../workload.ts';
 import { profilerAnswers } from './profiler.ts';
 
 export interface ClientSetup {
   readonly addresses: readonly string[];
   readonly workload: Workload;
+  /** Which of the client processes this is, from 0. */
+  readonly number: number;
 }
 
 const timeoutMs = 30_000;
 const firstTimeoutMs = 10_000;
 const tallied = new Tallied();
+const collections = new Collections();
 let clients: readonly Client[] = [];
 let loads: readonly Load[] = [];
 /** Of each client, in a group that is not ours. */
@@ -29,8 +33,9 @@ export const clientAnswers = {
   ...profilerAnswers,
 
   /** Begins its load, which lasts until `finish`, or as long as the process. */
-  open: async ({ addresses, workload }: ClientSetup): Promise<void> => {
+  open: async ({ addresses, number, workload }: ClientSetup): Promise<void> => {
     const { inFlight, payloadBytes, perSecond, reads } = workload;
+    const mine = (all: number): number => shareOf(all, number, workload.clients);
     clients = connected(addresses, workload);
     if (workload.server === undefined) {
       // With a session, each of them; then none of what is measured waits for one.
@@ -38,20 +43,21 @@ export const clientAnswers = {
       await Promise.all(clients.map((client) => client.propose(first, { timeoutMs })));
     } else keys = await written(workload, workload.server.lastMs);
     loads = clients.map((client, i) => {
-      const commands = keys[i] ?? new Commands(payloadBytes, followedOneIn(inFlight));
+      // Other commands in each session: one that is followed is known by its bytes.
+      const seed = 1 + number * clients.length + i;
+      const how = { oneIn: followedOneIn(inFlight), seed, sessions: clients.length };
+      const commands = keys[i] ?? new Commands(payloadBytes, how);
       return new Load(carryOf(client, reads), commands, tallied);
     });
     let turn = 0;
     if (perSecond !== undefined) {
-      stopRate = steadily(perSecond, (count, dueMs) => {
+      stopRate = steadily(mine(perSecond), (count, dueMs) => {
         turn += 1;
         loads[turn % loads.length]?.send(count, dueMs);
       });
       return;
     }
-    for (const [i, load] of loads.entries()) {
-      load.keep(Math.floor((inFlight + i) / loads.length));
-    }
+    for (const [i, load] of loads.entries()) load.keep(shareOf(mine(inFlight), i, loads.length));
   },
 
   /** Leaves nothing in the group. Gives how many keys had another value than they must have. */
@@ -63,8 +69,16 @@ export const clientAnswers = {
     return wrong.reduce((sum, count) => sum + count, 0);
   },
 
-  watch: async (): Promise<void> => void (tallied.commands = []),
-  watched: async (): Promise<readonly FollowedCommand[]> => tallied.commands ?? [],
+  watch: async (): Promise<void> => {
+    tallied.commands = [];
+    collections.begin();
+  },
+  watched: async (): Promise<ClientView> => {
+    const { commands = [] } = tallied;
+    tallied.commands = undefined;
+    return { commands, collections: collections.end() };
+  },
+  perSecond: async (): Promise<number> => tallied.perSecond(),
 
   begin: async (): Promise<void> => tallied.begin(),
   seen: async (): Promise<Seen> => tallied.seen,

@@ -15,7 +15,7 @@ import { nvmLog } from '@rsl/log-nvm';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcpListener } from '@rsl/transport-tcp';
 import { followedOneIn, Marker } from '../microscope/marks.ts';
-import { watchedLog, watchedMachine } from '../microscope/watched.ts';
+import { watchedLog, watchedMachine, watchedTransport } from '../microscope/watched.ts';
 import { Tally } from '../tally.ts';
 import { group, type Workload } from '../workload.ts';
 import { transportAt } from './transports.ts';
@@ -70,13 +70,14 @@ export class MeasuredReplica {
     const tally = new Tally();
     const marker = new Marker();
     const log = logOf(workload, join(folder, 'log'));
+    const transport = transportAt(listen, workload.transport, sharedKey);
     const replica = await startReplica({
       group,
       self: id,
       isolation,
       stateMachine: isWatched ? watchedMachine(tally, marker, followedOneIn(inFlight)) : tally,
       log: isWatched ? watchedLog(log, marker) : log,
-      transport: transportAt(listen, workload.transport, sharedKey),
+      transport: isWatched ? watchedTransport(transport, marker) : transport,
       // The state is twelve bytes: this is for a log that does not grow, whatever is measured.
       layers: [
         snapshots({

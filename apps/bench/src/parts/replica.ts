@@ -1,7 +1,7 @@
 /** A process with one replica, or with all of them. */
 import type { PeerAddress, ReplicaMetrics } from '@rsl/core';
 import { coresSince, type CpuMark, markCpu } from '../cores.ts';
-import type { Marker } from '../microscope/marks.ts';
+import type { Marked } from '../microscope/marks.ts';
 import { MeasuredReplica, type ReplicaMoment, type ReplicaSetup } from './measured-replica.ts';
 import { profilerAnswers } from './profiler.ts';
 
@@ -37,8 +37,7 @@ export const replicaAnswers = {
   watch: async (): Promise<void> => {
     for (const { marker } of replicas) marker.begin();
   },
-  watched: async (): Promise<readonly ReturnType<Marker['end']>[]> =>
-    replicas.map(({ marker }) => marker.end()),
+  watched: async (): Promise<readonly Marked[]> => replicas.map(({ marker }) => marker.end()),
 
   metrics: async (): Promise<readonly ReplicaMetrics[]> =>
     replicas.map((replica) => replica.metrics()),
