@@ -1,0 +1,37 @@
+// What a durable command costs as one thing grows and the others stay: about eight minutes. Some
+// only, by name: `npm run bench:growth -- replicas payload`. The last line is JSON.
+import { parseArgs } from 'node:util';
+import { chosen, measuredWith, type Summary } from './rsl-bench.ts';
+
+const { positionals } = parseArgs({ allowPositionals: true });
+
+/** Unless it is said otherwise: three replicas, 64 bytes, one session, 1,024 in flight. */
+const growing = {
+  replicas: [1, 3, 5, 7].map((count) => `--replicas ${count}`),
+  payload: [
+    '--payload 16',
+    '--payload 1024',
+    // Four MiB on their way, as a client takes no more than sixteen.
+    '--payload 65536 --in-flight 64',
+    '--payload 1048576 --in-flight 4',
+  ],
+  clients: ['--sessions 16', '--sessions 128', '--clients 4'],
+  'in-flight': [1, 64, 8_192].map((count) => `--in-flight ${count}`),
+};
+const briefly = '--warm-up 6 --runs 3 --seconds 2';
+
+const found = chosen(growing, positionals)
+  .flatMap(([, all]) => all)
+  .map((options) => ({ options, ...pointOf(measuredWith(`${options} ${briefly}`)) }));
+console.table(found);
+console.log(JSON.stringify(found));
+if (found.some(({ errors }) => errors > 0)) process.exitCode = 1;
+
+/** `processorUs`: for one command, of clients and replicas together. */
+function pointOf({ commandsPerSecond, errors, p50Us, p99Us, runs, yardstickRatio }: Summary) {
+  const run = runs.find((one) => one.commandsPerSecond === commandsPerSecond);
+  const cores = run?.cores.reduce((sum, one) => sum + one, run.clientCores) ?? NaN;
+  const processorUs = Number(((1e6 * cores) / commandsPerSecond).toFixed(1));
+  const leaderMiB = run?.memoryMiB[0];
+  return { commandsPerSecond, p50Us, p99Us, yardstickRatio, processorUs, leaderMiB, errors };
+}
