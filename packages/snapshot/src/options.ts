@@ -4,8 +4,9 @@ import { chunkBytesMax, chunkBytesMin, type Compression } from './snapshot-file.
 /** Of `fileSnapshots`. */
 export interface FileSnapshotsOptions {
   /**
-   * Content with one checksum, and what is read or verified at a time: 512 bytes … 16 MiB, 256 KiB
-   * unless given. Snapshots with other sizes stay readable.
+   * Content with one checksum, and what is read or verified at a time: 512 bytes … 16 MiB, 1 MiB
+   * unless given. Snapshots with other sizes stay readable. Up to four smaller ones, 1 MiB in all,
+   * are deflated at the same time.
    */
   readonly chunkBytes?: number;
   /**
@@ -25,7 +26,7 @@ export interface FileSnapshotsOptions {
 export type CompleteOptions = Required<FileSnapshotsOptions>;
 
 export const defaultOptions: CompleteOptions = {
-  chunkBytes: 256 * 1024,
+  chunkBytes: 1024 * 1024,
   compression: 'none',
   freeBytesPerSecondMax: 0,
 };

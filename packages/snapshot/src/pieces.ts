@@ -1,7 +1,7 @@
 import type { SnapshotReader } from '@rsl/core/protocol';
 
-/** Read at a time. */
-const pieceBytes = 256 * 1024;
+/** Read at a time: a whole chunk of the file store as shipped, which is given without a copy. */
+const pieceBytes = 1024 * 1024;
 
 /** All content, a piece at a time. `about` hears where each begins. */
 export async function* piecesOf(

@@ -21,6 +21,7 @@ import {
   completeLayerOptions,
   defaultLayerOptions,
   type LayerOptions,
+  withinLimits,
 } from './layer/layer-options.ts';
 import { snapshotChannel } from './words.ts';
 
@@ -74,7 +75,7 @@ const copiesLike = ({ everyBytes, everySlots }: KeeperOptions): Partial<LayerOpt
 
 /** The engine's half on another thread; see `Port.remote`. */
 export const remoteSnapshots = (options: LayerOptions): Port<EngineLayer> => ({
-  open: async () => snapshotEngineLayer(options),
+  open: async ({ limits }) => snapshotEngineLayer(withinLimits(options, limits)),
 });
 
 class OneReplicasSnapshots implements Snapshots {

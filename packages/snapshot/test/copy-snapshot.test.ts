@@ -4,8 +4,8 @@ import { inspectSnapshots } from '../src/inspect/inspect-snapshots.ts';
 import { bytesOf, metaFor } from './content.ts';
 import { temporaryDirectory } from './stage.ts';
 
-const length = 1_500_000;
-const pieceBytes = 200_000;
+const length = 2_500_000;
+const pieceBytes = 300_000;
 const meta = metaFor(7, length);
 const content = bytesOf(length);
 const pieceAt = (offset: number): Uint8Array => content.slice(offset, offset + pieceBytes);
@@ -37,7 +37,7 @@ test('a copy that broke off is gone on with, and is verified as a whole', async 
     onBytes: (bytes) => told.push(bytes),
   });
   // Whole chunks of what there was are kept.
-  expect(again[0]).toBeGreaterThan(700_000);
+  expect(again[0]).toBe(1024 * 1024);
   expect(told.at(-1)).toBe(length);
   expect(where).toContain(directory);
   const report = await inspectSnapshots(directory, { verify: true });

@@ -1,5 +1,7 @@
 // Story 3 of the package, on whole replicas: from far behind, while connections break and die.
+import type { Limits } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
+import { defaultLayerOptions } from '../src/index.ts';
 import { Group, until } from './group.ts';
 import { KeyValues } from './key-values.ts';
 
@@ -32,11 +34,11 @@ const options = {
 };
 
 /** A group of three, two of which have gone on without the third, and keep nothing for it. */
-async function farBehind(): Promise<number> {
+async function farBehind(snapshots = options, more: Partial<Limits> = {}): Promise<number> {
   // A leader teaches from memory what its log has lost: here it remembers little.
-  const limits = { cacheBytesMax: 64 * 1024 };
+  const limits = { cacheBytesMax: 64 * 1024, ...more };
   const machine = (): KeyValues => new KeyValues();
-  group = await new Group({ machine, limits, snapshots: options }).formed();
+  group = await new Group({ machine, limits, snapshots }).formed();
   const { id } = await group.follower();
   const through = group.at(id).executedThrough;
   await group.stop(id);
@@ -80,5 +82,18 @@ test('from far behind it goes on after cuts, its restart and the death of a sour
   await group.stop(others[0] as number);
 
   await until('both are equal', () => contentOf(id) === contentOf(others[1] as number));
+  expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
+}, 60_000);
+
+test('a group whose frames are smaller than a chunk copies a snapshot all the same', async () => {
+  const { chunkBytes, windowChunks } = defaultLayerOptions;
+  const values = { commandBytesMax: 16 * 1024, batchBytesMax: 16 * 1024, partBytesMax: 16 * 1024 };
+  const id = await farBehind(
+    { ...options, chunkBytes, windowChunks, bytesPerSecondMax: 0 },
+    { ...values, frameBytesMax: 128 * 1024 },
+  );
+  const [other] = group.replicas.keys();
+  await group.start(id);
+  await until('both are equal', () => contentOf(id) === contentOf(other as number));
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
 }, 60_000);

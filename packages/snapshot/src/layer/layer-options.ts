@@ -1,4 +1,4 @@
-import { InvalidOptionError } from '@rsl/core';
+import { InvalidOptionError, type Limits } from '@rsl/core';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -26,10 +26,13 @@ export const defaultLayerOptions = {
 
   // ---- copying one from a peer
 
-  /** Asked for at a time. */
-  chunkBytes: 256 * KiB,
-  /** Chunks that are asked for and not yet written: memory is at most their product. */
-  windowChunks: 32,
+  /** Asked for at a time; never more than half of `frameBytesMax`. One must come in `stallMs`. */
+  chunkBytes: MiB,
+  /**
+   * Chunks that are asked for and not yet written: memory is at most their product. Never more than
+   * fill three quarters of `sendQueueBytesMax`.
+   */
+  windowChunks: 12,
   /** How often everybody is asked what they have. */
   askMs: 1_000,
   /** How long is asked before a source is chosen: somebody may turn out to have the log. */
@@ -111,6 +114,19 @@ export function completeLayerOptions(given: Partial<LayerOptions> = {}): LayerOp
   const complete = out as LayerOptions;
   checkTogether(complete);
   return complete;
+}
+
+/**
+ * Asks for no more than a peer with these limits can send: a chunk that is too large for a frame
+ * never comes, and what a full queue drops has to be missed first. Values share the lane.
+ */
+export function withinLimits(
+  options: LayerOptions,
+  { frameBytesMax, sendQueueBytesMax }: Pick<Limits, 'frameBytesMax' | 'sendQueueBytesMax'>,
+): LayerOptions {
+  const chunkBytes = Math.min(options.chunkBytes, Math.floor(frameBytesMax / 2));
+  const queuedChunks = Math.floor((3 * sendQueueBytesMax) / (4 * chunkBytes));
+  return { ...options, chunkBytes, windowChunks: Math.min(options.windowChunks, queuedChunks) };
 }
 
 function checkRange(name: keyof LayerOptions, value: number): void {

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { InvalidOptionError } from '@rsl/core';
+import { defaultLimits, InvalidOptionError } from '@rsl/core';
 import { expect, test } from 'vitest';
 import {
   completeLayerOptions,
   defaultLayerOptions,
   type LayerOptions,
+  withinLimits,
 } from '../../src/layer/layer-options.ts';
 
 test('what is not given is as documented', () => {
@@ -28,6 +29,18 @@ test.each([
   const complete = (): LayerOptions => completeLayerOptions(given as Partial<LayerOptions>);
   expect(complete).toThrow(InvalidOptionError);
   expect(complete).toThrow(name);
+});
+
+test('no more is asked for than fits into a frame, and into the queue of a peer', () => {
+  const within = (frameKiB: number, queueKiB: number): number[] => {
+    const limits = { frameBytesMax: frameKiB * 1024, sendQueueBytesMax: queueKiB * 1024 };
+    const { chunkBytes, windowChunks } = withinLimits(defaultLayerOptions, limits);
+    return [chunkBytes / 1024, windowChunks];
+  };
+  expect(withinLimits(defaultLayerOptions, defaultLimits)).toEqual(defaultLayerOptions);
+  expect(within(128, 16_384)).toEqual([64, 12]);
+  expect(within(8_192, 8_192)).toEqual([1_024, 6]);
+  expect(within(128, 128)).toEqual([64, 1]);
 });
 
 test('every option is in docs/limits.md with its default', () => {
