@@ -28,7 +28,9 @@ export class Tally implements StateMachine {
 
   /** What the same word gives as a command: a question has an answer of its own, too. */
   query(question: Uint8Array): Uint8Array {
-    const word = new DataView(question.buffer, question.byteOffset).getUint32(0, true);
+    // Not by a DataView: to make one takes longer than all else that a question costs here.
+    let word = 0;
+    for (let at = 3; at >= 0; at -= 1) word = (word << 8) | (question[at] ?? 0);
     return this.#resultOf(word);
   }
 

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import type { ManyResults } from '@rsl/core';
 import { coresSince, markCpu } from '../cores.ts';
 import { nowMs } from '../microscope/clock.ts';

@@ -1,6 +1,7 @@
 /** The client of a bare pipeline: keeps entries on their way, and takes the time of each. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { performance } from 'node:perf_hooks';
 import { coresSince, markCpu } from '../cores.ts';
 import { Latencies } from '../load/latencies.ts';
 import { steadily } from '../load/steadily.ts';

@@ -9,6 +9,7 @@ import {
   checkSegments,
   commandsIn,
   encodeSegment,
+  placesIn,
   visitCommands,
 } from '../codec/segment.ts';
 import { FrameError, RslError } from '../errors.ts';
@@ -42,11 +43,12 @@ export function answersTo(
   if (header.count === 0) throw new FrameError('a question that asks nothing');
   const answers = new Packing();
   const failures = new Packing();
-  for (const question of commandsIn(questions, header)) {
+  const places = placesIn(questions, header);
+  for (let i = 0; i < header.count; i += 1) {
     const bytes = answers.used + failures.used;
     if (answers.count >= answersMax || bytes >= answerBytesMax) break;
     try {
-      const answer = query(question);
+      const answer = query(questions.subarray(places[i], places[i + 1]));
       if (answer.length > oneBytesMax) throw new RangeError(tooLarge(answer, oneBytesMax));
       answers.add(answer, 0, answer.length);
     } catch (error) {
