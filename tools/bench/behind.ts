@@ -55,7 +55,7 @@ const forgettingMs = 1_000;
 const followerLag = 200;
 const cacheBytesMax = 64 * 1024;
 /** Whoever asks more often takes from what is measured. */
-const lookEveryMs = 10;
+const lookEveryMs = 50;
 /** Saves are over before anything is measured. */
 const byHand = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 

@@ -13,6 +13,14 @@ interface Waiter {
 
 const sampleEveryMs = 20;
 
+/** As docs/operations.md asks for with large states. What the caller has set goes first. */
+const tunables = [
+  'glibc.malloc.hugetlb=1',
+  'glibc.malloc.mmap_threshold=33554432',
+  'glibc.malloc.trim_threshold=268435456',
+];
+const env = { GLIBC_TUNABLES: tunables.join(':'), ...process.env };
+
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 /** As a user's program is: a loader of TypeScript in each thread adds a second to every start. */
@@ -40,7 +48,7 @@ export class Remote {
     this.id = setup.id;
     // As docs/operations.md asks for: else each few MiB of chunks make V8 collect everything.
     const execArgv = ['--initial-old-space-size=512'];
-    this.#child = fork(program, [JSON.stringify(setup)], { execArgv });
+    this.#child = fork(program, [JSON.stringify(setup)], { env, execArgv });
     this.#child.on('message', ({ error, given, number }: Answer) => {
       const waiter = this.#waiting.get(number);
       this.#waiting.delete(number);
