@@ -245,7 +245,7 @@ describe('snapshots', () => {
       `${directory}: committed snapshots: 1`,
       '0000000000000042.snapshot  group "g", slot 42, 10 bytes, verified',
       expect.stringMatching(/^ {2}SHA-256 [0-9a-f]{64}$/),
-      expect.stringMatching(/^ {2}layout 3, chunks of 262144 bytes, \d+ bytes in the file$/),
+      expect.stringMatching(/^ {2}layout 3, chunks of 1048576 bytes, \d+ bytes in the file$/),
       '  configuration 1 from slot 1: replica 1 (voter), store 0123456789abcdef tcp "a:1"',
       '',
       'damage: none',
