@@ -36,3 +36,13 @@ export class Segment {
     return this.minSlot <= slot && slot <= this.maxSlot;
   }
 }
+
+/** Segments that are read neither leave nor are used again. */
+export async function reading<T>(segments: readonly Segment[], work: () => Promise<T>): Promise<T> {
+  for (const segment of segments) segment.readers += 1;
+  try {
+    return await work();
+  } finally {
+    for (const segment of segments) segment.readers -= 1;
+  }
+}

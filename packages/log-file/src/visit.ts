@@ -12,12 +12,16 @@ import {
   type StoredRecord,
 } from './record.ts';
 import { findHeld } from './recover.ts';
-import type { Segment } from './segment.ts';
+import { reading, type Segment } from './segment.ts';
 import { SegmentReader, type VisitGroup } from './segment-reader.ts';
 
 type Visit = (record: LogRecord) => void;
 
-export async function visitRecords(state: LogState, visit: Visit): Promise<void> {
+/** A mark that is written meanwhile could let segments go. */
+export const visitRecords = (state: LogState, visit: Visit): Promise<void> =>
+  reading([...state.segments], () => visitAll(state, visit));
+
+async function visitAll(state: LogState, visit: Visit): Promise<void> {
   const known = state.lost.size;
   let promise: Ballot | undefined;
   const noting: Visit = (record) => {

@@ -15,7 +15,8 @@ import { type Found, piecesOf, readPiece } from '../read.ts';
 import { type EncodedGroup, groupOf } from '../record.ts';
 import type { Owner } from './owner.ts';
 import type { SharedMedium } from './shared-medium.ts';
-import { reading, visitOwner } from './visit-owner.ts';
+import { reading } from '../segment.ts';
+import { visitOwner } from './visit-owner.ts';
 
 type Done = (error?: RslError) => void;
 

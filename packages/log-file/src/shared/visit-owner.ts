@@ -6,7 +6,7 @@ import type { Indexed } from '@rsl/log-parts';
 import { ballotOf } from '../log-state.ts';
 import { type Found, piecesOf, readPiece } from '../read.ts';
 import { decodeRecord, eachRecord, isOfSlot, leaseKind } from '../record.ts';
-import type { Segment } from '../segment.ts';
+import { reading, type Segment } from '../segment.ts';
 import { AppendReader, type FoundGroup } from './append-reader.ts';
 import type { Owner } from './owner.ts';
 import type { Place } from './places.ts';
@@ -16,16 +16,6 @@ type Visit = (record: LogRecord) => void;
 
 /** Until the event loop turns. */
 const readsAtOnceMax = 16;
-
-/** Segments that are read neither leave nor are used again. */
-export async function reading<T>(segments: readonly Segment[], work: () => Promise<T>): Promise<T> {
-  for (const segment of segments) segment.readers += 1;
-  try {
-    return await work();
-  } finally {
-    for (const segment of segments) segment.readers -= 1;
-  }
-}
 
 export async function visitOwner(state: SharedState, owner: Owner, visit: Visit): Promise<void> {
   let promise: Ballot | undefined;
