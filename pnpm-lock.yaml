@@ -242,6 +242,8 @@ importers:
         specifier: 'catalog:'
         version: 2.1.3
 
+  packages/direct-io: {}
+
   packages/directory-lock:
     dependencies:
       '@rsl/core':
@@ -257,6 +259,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/direct-io':
+        specifier: workspace:*
+        version: link:../direct-io
       '@rsl/directory-lock':
         specifier: workspace:*
         version: link:../directory-lock
@@ -311,6 +316,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
+      '@rsl/direct-io':
+        specifier: workspace:*
+        version: link:../direct-io
       '@rsl/directory-lock':
         specifier: workspace:*
         version: link:../directory-lock

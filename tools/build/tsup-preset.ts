@@ -33,6 +33,7 @@ function build(name: 'development' | 'production', wanted: PackageBuild): Option
     noExternal: [
       '@rsl/addon',
       '@rsl/contracts',
+      '@rsl/direct-io',
       '@rsl/directory-lock',
       '@rsl/log-parts',
       '@rsl/peering',

@@ -184,6 +184,8 @@ export async function statusOf(client: Redis): Promise<ReplicaStatus> {
 }
 
 export interface ServersOptions {
+  /** The ids of those that write past the page cache. */
+  readonly direct?: readonly number[];
   readonly hosts: readonly Host[];
   /** Ids of the members at first; all of them unless given. */
   readonly first?: readonly number[];
@@ -197,7 +199,7 @@ export interface ServersOptions {
 
 export function serversOn(options: ServersOptions): Server[] {
   const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
-  const { lease, snapshotEverySlots } = options;
+  const { direct = [], lease, snapshotEverySlots } = options;
   const peerPort = (i: number): number => firstPort + i;
   const sessionPort = (i: number): number => firstPort + 50 + i;
   const { first = hosts.map((_, i) => i + 1) } = options;
@@ -218,6 +220,7 @@ export function serversOn(options: ServersOptions): Server[] {
         members,
         build,
         environment,
+        more: direct.includes(i + 1) ? ['--direct'] : [],
         ...(lease === undefined ? {} : { lease }),
         ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
       }),

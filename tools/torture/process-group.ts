@@ -38,6 +38,7 @@ export class ProcessGroup implements Group, Faulty {
       firstPort,
       build,
       snapshotEverySlots,
+      direct: [2],
       ...(lease === undefined ? {} : { lease }),
     });
     this.endpoints = this.#servers.map(({ options: { host, clientPort } }) => ({

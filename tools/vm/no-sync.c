@@ -1,5 +1,5 @@
 // A disk that lies, for the control run: nothing is durable when it says so. Loaded before libc,
-// it makes every sync a no-op and takes O_SYNC and O_DSYNC away from every open.
+// it makes every sync a no-op and takes O_SYNC, O_DSYNC and O_DIRECT away from every open.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@ int sync_file_range(int file, off_t from, off_t bytes, unsigned flags) {
   va_end(more);                                                    \
   static int (*original)();                                        \
   if (!original) original = (int (*)())dlsym(RTLD_NEXT, name);     \
-  return original(__VA_ARGS__, flags & ~O_SYNC, mode)
+  return original(__VA_ARGS__, flags & ~(O_SYNC | O_DIRECT), mode)
 
 int open(const char *path, int flags, ...) { OPEN("open", path); }
 int open64(const char *path, int flags, ...) { OPEN("open64", path); }

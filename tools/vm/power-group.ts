@@ -21,9 +21,13 @@ export class PowerGroup implements Group {
     const directory = '/mnt/servers';
     mkdirSync(directory, { recursive: true });
     const hosts = localHosts(replicas);
-    this.#servers = serversOn({ hosts, directory, firstPort: 27_900, environment }).map(
-      (server, i) => server.withDirectory(`${this.#disks.mountPoints[i]}/data`),
-    );
+    this.#servers = serversOn({
+      hosts,
+      directory,
+      firstPort: 27_900,
+      environment,
+      direct: [2],
+    }).map((server, i) => server.withDirectory(`${this.#disks.mountPoints[i]}/data`));
     this.endpoints = this.#servers.map(({ options: { host, clientPort } }) => ({
       host: host.address,
       port: clientPort,

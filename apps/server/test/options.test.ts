@@ -52,6 +52,7 @@ test('what need not be said has a value', async () => {
     transport: 'tcp',
     data: 'data/1',
     moved: false,
+    direct: false,
     group: 'default',
     bootstrap: false,
     renewLostStores: false,

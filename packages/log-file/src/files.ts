@@ -4,12 +4,16 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
+import { alignedBytes, directFlag } from '@rsl/direct-io';
 import { originOf } from '@rsl/log-parts';
 import { headerOfFile } from './origin.ts';
 
 export interface Files {
-  /** A file to write to; every write is durable when it returns (unless `sync` is 'none'). */
-  open(this: void, file: string, how: 'create' | 'existing'): number;
+  /**
+   * A file to write to; every write is durable when it returns (unless `sync` is 'none'). With
+   * `isDirect` it goes past the page cache, and takes only whole blocks of aligned memory.
+   */
+  open(this: void, file: string, how: 'create' | 'existing', isDirect?: boolean): number;
   /** All of `bytes`, at `position`. */
   write(this: void, fd: number, bytes: Uint8Array, position: number): void;
   close(this: void, fd: number): void;
@@ -26,9 +30,9 @@ export function systemFiles(durability: Durability): Files {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
   const durable = durability === 'durable' ? O_DSYNC : 0;
   return {
-    open(file, how) {
+    open(file, how, isDirect = false) {
       const flags = O_RDWR | durable | (how === 'create' ? O_CREAT | O_EXCL : 0);
-      return fs.openSync(file, flags, 0o600);
+      return fs.openSync(file, flags | (isDirect ? directFlag : 0), 0o600);
     },
     write: writeWhole,
     close: (fd) => fs.closeSync(fd),
@@ -60,22 +64,25 @@ let zeros: Uint8Array | undefined;
 
 /** Fills [from, to) with zeros, a step at a time. */
 export function* zeroSteps(files: Files, fd: number, from: number, to: number): Generator<void> {
-  zeros ??= new Uint8Array(stepBytes);
+  zeros ??= alignedBytes(stepBytes);
   for (let at = from; at < to; at += stepBytes) {
     files.write(fd, zeros.subarray(0, Math.min(stepBytes, to - at)), at);
     yield;
   }
 }
 
+/** A file of `bytes` zeros, allocated on the medium; takes its name when it is complete. */
+interface Prepare {
+  readonly kind: 'prepare';
+  readonly draft: string;
+  readonly file: string;
+  readonly bytes: number;
+  readonly isDirect?: boolean;
+}
+
 /** What the writer does besides writing groups. */
 export type Task =
-  /** A file of `bytes` zeros, allocated on the medium; takes its name when it is complete. */
-  | {
-      readonly kind: 'prepare';
-      readonly draft: string;
-      readonly file: string;
-      readonly bytes: number;
-    }
+  | Prepare
   /** The spare gets a header, and only then the name of a segment. */
   | {
       readonly kind: 'take';
@@ -94,7 +101,7 @@ export type Task =
 export function* taskSteps(files: Files, task: Task): Generator<void> {
   switch (task.kind) {
     case 'prepare':
-      yield* prepare(files, task.draft, task.file, task.bytes);
+      yield* prepare(files, task);
       return;
     case 'take': {
       const fd = files.open(task.spare, 'existing');
@@ -121,10 +128,10 @@ export function* taskSteps(files: Files, task: Task): Generator<void> {
   }
 }
 
-function* prepare(files: Files, draft: string, file: string, bytes: number): Generator<void> {
+function* prepare(files: Files, { bytes, draft, file, isDirect }: Prepare): Generator<void> {
   refuseIfFull(path.dirname(file), bytes);
   files.remove(draft);
-  const fd = files.open(draft, 'create');
+  const fd = files.open(draft, 'create', isDirect);
   try {
     try {
       yield* zeroSteps(files, fd, 0, bytes);

@@ -14,6 +14,8 @@ export interface GroupSyncOptions {
   readonly markAfterMs: number;
   /** False: gather what one turn appends before it is written. */
   readonly writeAtOnce: boolean;
+  /** Past the page cache. */
+  readonly isDirect: boolean;
 }
 
 export interface GroupSyncParts {

@@ -6,6 +6,7 @@ import { contentsOf, type Identity, readIdentity } from './directory.ts';
 import { vanished } from './failures.ts';
 import type { Files } from './files.ts';
 import { GroupSync } from './group-sync.ts';
+import { takesDirect } from '@rsl/direct-io';
 import type { DirectoryLock } from '@rsl/directory-lock';
 import type { Copied } from '@rsl/log-parts';
 import type { Catalog } from './catalog.ts';
@@ -115,7 +116,12 @@ function joined<S extends Catalog>(
   const writer =
     opening.writer ??
     (isThread ? new ThreadWriter('durable') : new InlineWriter(files, (run) => clock.soon(run)));
+  const isDirect = options.direct && takesDirect(state.current.file);
+  if (options.direct && !isDirect) {
+    logger.warn({ directory }, 'this medium takes no direct writes; the page cache is used');
+  }
   const poolOptions = {
+    isDirect,
     directory,
     logger,
     spares,
@@ -131,7 +137,7 @@ function joined<S extends Catalog>(
     opening.written?.();
   };
   const sync: GroupSync = new GroupSync(
-    { ...options, directory, writeAtOnce: isThread },
+    { ...options, directory, isDirect, writeAtOnce: isThread },
     { state, files, writer, pool, clock, random, moved },
     unmarked,
   );

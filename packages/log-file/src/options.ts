@@ -16,6 +16,13 @@ export interface FileLogOptions {
    * commands that were answered are lost.
    */
   readonly sync?: 'thread' | 'inline' | 'none';
+  /**
+   * True: appends go past the page cache (`O_DIRECT`), and are synced all the same. For a machine
+   * that stalls while its cache is filled and emptied. Large writes may take longer, and what is
+   * read back comes from the medium. Where that cannot be done it is logged, and the cache is used.
+   * False unless given; true does not go with `sync: 'none'`.
+   */
+  readonly direct?: boolean;
   /** Size of a segment file, a multiple of 4,096 bytes: 64 KiB … 1 GiB, 64 MiB unless given. */
   readonly segmentBytes?: number;
   /** The most that one write gathers, a multiple of 4,096 bytes: 64 KiB … 64 MiB; 4 MiB. */
@@ -40,6 +47,7 @@ export type CompleteOptions = Required<FileLogOptions>;
 
 export const defaultOptions: CompleteOptions = {
   sync: 'thread',
+  direct: false,
   segmentBytes: 64 * MiB,
   writeBytesMax: 4 * MiB,
   waitingBytesMax: 256 * MiB,
@@ -59,6 +67,19 @@ const ranges = {
   markAfterMs: [1, 60_000, 1],
 } as const;
 
+function checkChoices(options: CompleteOptions): void {
+  if (!['thread', 'inline', 'none'].includes(options.sync)) {
+    throw new InvalidOptionError('sync', `thread, inline or none, not ${String(options.sync)}`);
+  }
+  for (const name of ['direct', 'moved'] as const) {
+    if (typeof options[name] === 'boolean') continue;
+    throw new InvalidOptionError(name, `true or false, not ${String(options[name])}`);
+  }
+  if (options.direct && options.sync === 'none') {
+    throw new InvalidOptionError('direct', "sync: 'none' leaves appends in the cache; choose one");
+  }
+}
+
 export function completeOptions(directory: string, given: FileLogOptions): CompleteOptions {
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `a path is needed, not ${JSON.stringify(directory)}`);
@@ -70,12 +91,7 @@ export function completeOptions(directory: string, given: FileLogOptions): Compl
     }
   }
   const options = { ...defaultOptions, ...definedOnly(given) };
-  if (!['thread', 'inline', 'none'].includes(options.sync)) {
-    throw new InvalidOptionError('sync', `thread, inline or none, not ${String(options.sync)}`);
-  }
-  if (typeof options.moved !== 'boolean') {
-    throw new InvalidOptionError('moved', `true or false, not ${String(options.moved)}`);
-  }
+  checkChoices(options);
   for (const [name, [min, max, step]] of Object.entries(ranges)) {
     const value: unknown = options[name as keyof typeof ranges];
     if (Number.isSafeInteger(value)) {

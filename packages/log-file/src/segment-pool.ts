@@ -21,6 +21,8 @@ export interface PoolOptions {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly storeBytesMax: number;
+  /** Zeros go past the page cache. */
+  readonly isDirect: boolean;
   readonly logger: Logger;
   /** Files that are there already. */
   readonly spares: readonly string[];
@@ -140,11 +142,12 @@ export class SegmentPool {
       return;
     }
     const n = this.#nextFile++;
-    const file = spareFile(this.#options.directory, n);
-    const draft = draftFile(this.#options.directory, n);
+    const { directory, isDirect } = this.#options;
+    const file = spareFile(directory, n);
+    const draft = draftFile(directory, n);
     this.#preparingBytes += bytes;
     this.#drafts.add(draft);
-    this.#writer.run({ kind: 'prepare', draft, file, bytes }, (error) => {
+    this.#writer.run({ kind: 'prepare', draft, file, bytes, isDirect }, (error) => {
       this.#preparingBytes -= bytes;
       this.#drafts.delete(draft);
       if (error === undefined) this.#options.taken(bytes);

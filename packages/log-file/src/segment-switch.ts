@@ -17,6 +17,8 @@ export interface SwitchOptions {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly writeBytesMax: number;
+  /** Past the page cache. */
+  readonly isDirect: boolean;
 }
 
 export interface SwitchParts {
@@ -44,7 +46,7 @@ export class SegmentSwitch {
     this.#options = options;
     this.#parts = parts;
     const { file } = parts.state.current;
-    this.#fd = parts.files.open(file, 'existing');
+    this.#fd = parts.files.open(file, 'existing', options.isDirect);
     this.#written = { file, inode: fs.fstatSync(this.#fd).ino };
   }
 
@@ -82,7 +84,7 @@ export class SegmentSwitch {
 
   #name(spare: string, header: SegmentHeader, carried: EncodedGroup, outcome: SwitchOutcome): void {
     const { files, pool } = this.#parts;
-    const { directory } = this.#options;
+    const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
     pool.name(spare, file, header, (error) => {
       if (error !== undefined) {
@@ -90,7 +92,7 @@ export class SegmentSwitch {
         return;
       }
       try {
-        const fd = files.open(file, 'existing');
+        const fd = files.open(file, 'existing', isDirect);
         files.close(this.#fd);
         this.#fd = fd;
         this.#written = { file, inode: fs.fstatSync(fd).ino };

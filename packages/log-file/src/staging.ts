@@ -1,6 +1,7 @@
 /** Memory that append groups are gathered in, and that the writer writes from. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
+import { alignedMemory } from '@rsl/direct-io';
 import { type Memory, memoryOf, roundUp } from '@rsl/log-parts';
 import {
   blockBytes,
@@ -37,8 +38,8 @@ export class Staging {
 
   constructor(buffer: 0 | 1, bytes: number, segment: Segment) {
     this.buffer = buffer;
-    this.shared = new SharedArrayBuffer(bytes);
-    this.memory = memoryOf(new Uint8Array(this.shared));
+    this.shared = alignedMemory(bytes);
+    this.memory = memoryOf(new Uint8Array(this.shared, 0, this.size));
     this.segment = segment;
     this.start = segment.end;
   }
@@ -70,8 +71,8 @@ export class Staging {
 
   grow(bytes: number): void {
     requires(() => this.used === 0, 'file-6 a buffer is replaced while it is empty');
-    this.shared = new SharedArrayBuffer(roundUp(bytes, blockBytes));
-    this.memory = memoryOf(new Uint8Array(this.shared));
+    this.shared = alignedMemory(roundUp(bytes, blockBytes));
+    this.memory = memoryOf(new Uint8Array(this.shared, 0, this.size));
   }
 
   add(group: EncodedGroup, head: Omit<GroupHeader, 'offset' | 'markSegment' | 'markOffset'>): void {

@@ -31,7 +31,7 @@ export class InlineWriter implements Writer {
   }
 
   lend(buffer: 0 | 1, memory: SharedArrayBuffer): void {
-    this.#memory[buffer] = new Uint8Array(memory);
+    this.#memory[buffer] = new Uint8Array(memory, 0, memory.byteLength);
   }
 
   write(buffer: 0 | 1, length: number, fd: number, position: number, finished: Finished): void {

@@ -30,6 +30,10 @@ function mountAt(at: string, given: readonly string[]): string | undefined {
 export const tmpfs = (options: string): string | undefined =>
   mountAt(temporaryDirectory(), ['-t', 'tmpfs', '-o', options, 'tmpfs']);
 
+/** Has no `O_DIRECT`. */
+export const ramfs = (): string | undefined =>
+  mountAt(temporaryDirectory(), ['-t', 'ramfs', 'ramfs']);
+
 /** The same directory again, which can be read only there. */
 export function readOnly(directory: string): string | undefined {
   const at = mountAt(temporaryDirectory(), ['--bind', directory]);

@@ -99,7 +99,8 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#drafts += 1;
     const file = draftFile(this.#directory, this.#drafts);
     const ended = (): void => void (this.#creating = undefined);
-    const writer = await this.#write({ ...this.#draftOf(about, file), ended }, async () => false);
+    const draft = { ...this.#draftOf(about, file), isDirect: this.#options.direct, ended };
+    const writer = await this.#write(draft, async () => false);
     this.#creating = writer;
     return writer;
   }

@@ -4,7 +4,9 @@
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';
+import { directFlag } from '@rsl/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/directory-lock';
+import { DirectFile, type Writable } from './direct-file.ts';
 
 export interface OpenFile {
   /** All of the parts, one after the other, from `position` on. */
@@ -21,8 +23,11 @@ export interface OpenFile {
 }
 
 export interface Files {
-  /** `create` fails if it is there; `write` and `read` if it is not. */
-  open(file: string, how: 'create' | 'write' | 'read'): Promise<OpenFile>;
+  /**
+   * `create` fails if it is there; `write` and `read` if it is not. With `isDirect` it is written
+   * past the page cache where that can be done, by one `write` at a time.
+   */
+  open(file: string, how: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
   /** In place of what had the name before. */
   rename(from: string, to: string): Promise<void>;
   /** Nothing happens if it is not there. */
@@ -49,8 +54,10 @@ export async function bytesAt(
 const flags = { create: 'wx+', write: 'r+', read: 'r' } as const;
 
 export const systemFiles: Files = {
-  async open(file, how) {
-    return new SystemFile(await fs.open(file, flags[how], 0o600));
+  async open(file, how, isDirect = false) {
+    const handle = await fs.open(file, flags[how], 0o600);
+    const direct = isDirect ? await openDirect(file) : undefined;
+    return new SystemFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
   },
   rename: (from, to) => fs.rename(from, to),
   remove: (file) => fs.rm(file, { force: true }),
@@ -76,6 +83,12 @@ export const systemFiles: Files = {
   },
 };
 
+/** Undefined if it cannot be, for whatever reason: it is written all the same. */
+async function openDirect(file: string): Promise<fs.FileHandle | undefined> {
+  if (directFlag === 0) return undefined;
+  return fs.open(file, fs.constants.O_WRONLY | directFlag).catch(() => undefined);
+}
+
 async function isThere(directory: string): Promise<boolean> {
   try {
     await fs.stat(directory);
@@ -88,8 +101,10 @@ async function isThere(directory: string): Promise<boolean> {
 
 class SystemFile implements OpenFile {
   readonly #handle: fs.FileHandle;
+  readonly #written: Writable;
 
-  constructor(handle: fs.FileHandle) {
+  constructor(handle: fs.FileHandle, written: Writable) {
+    this.#written = written;
     this.#handle = handle;
   }
 
@@ -99,7 +114,7 @@ class SystemFile implements OpenFile {
       // A short write is no failure: the rest follows, and shows why if there is a reason.
       for (let done = 0; done < part.length; ) {
         const left = part.length - done;
-        const { bytesWritten } = await this.#handle.write(part, done, left, at);
+        const { bytesWritten } = await this.#written.write(part, done, left, at);
         if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), eio);
         done += bytesWritten;
         at += bytesWritten;
@@ -134,7 +149,7 @@ class SystemFile implements OpenFile {
   }
 
   close(): Promise<void> {
-    return this.#handle.close();
+    return this.#written.close();
   }
 }
 

@@ -16,6 +16,12 @@ export interface FileSnapshotsOptions {
    */
   readonly compression?: Compression;
   /**
+   * True: saves go past the page cache (`O_DIRECT`) where the medium can, and are synced all the
+   * same; so a large one pushes nothing out of it. Copies do not: they are most often loaded at
+   * once. False unless given.
+   */
+  readonly direct?: boolean;
+  /**
    * How fast the room of a discarded snapshot is given back: 0 … 2^53 − 1; 0, at once, unless
    * given. For large states on a file system that is mounted with `discard`. Another process that
    * still reads that snapshot finds it cut short, unless it has made a hard link to it.
@@ -28,6 +34,7 @@ export type CompleteOptions = Required<FileSnapshotsOptions>;
 export const defaultOptions: CompleteOptions = {
   chunkBytes: 1024 * 1024,
   compression: 'none',
+  direct: false,
   freeBytesPerSecondMax: 0,
 };
 
@@ -48,8 +55,12 @@ export function completeOptions(directory: string, given: FileSnapshotsOptions):
     const wanted = "'none' or 'deflate' is needed";
     throw new InvalidOptionError('compression', `${wanted}, not ${JSON.stringify(compression)}`);
   }
+  const direct = given.direct ?? defaultOptions.direct;
+  if (typeof direct !== 'boolean') {
+    throw new InvalidOptionError('direct', `true or false, not ${JSON.stringify(direct)}`);
+  }
   const freeBytesPerSecondMax = integerOf(given, 'freeBytesPerSecondMax', 0, 2 ** 53 - 1);
-  return { chunkBytes, compression, freeBytesPerSecondMax };
+  return { chunkBytes, compression, direct, freeBytesPerSecondMax };
 }
 
 function integerOf(

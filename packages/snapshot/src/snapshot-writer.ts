@@ -35,6 +35,8 @@ export interface Draft {
   readonly header: Header;
   /** Of a copy: what it has to become. */
   readonly wanted?: SnapshotMeta;
+  /** Past the page cache. */
+  readonly isDirect?: boolean;
   /** It is written no more. */
   readonly ended: () => void;
   readonly committed: (meta: SnapshotMeta) => void;
@@ -171,8 +173,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async #open(leftBehind: boolean): Promise<void> {
-    const { file, files } = this.#draft;
-    this.#file = await files.open(file, leftBehind ? 'write' : 'create');
+    const { file, files, isDirect } = this.#draft;
+    this.#file = await files.open(file, leftBehind ? 'write' : 'create', isDirect);
     if (leftBehind) await this.#goOn(this.#file);
     await this.#file.write([this.#headerBytes], 0);
     if (this.#chunks > 0) await this.#sync();

@@ -17,8 +17,13 @@ afterAll(() => {
 });
 
 /** Empty, on a file system in memory where there is one, and gone when the tests are over. */
-export function temporaryDirectory(): string {
-  const root = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
+export const temporaryDirectory = (): string =>
+  directoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
+
+/** The same where there is most likely a disk: memory does not care for alignment. */
+export const directoryOnDisk = (): string => directoryIn(os.tmpdir());
+
+function directoryIn(root: string): string {
   const directory = fs.mkdtempSync(path.join(root, 'rsl-snapshot-'));
   directories.push(directory);
   return directory;

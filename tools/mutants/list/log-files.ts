@@ -2,6 +2,7 @@ import { inFile, type Mutant } from '../mutant.ts';
 
 const crash = 'packages/log-file/test/crash.test.ts';
 const damage = 'packages/log-file/test/damage.test.ts';
+const direct = 'packages/log-file/test/direct.test.ts';
 const directory = 'packages/log-file/test/directory.test.ts';
 const format = 'packages/log-file/test/format.test.ts';
 const lost = 'packages/log-file/test/lost-values.test.ts';
@@ -173,6 +174,13 @@ const files = inFile(
       replace: 'files.rename(task.spare, task.file);',
     },
     {
+      name: 'what goes past the page cache is taken for durable',
+      rule: 'S1',
+      find: 'flags | (isDirect ? directFlag : 0)',
+      replace: 'isDirect ? (flags & ~O_DSYNC) | directFlag : flags',
+      killers: [direct],
+    },
+    {
       name: 'a new name is not durable',
       rule: 'S2',
       find: `files.rename(task.from, task.to);
@@ -194,7 +202,32 @@ const files = inFile(
   ],
 );
 
+const freeing = inFile(
+  'packages/log-file/src/freeing.ts',
+  ['packages/log-file/test/freeing.test.ts'],
+  [
+    {
+      name: 'a segment is freed in steps though it has another name',
+      rule: 'S6',
+      find: 'nlink === 0 && ',
+      replace: '',
+    },
+  ],
+);
+
 const others = [
+  ...inFile(
+    'packages/log-file/src/visit.ts',
+    ['packages/log-file/test/freeing.test.ts'],
+    [
+      {
+        name: 'segments leave while they are recovered',
+        rule: 'S6',
+        find: 'reading([...state.segments],',
+        replace: 'reading([],',
+      },
+    ],
+  ),
   ...inFile(
     'packages/log-file/src/segment-header.ts',
     [format],
@@ -272,6 +305,7 @@ export const logFileMutants: readonly Mutant[] = [
   ...identity,
   ...create,
   ...files,
+  ...freeing,
   ...others,
   ...unsyncedLogs,
 ];

@@ -66,6 +66,19 @@ const links = inFile(
   ],
 );
 
+const direct = inFile(
+  'packages/snapshot/src/direct-file.ts',
+  ['packages/snapshot/test/direct.test.ts'],
+  [
+    {
+      name: 'a direct write that failed is tried again through the cache',
+      rule: 'S4',
+      find: "if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;",
+      replace: '',
+    },
+  ],
+);
+
 const reader = inFile(
   'packages/snapshot/src/snapshot-reader.ts',
   ['packages/snapshot/test/reader.test.ts'],
@@ -86,4 +99,10 @@ const reader = inFile(
 );
 
 /** What goes on beside a writer or a reader of snapshots takes nothing from them. */
-export const snapshotStepsMutants: readonly Mutant[] = [...writer, ...reader, ...store, ...links];
+export const snapshotStepsMutants: readonly Mutant[] = [
+  ...writer,
+  ...reader,
+  ...store,
+  ...links,
+  ...direct,
+];

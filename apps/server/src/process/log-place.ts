@@ -8,7 +8,7 @@ import { defaultKeeperOptions, defaultLayerOptions } from '@rsl/snapshot';
 import { InvalidArgumentError } from 'commander';
 import type { StartSettings } from './start-settings.ts';
 
-type LogSettings = Pick<StartSettings, 'data' | 'log' | 'logBytes' | 'moved'>;
+type LogSettings = Pick<StartSettings, 'data' | 'log' | 'logBytes'>;
 type SnapshotSettings = Pick<
   StartSettings,
   'retainBytes' | 'retainSlots' | 'snapshotEveryBytes' | 'snapshotEverySlots'
@@ -21,8 +21,12 @@ export function logPlace(text: string): string {
   throw new InvalidArgumentError('It must be nvm:PATH; leave it out for files in --data.');
 }
 
-export function openLog({ data, log, logBytes: bytes, moved }: LogSettings): Port<LogStore> {
-  return log === undefined ? fileLog(join(data, 'log'), { moved }) : nvmLog(log, { bytes, moved });
+export function openLog(
+  settings: LogSettings & Pick<StartSettings, 'direct' | 'moved'>,
+): Port<LogStore> {
+  const { data, direct, log, logBytes: bytes, moved } = settings;
+  if (log !== undefined) return nvmLog(log, { bytes, moved });
+  return fileLog(join(data, 'log'), { direct, moved });
 }
 
 /** Whether there is one already: then its store knows the members by itself. */
@@ -37,7 +41,7 @@ const slotBytes = 128;
  * good. It holds what was executed since the newest snapshot but one, and what is retained below
  * that: three parts of an eighth each. The rest is for what is proposed while one is saved.
  */
-export function snapshotBounds(settings: Omit<LogSettings, 'moved'> & SnapshotSettings) {
+export function snapshotBounds(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;
   const { snapshotEveryBytes: everyBytes, snapshotEverySlots: everySlots } = settings;
   const { keepBytesMax } = defaultLayerOptions;

@@ -86,6 +86,7 @@ function withOptions(start: Command): Command {
     .requiredOption('--data <directory>', 'what this replica must not lose; made if missing')
     .option('--log <nvm:path>', 'a file on persistent memory, for the log; see README.md', logPlace)
     .option('--moved', movedAbout, false)
+    .option('--direct', 'write logs and saves past the page cache; see README.md', false)
     .addOption(
       new Option('--transport <kind>', 'rdma: members are ID=rdma:IP:PORT; see README.md')
         .choices(['tcp', 'rdma', 'both'])

@@ -25,6 +25,8 @@ export interface StartSettings {
   readonly log?: string;
   /** The operator has moved the log here from another disk, and nobody goes on with the old one. */
   readonly moved: boolean;
+  /** Files below `data` are written past the page cache. */
+  readonly direct: boolean;
   readonly bootstrap: boolean;
   /** A member that has lost its disk takes its own place again by itself. */
   readonly renewLostStores: boolean;

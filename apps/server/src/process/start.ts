@@ -86,7 +86,7 @@ function openReplica(
 
 function openSnapshots(settings: StartSettings, desk: SnapshotDesk): Snapshots {
   const kept = snapshots({
-    store: fileSnapshots(join(settings.data, 'snapshots')),
+    store: fileSnapshots(join(settings.data, 'snapshots'), { direct: settings.direct }),
     ...snapshotBounds(settings),
     everyMs: settings.snapshotEveryMs,
     keep: settings.snapshotKeep,
