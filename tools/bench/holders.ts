@@ -63,8 +63,8 @@ class Pages implements Holder {
   #places = 0;
   #free: number[] = [];
   #views = 0;
-  /** Places that were taken since the last view began: none has them. */
-  readonly #unseen = new Set<number>();
+  /** By page, 1 for places that were taken since the last view began: none has them. */
+  readonly #unseen: Uint8Array[] = [];
   /** Places that only views have. */
   readonly #left: number[] = [];
 
@@ -78,14 +78,14 @@ class Pages implements Holder {
 
   patch(key: number, bytes: Buffer): void {
     const before = this.#map.get(key);
-    const stays = before !== undefined && (this.#views === 0 || this.#unseen.has(before));
+    const stays = before !== undefined && (this.#views === 0 || this.#isUnseen(before));
     const place = stays ? before : this.#move(key, before);
     this.#pageOf(place).set(bytes, this.#startOf(place));
   }
 
   freeze(): Iterable<[number, Put]> {
     this.#views += 1;
-    this.#unseen.clear();
+    for (const page of this.#unseen) page.fill(0);
     return this.#walk(this.#map.freeze());
   }
 
@@ -105,14 +105,17 @@ class Pages implements Holder {
       this.#copy(before, this.#pageOf(place), this.#startOf(place));
       this.#left.push(before);
     }
-    if (this.#views > 0) this.#unseen.add(place);
+    this.#unseenOf(place)[place % placesPerPage] = 1;
     this.#map.set(key, place);
     return place;
   }
 
   #newPlace(): number {
     const isFull = this.#places % placesPerPage === 0;
-    if (isFull) this.#pages.push(Buffer.alloc(placesPerPage * this.#valueBytes));
+    if (isFull) {
+      this.#pages.push(Buffer.alloc(placesPerPage * this.#valueBytes));
+      this.#unseen.push(new Uint8Array(placesPerPage));
+    }
     this.#places += 1;
     return this.#places - 1;
   }
@@ -120,6 +123,14 @@ class Pages implements Holder {
   #copy(place: number, into: Buffer, at: number): void {
     const start = this.#startOf(place);
     this.#pageOf(place).copy(into, at, start, start + this.#valueBytes);
+  }
+
+  #isUnseen(place: number): boolean {
+    return this.#unseenOf(place)[place % placesPerPage] === 1;
+  }
+
+  #unseenOf(place: number): Uint8Array {
+    return this.#unseen[Math.floor(place / placesPerPage)] as Uint8Array;
   }
 
   #pageOf(place: number): Buffer {

@@ -16,8 +16,12 @@ import type { Load, Phase } from './words.ts';
 const { values } = parseArgs({
   options: {
     small: { type: 'boolean', default: false },
+    // Logs and saves go through the page cache, as they do unless they are told otherwise.
+    cached: { type: 'boolean', default: false },
     values: { type: 'string' },
     'state-mib': { type: 'string' },
+    // Half of what it is unless given: here three replicas share two cores and a disk.
+    'save-mib-per-second': { type: 'string', default: '16' },
     'quiet-seconds': { type: 'string' },
   },
 });
@@ -26,12 +30,15 @@ const MiB = 1024 * 1024;
 const stateMiB = Number(values['state-mib'] ?? (values.small ? 32 : 1_024));
 /** How long nobody saves. */
 const quietMs = 1_000 * Number(values['quiet-seconds'] ?? (values.small ? 2 : 20));
-if (!Number.isSafeInteger(stateMiB) || stateMiB < 1 || !(quietMs >= 1_000)) {
-  console.error('--state-mib: an integer from 1; --quiet-seconds: from 1');
+const saveMiBPerSecond = Number(values['save-mib-per-second']);
+const isCount = (one: number): boolean => Number.isSafeInteger(one) && one >= 1;
+if (!isCount(stateMiB) || !isCount(saveMiBPerSecond) || !(quietMs >= 1_000)) {
+  console.error('--state-mib, --save-mib-per-second: an integer from 1; --quiet-seconds: from 1');
   process.exit(2);
 }
 
 const holding = holdingOf(values.values);
+const direct = !values.cached;
 const valueBytes = 1_024;
 const commandBytes = 100;
 const keys = (stateMiB * MiB) / valueBytes;
@@ -40,6 +47,7 @@ const dipMax = values.small ? 0.5 : 0.1;
 const p99RatioMax = values.small ? 50 : 2;
 const mostMs = values.small ? 2_000 : 6_000;
 const settlingMs = values.small ? 1_000 : 2_000;
+const saveBytesPerSecondMax = saveMiBPerSecond * MiB;
 const freeBytesPerSecondMax = 128 * MiB;
 /** The snapshot before is freed for so long after a save, with half as much to spare. */
 const freeingMs = (1_500 * stateMiB * MiB) / freeBytesPerSecondMax;
@@ -66,9 +74,16 @@ const remotes = ids.map(
       routes: {},
       valueBytes,
       holding,
-      store: { freeBytesPerSecondMax },
+      log: { direct },
+      store: { direct, freeBytesPerSecondMax },
       // Only when it is told to; one is enough, and leaves room on the disk.
-      snapshots: { everySlots: 0, everyBytes: 0, keep: 1, spareSnapshots: 0 },
+      snapshots: {
+        everySlots: 0,
+        everyBytes: 0,
+        keep: 1,
+        spareSnapshots: 0,
+        saveBytesPerSecondMax,
+      },
     }),
 );
 
@@ -155,7 +170,7 @@ function told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs }: 
   const errors = all.reduce((sum, [, phase]) => sum + phase.errors, 0);
   const verdict = { isRight: errors === 0, isFast: dip <= dipMax && p99Ratio <= p99RatioMax };
   const bars = { dip, dipMax, p99Ms, p99Ratio, p99RatioMax, p99OfAllMs, p99WithFreeingMs, errors };
-  const what = { stateMiB, holding, most, perSecond };
+  const what = { stateMiB, holding, direct, saveMiBPerSecond, most, perSecond };
   console.log(JSON.stringify({ ...what, phases, saves, ...bars, ...verdict }));
   return verdict;
 }

@@ -74,7 +74,7 @@ export class Seat {
       self: id,
       isolation: 'thread',
       stateMachine: this.#values,
-      log: fileLog(join(folder, 'log')),
+      log: fileLog(join(folder, 'log'), this.#setup.log),
       transport: routedTcp({ listen, routes }),
       peers: members.filter((member) => member.id !== id),
       limits,

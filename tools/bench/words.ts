@@ -1,5 +1,6 @@
 /** What a measurement and its processes say to each other. */
 import type { Limits, PeerAddress } from '@rsl/core';
+import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
 import type { Holding } from './holders.ts';
 
@@ -15,6 +16,7 @@ export interface Setup {
   readonly valueBytes: number;
   readonly holding: Holding;
   readonly limits?: Partial<Limits>;
+  readonly log?: FileLogOptions;
   readonly store?: FileSnapshotsOptions;
   readonly snapshots: Omit<SnapshotsOptions, 'store' | 'onProgress'>;
 }
