@@ -1,4 +1,5 @@
 import { ensures, invariant } from '@rsl/contracts';
+import { changeStamp, checkFreeze } from './late-freeze.ts';
 
 /** One map of V8's holds at most 2^24 entries, and stands still for long before when it grows. */
 const entriesPerShard = 8_192;
@@ -29,6 +30,7 @@ export class SnapshotMap<K extends Key, V> {
   /** Shards at the beginning of this level: a power of two. */
   #level = 1;
   #size = 0;
+  #lastChange = 0;
   readonly #views = new Set<View<K, V>>();
 
   get size(): number {
@@ -52,6 +54,7 @@ export class SnapshotMap<K extends Key, V> {
     if (this.#views.size > 0) this.#keep(at, shard, key);
     const before = shard.size;
     shard.set(key, value);
+    this.#lastChange = changeStamp();
     if (shard.size !== before) {
       this.#size += 1;
       if (this.#size > this.#shards.length * entriesPerShard) this.#splitOne();
@@ -67,6 +70,7 @@ export class SnapshotMap<K extends Key, V> {
     if (this.#views.size > 0) this.#keep(at, shard, key);
     shard.delete(key);
     this.#size -= 1;
+    this.#lastChange = changeStamp();
     return true;
   }
 
@@ -76,6 +80,7 @@ export class SnapshotMap<K extends Key, V> {
     this.#split = 0;
     this.#level = 1;
     this.#size = 0;
+    this.#lastChange = changeStamp();
   }
 
   /** As it is when the walk begins, in the order of the keys' hashes. */
@@ -86,8 +91,11 @@ export class SnapshotMap<K extends Key, V> {
   /**
    * What it holds now, to be walked once, in the order of the keys' hashes; close it if it is not
    * walked to its end.
+   *
+   * @throws If called from `save()` on a map that has changed since that save began.
    */
   freeze(): FrozenMap<K, V> {
+    checkFreeze(this.#lastChange);
     const walk = walkOf(this.#level, this.#split);
     const view: View<K, V> = new View(this.#size, [...this.#shards], walk, () =>
       this.#views.delete(view),

@@ -11,6 +11,7 @@ const orders = 'packages/snapshot/test/keeper-orders.test.ts';
 const stories = 'packages/snapshot/test/keeper-stories.test.ts';
 const bad = 'packages/snapshot/test/keeper-bad-media.test.ts';
 const policy = 'packages/snapshot/src/keeper/save-policy.test.ts';
+const generators = 'packages/snapshot/test/generator-save.test.ts';
 const telling = 'packages/snapshot/src/telling.test.ts';
 
 const image = inFile(
@@ -104,8 +105,23 @@ const saved = inFile(
     {
       name: 'a frozen view that nobody walks is never given back',
       rule: 'P9',
-      find: 'const isMore = hasBegun || (await this.#chunks.next()).done !== true;',
-      replace: 'const isMore = hasBegun;',
+      find: 'const isMore = first === undefined || (await first).done !== true;',
+      replace: 'const isMore = first === undefined;',
+    },
+    {
+      name: 'the first chunk of a save is requested late',
+      rule: 'P9',
+      killers: [generators],
+      find: 'this.#first = this.#nextChunk();',
+      replace: '',
+    },
+    {
+      name: 'a map that changed during a save can still be frozen',
+      rule: 'P9',
+      file: 'packages/snapshot/src/snapshot-map.ts',
+      killers: [generators],
+      find: 'checkFreeze(this.#lastChange);',
+      replace: '',
     },
   ],
 );

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { copied } from '../codec/bytes.ts';
+import { SavedImage } from '../host/saved-image.ts';
 import type { Batch, Results, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
@@ -139,7 +140,8 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
       const half = Math.floor(one.commands.length / 2);
       executed(one.machine, one.commands.slice(0, half), perSlot);
       executed(two.machine, two.commands.slice(0, half), perSlot);
-      const view = one.machine.save();
+      // Read it as a replica does: the first chunk at once, the rest later.
+      const view = new SavedImage(new Uint8Array(0), one.machine.save());
       executed(one.machine, one.commands.slice(half), perSlot, half + 1);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));

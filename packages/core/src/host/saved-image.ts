@@ -1,22 +1,29 @@
+/** Streams a snapshot image: the library's header, then the state machine's chunks. */
+
 /** The largest piece that a saved image comes in: a slice of what may be one huge chunk. */
 export const imagePieceBytes = 256 * 1024;
 
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 
 /**
- * A header, and then what a state machine saves, in pieces of at most `imagePieceBytes`. Whoever
- * does not walk it to its end calls `return`: what the state machine holds for it is given back.
+ * Yields the image in pieces of at most `imagePieceBytes`. A caller that stops early must call
+ * `return`, so that the state machine can release its frozen view.
  */
 export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
+  #first: Promise<IteratorResult<Uint8Array>> | undefined;
   #left: Uint8Array;
-  #hasBegun = false;
   #isOver = false;
 
   constructor(header: Uint8Array, saved: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
     this.#left = header;
     this.#chunks =
       Symbol.asyncIterator in saved ? saved[Symbol.asyncIterator]() : saved[Symbol.iterator]();
+    // The body of a generator does not run until the first `next()`. Call it now, before another
+    // slot executes, or the generator would freeze a later state than the header describes.
+    this.#first = this.#nextChunk();
+    // `next` or `return` reports a failure; until then it must not count as unhandled.
+    this.#first?.catch(() => {});
   }
 
   [Symbol.asyncIterator](): this {
@@ -26,8 +33,7 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
     while (this.#left.length === 0) {
       if (this.#isOver) return over;
-      this.#hasBegun = true;
-      const { done, value } = await this.#chunks.next();
+      const { done, value } = await (this.#takeFirst() ?? this.#chunks.next());
       if (done === true) this.#isOver = true;
       else this.#left = value;
     }
@@ -37,14 +43,25 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   }
 
   async return(): Promise<IteratorResult<Uint8Array, undefined>> {
-    const { isOver, hasBegun } = { isOver: this.#isOver, hasBegun: this.#hasBegun };
+    const wasOver = this.#isOver;
     this.#isOver = true;
     this.#left = nothing;
-    if (isOver) return over;
-    // A generator that has not begun would end without its `finally`, and keep its frozen view.
-    const isMore = hasBegun || (await this.#chunks.next()).done !== true;
+    if (wasOver) return over;
+    const first = this.#takeFirst();
+    const isMore = first === undefined || (await first).done !== true;
     if (isMore) await this.#chunks.return?.();
     return over;
+  }
+
+  /** Turns an exception from a synchronous iterator into a rejection. */
+  async #nextChunk(): Promise<IteratorResult<Uint8Array>> {
+    return this.#chunks.next();
+  }
+
+  #takeFirst(): Promise<IteratorResult<Uint8Array>> | undefined {
+    const first = this.#first;
+    this.#first = undefined;
+    return first;
   }
 }
 

@@ -46,8 +46,12 @@ export interface StateMachine {
   /** Executes all commands of one slot, in order; pushes exactly `batch.count` results. */
   execute(batch: Batch, results: Results): void;
   /**
-   * A frozen view as of this call: later executions must not change what it yields. The chunks are
-   * given away. An iterator that is not walked to its end gets `return`.
+   * Returns the state as of this call, in chunks that the replica then owns. Commands keep
+   * executing while the chunks are read, and must not change them.
+   *
+   * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
+   * it freezes or copies all of its state before its first `yield` or `await`. If the replica stops
+   * reading early, it calls the iterator's `return`.
    */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the whole state by a saved one. */

@@ -38,8 +38,9 @@ export class DigestMachine implements StateMachine {
     return Buffer.from(`${this.slot}`);
   }
 
-  save(): Uint8Array[] {
-    return [Buffer.from(JSON.stringify([this.slot, this.digest]))];
+  /** A generator on purpose: simulations then fail if a replica requests the first chunk late. */
+  *save(): Iterable<Uint8Array> {
+    yield Buffer.from(JSON.stringify([this.slot, this.digest]));
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {

@@ -79,7 +79,7 @@ export class Witness implements StateMachine {
     const { digest, slot } = this;
     const told = (state: number): void => this.#onState('saved', { slot, digest, state });
     const saved = this.#machine.save();
-    if (Symbol.asyncIterator in saved) return joined(seen, summed(saved, told));
+    if (Symbol.asyncIterator in saved) return seenAndSummedAsync(seen, saved, told);
     return seenAndSummed(seen, saved, told);
   }
 
@@ -116,19 +116,34 @@ async function* summed(
   told(sum);
 }
 
-/** The same without promises, behind what was seen. */
+/**
+ * Yields `seen`, then the chunks, and reports their checksum. The first chunk is requested before
+ * `seen` is yielded, because a replica's first request must reach the wrapped state machine.
+ */
 function* seenAndSummed(
   seen: Uint8Array,
   chunks: Iterable<Uint8Array>,
   told: (sum: number) => void,
 ): Generator<Uint8Array> {
-  yield seen;
+  const header = [seen];
   let sum = 0;
   for (const chunk of chunks) {
+    yield* header.splice(0);
     sum = crc32(chunk, sum);
     yield chunk;
   }
+  yield* header;
   told(sum);
+}
+
+async function* seenAndSummedAsync(
+  seen: Uint8Array,
+  chunks: AsyncIterable<Uint8Array>,
+  told: (sum: number) => void,
+): AsyncGenerator<Uint8Array> {
+  const header = [seen];
+  for await (const chunk of summed(chunks, told)) yield* [...header.splice(0), chunk];
+  yield* header;
 }
 
 async function* joined(

@@ -4,6 +4,7 @@ import type {
   SnapshotStore,
   SnapshotWriter,
 } from '@rsl/core/protocol';
+import { checkingFreezes } from '../late-freeze.ts';
 
 /** Thrown when a save is given up. */
 export const abandoned = new Error('this save was given up');
@@ -25,10 +26,11 @@ export async function saveImage(
   image: AsyncIterableIterator<Uint8Array, undefined, undefined>,
   run: SaveImage,
 ): Promise<SnapshotMeta> {
+  const pieces = checkingFreezes(image);
   let writer: SnapshotWriter | undefined;
   try {
     writer = await store.create(about);
-    await writeAll(writer, image, run);
+    await writeAll(writer, pieces, run);
     return await writer.commit();
   } catch (error) {
     await writer?.abort().catch(() => {});

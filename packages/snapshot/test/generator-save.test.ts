@@ -1,0 +1,98 @@
+/** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
+import { type ConformanceCase, stateMachineCases } from '@rsl/core/conformance';
+import type { Batch, Results, StateMachine } from '@rsl/core/protocol';
+import { LoneMachine } from '@rsl/core/testing';
+import { describe, expect, test } from 'vitest';
+import { imageLayout } from '../src/image-layout.ts';
+import { inspectSnapshots } from '../src/inspect/index.ts';
+import { writeSnapshot } from '../src/offline/write-snapshot.ts';
+import { SnapshotMap } from '../src/snapshot-map.ts';
+import { membershipOf } from './offline/decided.ts';
+import { temporaryDirectory } from './stage.ts';
+
+type Counts = SnapshotMap<string, number>;
+type Save = (counts: Counts) => ReturnType<StateMachine['save']>;
+
+/** Counts how often each command was executed, so a command that is applied twice shows. */
+function counter(save: Save, counts: Counts = new SnapshotMap()): StateMachine {
+  return {
+    execute(batch: Batch, results: Results) {
+      for (let i = 0; i < batch.count; i += 1) {
+        const name = Buffer.from(batch.bytes.subarray(batch.start(i), batch.end(i))).toString();
+        counts.set(name, (counts.get(name) ?? 0) + 1);
+        results.push(new Uint8Array(0));
+      }
+    },
+    save: () => save(counts),
+    async load(chunks) {
+      let text = '';
+      for await (const chunk of chunks) text += Buffer.from(chunk).toString();
+      counts.clear();
+      for (const [, name = '', count] of text.matchAll(/(\S+) (\d+)\n/g)) {
+        counts.set(name, Number(count));
+      }
+    },
+  };
+}
+
+function* lines(counts: Counts): Generator<Uint8Array> {
+  for (const [name, count] of counts.freeze()) yield Buffer.from(`${name} ${count}\n`);
+}
+
+async function* asyncLines(counts: Counts): AsyncGenerator<Uint8Array> {
+  yield* lines(counts);
+}
+
+describe.each([
+  ['a generator', lines],
+  ['an async generator', asyncLines],
+])('save() as %s', (_, save) => {
+  test('excludes commands that execute before the first chunk is read', async () => {
+    const source = new LoneMachine(counter(save));
+    source.execute('alice');
+    const image = source.state.save();
+    source.execute('alice');
+
+    const restored: Counts = new SnapshotMap();
+    await new LoneMachine(counter(save, restored)).state.load(1, image);
+    expect([...restored]).toEqual([['alice', 1]]);
+  });
+
+  test.each(stateMachineCases)('passes the conformance case: $name', (each) => {
+    const commands = ['a', 'b', 'a', 'c', 'a', 'b'].map((name) => Buffer.from(name));
+    const open = () => ({ machine: counter(save), commands });
+    return (each as ConformanceCase<typeof open>).run(open);
+  });
+});
+
+describe('a map that is frozen after the first chunk', () => {
+  function* headerFirst(counts: Counts): Generator<Uint8Array> {
+    yield Buffer.from('version-1\n');
+    yield* lines(counts);
+  }
+
+  function saveTo(directory: string, meanwhile: (source: LoneMachine) => void) {
+    const source = new LoneMachine(counter(headerFirst));
+    source.execute('alice');
+    const about = { slot: 1, membership: membershipOf('feedfacefeedface'), layout: imageLayout };
+    const image = () => {
+      const saved = source.state.save();
+      queueMicrotask(() => meanwhile(source));
+      return saved;
+    };
+    return writeSnapshot({ directory, group: 'tested', self: 1, about, image });
+  }
+
+  test('fails the save if it has changed since, and leaves no snapshot', async () => {
+    const directory = temporaryDirectory();
+    await expect(saveTo(directory, (source) => source.execute('alice'))).rejects.toThrow(
+      /Freeze every map before save\(\) yields its first chunk/,
+    );
+    expect((await inspectSnapshots(directory)).snapshots).toEqual([]);
+  });
+
+  test('is saved if it has not changed', async () => {
+    const { meta } = await saveTo(temporaryDirectory(), () => {});
+    expect(meta.slot).toBe(1);
+  });
+});
