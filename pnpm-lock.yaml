@@ -21,12 +21,18 @@ catalogs:
     '@vitest/coverage-v8':
       specifier: 4.1.12
       version: 4.1.12
+    birpc:
+      specifier: 4.2.0
+      version: 4.2.0
     commander:
       specifier: 14.0.3
       version: 14.0.3
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    get-port:
+      specifier: 7.2.0
+      version: 7.2.0
     hdr-histogram-js:
       specifier: 3.0.1
       version: 3.0.1
@@ -48,6 +54,9 @@ catalogs:
     oxlint-tsgolint:
       specifier: 7.0.2007
       version: 7.0.2007
+    p-wait-for:
+      specifier: 6.0.0
+      version: 6.0.0
     pino:
       specifier: 10.4.0
       version: 10.4.0
@@ -158,12 +167,21 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:^
         version: link:../../packages/transport-tcp
+      birpc:
+        specifier: 'catalog:'
+        version: 4.2.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
       hdr-histogram-js:
         specifier: 'catalog:'
         version: 3.0.1
+      p-wait-for:
+        specifier: 'catalog:'
+        version: 6.0.0
       uplot:
         specifier: 'catalog:'
         version: 1.6.32
@@ -201,6 +219,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../../packages/contracts
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
       ioredis:
         specifier: 'catalog:'
         version: 6.0.0(supports-color@7.2.0)
@@ -384,9 +405,15 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:*
         version: link:../packages/transport-tcp
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
       ioredis:
         specifier: 'catalog:'
         version: 6.0.0(supports-color@7.2.0)
+      p-wait-for:
+        specifier: 'catalog:'
+        version: 6.0.0
       redis:
         specifier: 'catalog:'
         version: 6.3.1
@@ -1469,6 +1496,9 @@ packages:
     resolution: {integrity: sha512-pbnl5XzGBdrFU/wT4jqmJVPn2B6UHPBOhzMQkY/SPUPB6QtUXtmBHBIwCbXJol93mOpGMnQyP/+BB19q04xj7g==}
     engines: {node: '>=4'}
 
+  birpc@4.2.0:
+    resolution: {integrity: sha512-KxgKcZPfrtzJDDALHPguGpGJUrzdgpymyiQQgzFjWreHMOpWrnFNVREr5J48x2DBh8ZVioscrV1SBkDipGiX+Q==}
+
   brace-expansion@5.0.13:
     resolution: {integrity: sha512-Vh3dmFbc4wZeox7M9I/0L9GfFd83Su4+yCck/OF9Gi/P/dAHn0RT7X4K9R7gMNMhDck3DvhR6QXsnQdjjgwNvQ==}
     engines: {node: 20 || >=22}
@@ -1687,6 +1717,10 @@ packages:
   get-caller-file@2.0.5:
     resolution: {integrity: sha512-DyFP3BM/3YHTQOCUL/w0OZHR0lpKeGrxotcHWcqNEdnltqFwXVfhEBQ94eIo34AfQpo0rGki4cyIiftY06h2Fg==}
     engines: {node: 6.* || 8.* || >= 10.*}
+
+  get-port@7.2.0:
+    resolution: {integrity: sha512-afP4W205ONCuMoPBqcR6PSXnzX35KTcJygfJfcp+QY+uwm3p20p1YczWXhlICIzGMCxYBQcySEcOgsJcrkyobg==}
+    engines: {node: '>=16'}
 
   glob-parent@5.1.2:
     resolution: {integrity: sha512-AOIgSQCepiJYwP3ARnGx+5VnTu2HBYdzbGP45eLw1vr3zB3vZLeyed1sC9hnbcOc9/SrMyM5RPQrkGz4aS9Zow==}
@@ -2019,6 +2053,10 @@ packages:
   p-try@2.2.0:
     resolution: {integrity: sha512-R4nPAVTAU0B9D35/Gk3uJf/7XYbQcyohSKdvAxIRSNghFl4e71hVoGnBNQz9cWaXxO2I10KTC+3jMdvvoKw6dQ==}
     engines: {node: '>=6'}
+
+  p-wait-for@6.0.0:
+    resolution: {integrity: sha512-2kKzMtjS8TVcpCOU/gr3vZ4K/WIyS1AsEFXFWapM/0lERCdyTbB6ZeuCIp+cL1aeLZfQoMdZFCBTHiK4I9UtOw==}
+    engines: {node: '>=20'}
 
   package-manager-detector@0.2.11:
     resolution: {integrity: sha512-BEnLolu+yuz22S56CU1SUKq3XC3PkwD5wv4ikR4MfGvnRVcmzXR9DwSlW2fEamyTPyXHomBJRzgapeuBvRNzJQ==}
@@ -3325,6 +3363,8 @@ snapshots:
     dependencies:
       is-windows: 1.0.2
 
+  birpc@4.2.0: {}
+
   brace-expansion@5.0.13:
     dependencies:
       balanced-match: 4.0.4
@@ -3560,6 +3600,8 @@ snapshots:
     optional: true
 
   get-caller-file@2.0.5: {}
+
+  get-port@7.2.0: {}
 
   glob-parent@5.1.2:
     dependencies:
@@ -3871,6 +3913,8 @@ snapshots:
   p-map@2.1.0: {}
 
   p-try@2.2.0: {}
+
+  p-wait-for@6.0.0: {}
 
   package-manager-detector@0.2.11:
     dependencies:

@@ -9,7 +9,7 @@ allowBuilds:
   esbuild: true
   msgpackr-extract: false
 
-# The packageManager field is for turbo; tools/run.mjs fetches the pinned pnpm itself.
+# The packageManager field is for turbo; tools/repo/run.mjs fetches the pinned pnpm itself.
 pmOnFail: ignore
 
 catalog:
@@ -18,8 +18,10 @@ catalog:
   '@changesets/cli': 2.31.1
   '@types/node': 20.19.43
   '@vitest/coverage-v8': 4.1.12
+  birpc: 4.2.0
   commander: 14.0.3
   fast-check: 4.10.2
+  get-port: 7.2.0
   hdr-histogram-js: 3.0.1
   ioredis: 6.0.0
   msgpackr: 2.1.3
@@ -27,6 +29,7 @@ catalog:
   node-api-headers: 1.9.0
   oxlint: 1.94.0
   oxlint-tsgolint: 7.0.2007
+  p-wait-for: 6.0.0
   pino: 10.4.0
   publint: 0.3.25
   redis: 6.3.1

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { withoutContracts } from './tools/coverage/without-contracts.ts';
-import { nativeFolders } from './tools/native/folders.ts';
-import { build } from './tools/test/build-under-test.ts';
+import { withoutContracts } from './tools/repo/coverage/without-contracts.ts';
+import { nativeFolders } from './tools/repo/native/folders.ts';
+import { build } from './tools/repo/test/build-under-test.ts';
 
 /** One project for each place where tests live, so that `--project core` runs only those. */
 const places = {
@@ -27,7 +27,7 @@ function nativeSetUp(place: string): { globalSetup?: string[]; setupFiles?: stri
   const folder = fileURLToPath(new URL(place, import.meta.url));
   if (nativeFolders(folder).length === 0) return {};
   const file = (name: string): string =>
-    fileURLToPath(new URL(`./tools/native/${name}.ts`, import.meta.url));
+    fileURLToPath(new URL(`./tools/repo/native/${name}.ts`, import.meta.url));
   return { globalSetup: [file('set-up')], setupFiles: [file('skip')] };
 }
 
@@ -36,7 +36,7 @@ const contractReports =
   process.env['RSL_CONTRACT_REPORTS'] === undefined ? [] : [setUp('hear-contracts')];
 
 function setUp(name: string): string {
-  return fileURLToPath(new URL(`./tools/test/${name}.ts`, import.meta.url));
+  return fileURLToPath(new URL(`./tools/repo/test/${name}.ts`, import.meta.url));
 }
 
 /** For counting what tests reach: contracts are taken out of the protocol's sources. */

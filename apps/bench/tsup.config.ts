@@ -1,4 +1,4 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/build/tsup-preset.ts';
+import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(buildsOf({ entry: { main: 'src/main.ts' }, dts: false }));

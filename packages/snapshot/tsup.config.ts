@@ -1,5 +1,5 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/build/tsup-preset.ts';
+import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
   buildsOf({

@@ -6,7 +6,7 @@ import type { Mutant } from './mutant.ts';
 import type { Answer, Question, Trial } from './questions.ts';
 
 const session = fileURLToPath(new URL('session.ts', import.meta.url));
-const loader = new URL('../build/run-sources.mjs', import.meta.url).href;
+const loader = new URL('../repo/build/run-sources.mjs', import.meta.url).href;
 
 export class Lane {
   readonly #copy: Copy;

@@ -36,7 +36,7 @@ function projectOf(root: string, place: string, build: Build) {
   const include = ['src', 'test'].map((part) => `${folder}/${part}/**/*.test.ts`);
   // A thread starts sooner than a process, but only the tests of core do with that; and the loader,
   // which takes its time, is for tests that start threads themselves.
-  const loader = ['--import', join(root, 'tools/build/run-sources.mjs')];
+  const loader = ['--import', join(root, 'tools/repo/build/run-sources.mjs')];
   const how =
     place === 'core' ? { pool: 'threads' as const } : { pool: 'forks' as const, execArgv: loader };
   return {

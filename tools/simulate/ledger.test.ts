@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { read } from '../tidy/source-files.ts';
+import { read } from '../repo/conventions/source-files.ts';
 import { type Run, withRun } from './ledger.ts';
 
 const run: Run = {

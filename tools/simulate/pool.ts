@@ -4,7 +4,7 @@ import type { BuildName } from './arguments.ts';
 import type { Case, Outcome } from './seed.ts';
 
 const worker = fileURLToPath(new URL('worker.ts', import.meta.url));
-const loader = new URL('../build/run-sources.mjs', import.meta.url).href;
+const loader = new URL('../repo/build/run-sources.mjs', import.meta.url).href;
 
 const conditions: Readonly<Record<BuildName, readonly string[]>> = {
   source: ['--conditions=@rsl/source'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import * as source from '../tidy/source-files.ts';
+import * as source from '../repo/conventions/source-files.ts';
 import { applied, keyModel } from './key-value-model.ts';
 import { type Outcome, outcomeOf, replayLine, whatFailed } from './seed.ts';
 import { saved, shrunken } from './shrink.ts';

@@ -2,7 +2,7 @@
  * Many groups on one link, over loopback from one process to another: how long they take to be up,
  * what they cost while nobody says anything, and how many small frames arrive in a second.
  *
- *   node --conditions=@rsl/source --import ../../tools/build/run-sources.mjs bench/groups.ts
+ *   node --conditions=@rsl/source --import ../../tools/repo/build/run-sources.mjs bench/groups.ts
  *
  * Prints one line of JSON. Arguments: groups (1000), bytes of a frame (64), seconds (3).
  */

@@ -18,7 +18,7 @@ async function echoProcess(listen: string, knows: Actor): Promise<[ChildProcess,
     execArgv: [
       '--conditions=@rsl/source',
       '--import',
-      new URL('../../../tools/build/run-sources.mjs', import.meta.url).href,
+      new URL('../../../tools/repo/build/run-sources.mjs', import.meta.url).href,
     ],
   });
   children.push(child);

@@ -1,0 +1,88 @@
+// A group moves from machine to machine, under load and while servers are killed: seven sets of
+// members one after the other. No acknowledged write may be missing in the end, and all members
+// have to have the same state. The last line is JSON.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { localHosts } from '../../cluster/hosts.ts';
+import { type Server, serversOn, until } from '../../cluster/servers.ts';
+import { Operator } from '../../cluster/operator.ts';
+import { Killer } from './killer.ts';
+import { digestOf, missingAt } from './judge.ts';
+import { Writers } from './writers.ts';
+
+const sets = [[1, 2, 5], [3, 4, 5], [1], [1, 2, 3, 4, 5], [1, 2, 3], [5], [1, 2, 4]] as const;
+const writers = 32;
+
+const directory = mkdtempSync(join(tmpdir(), 'rsl-migrate-'));
+const servers = serversOn({
+  hosts: localHosts(5),
+  first: sets[0],
+  directory,
+  firstPort: 28_200,
+  snapshotEverySlots: 2_000,
+});
+const operator = new Operator(servers);
+const killer = new Killer(servers);
+const writing = new Writers(
+  servers.map(({ endpoint }) => endpoint),
+  writers,
+);
+
+try {
+  for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
+  for (const server of servers) server.start();
+  await until('the first members', async () => (await operator.state()) !== undefined);
+  killer.begin();
+  const tookMs: number[] = [];
+  for (const set of sets.slice(1)) tookMs.push(await moveTo(set));
+  await killer.end();
+  await writing.end();
+  await judge(sets.at(-1) ?? [], tookMs);
+} finally {
+  await Promise.all(servers.map((server) => server.kill()));
+  rmSync(directory, { recursive: true, force: true });
+}
+
+async function moveTo(set: readonly number[]): Promise<number> {
+  const before = writing.acknowledged.length;
+  const fromMs = performance.now();
+  await operator.change(set);
+  const ms = Math.round(performance.now() - fromMs);
+  const written = writing.acknowledged.length - before;
+  console.log(`members ${set.join(', ')}: after ${ms} ms, ${written} writes meanwhile`);
+  return ms;
+}
+
+async function judge(last: readonly number[], tookMs: readonly number[]): Promise<void> {
+  const members = servers.filter(({ id }) => last.includes(id));
+  const { acknowledged } = writing;
+  const digests = new Set(await equalised(members));
+  const missing = await Promise.all(members.map((server) => missingAt(server, acknowledged)));
+  const unexpected = servers.flatMap(({ unexpectedEnds }) => unexpectedEnds);
+  console.log(
+    JSON.stringify({
+      sets: sets.length,
+      tookMs,
+      kills: killer.kills,
+      acknowledged: acknowledged.length,
+      missing: missing.reduce((sum, count) => sum + count, 0),
+      equal: digests.size === 1,
+      changesRepeated: operator.repeated.length,
+      unexpectedEnds: unexpected,
+    }),
+  );
+  const isWell = missing.every((count) => count === 0) && digests.size === 1;
+  const wasTried = acknowledged.length > 0 && killer.kills > 0;
+  if (!isWell || !wasTried || unexpected.length > 0) process.exitCode = 1;
+}
+
+/** What each has made of the same slots. */
+async function equalised(members: readonly Server[]): Promise<readonly string[]> {
+  let states: { slot: number; digest: string }[] = [];
+  await until('all members have come to the same slot', async () => {
+    states = await Promise.all(members.map(digestOf));
+    return new Set(states.map(({ slot }) => slot)).size === 1;
+  });
+  return states.map(({ digest }) => digest);
+}

@@ -1,0 +1,99 @@
+// The entry point of every npm script. It needs only Node and npm: it fetches the pinned pnpm,
+// installs the locked dependencies, builds what the script needs, and runs the script.
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { stepsOf, UsageError } from './scripts.mjs';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const progressIntervalMs = 5_000;
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+
+const steps = parseCommandLine();
+// npm describes its own run in these variables, and they would mislead pnpm.
+const setByNpm = /^npm_(config_(?!registry$)|package_|lifecycle_)/;
+let env = process.env;
+const path = [join(root, 'node_modules', '.bin'), await pathWithPnpm()].join(delimiter);
+env = {
+  ...Object.fromEntries(Object.entries(env).filter(([name]) => !setByNpm.test(name))),
+  PATH: path,
+  TURBO_TELEMETRY_DISABLED: '1',
+};
+
+await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile']);
+for (const { setup, command } of steps) {
+  if (setup !== undefined) await setUp(setup, command);
+  else exitOnFailure(await run(command, 'inherit'));
+}
+
+function parseCommandLine() {
+  const [script = '', ...args] = process.argv.slice(2);
+  try {
+    return stepsOf(script, args);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    console.error(error.message);
+    return process.exit(2);
+  }
+}
+
+async function pathWithPnpm() {
+  const { packageManager } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { stdout: version } = await run(['pnpm', '--version'], 'pipe');
+  if (`pnpm@${version.trim()}` === packageManager) return env.PATH;
+  const npmExec = ['npm', 'exec', '--yes', `--package=${packageManager}`, '--'];
+  return await setUp(`Fetching ${packageManager}`, [...npmExec, 'node', '-p', 'process.env.PATH']);
+}
+
+/**
+ * Runs a set-up step and returns its stdout. Progress goes to stderr, so that stdout belongs to the
+ * script. The step's own output is shown only if it fails.
+ */
+async function setUp(title, command) {
+  console.error(`${title}...`);
+  const startedMs = performance.now();
+  const progress = setInterval(() => {
+    console.error(`${title}... (${Math.round((performance.now() - startedMs) / 1_000)} s)`);
+  }, progressIntervalMs);
+  const result = await run(command, 'pipe');
+  clearInterval(progress);
+  if (result.code !== 0 && !result.wasInterrupted) {
+    console.error(`${result.stdout}${result.stderr}`);
+    console.error(`${title} failed: "${command.join(' ')}" exited with code ${result.code}.`);
+  }
+  exitOnFailure(result);
+  return result.stdout.trim();
+}
+
+function exitOnFailure({ code, wasInterrupted }) {
+  if (code !== 0 || wasInterrupted) process.exit(code);
+}
+
+/** Waits for the command to exit, even after Ctrl-C, so that it can shut down cleanly. */
+function run([program, ...args], output) {
+  const stdio = output === 'pipe' ? ['ignore', 'pipe', 'pipe'] : 'inherit';
+  const child = spawn(program, args, { cwd: root, env, stdio });
+  const result = { stdout: '', stderr: '', wasInterrupted: false };
+  child.stdout?.on('data', (bytes) => (result.stdout += bytes));
+  child.stderr?.on('data', (bytes) => (result.stderr += bytes));
+  const onSignal = (signal) => {
+    result.wasInterrupted = true;
+    // A terminal sends Ctrl-C to the whole process group; forwarding it would deliver it twice.
+    if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
+  };
+  for (const signal of signals) process.on(signal, onSignal);
+  return new Promise((resolve) => {
+    const finish = (code) => {
+      for (const signal of signals) process.off(signal, onSignal);
+      resolve({ ...result, code });
+    };
+    child.on('error', (error) => {
+      result.stderr += `Cannot run ${program}: ${error.message}`;
+      if (output === 'inherit') console.error(result.stderr);
+      finish(127);
+    });
+    child.on('close', (code, signal) => finish(code ?? 128 + constants.signals[signal]));
+  });
+}

@@ -1,0 +1,104 @@
+// What each npm script runs. A step with a `setup` title prepares for the script and prints only
+// its progress; any other step owns the terminal.
+
+export class UsageError extends Error {}
+
+const loader = ['--import', './tools/repo/build/run-sources.mjs'];
+const exec = (...command) => ({ command });
+const node = (...args) => exec('node', ...args);
+/** Runs a TypeScript file in which package names resolve to sources, with contracts. */
+const onSources = (...args) => node('--conditions=@rsl/source', ...loader, ...args);
+/** Runs a TypeScript file in which package names resolve to the production build. */
+const onBuild = (...args) => node(...loader, ...args);
+
+const turbo = (...args) => ['turbo', 'run', ...args, '--output-logs=errors-only'];
+const buildAll = { setup: 'Building all packages', command: turbo('build') };
+/** Everything that is needed to run the packages. Type declarations take most of a full build. */
+const buildCode = {
+  setup: 'Building all packages, without type declarations',
+  command: turbo('build:production', 'build:development', 'build:native'),
+};
+const buildServer = {
+  setup: 'Building rsl-server',
+  command: turbo('build:production', '--filter=@rsl/server'),
+};
+
+/** `npm run check -- <name>`: each check's description and steps. */
+const checks = {
+  packages: [
+    'the tarballs are complete, and production builds contain no contracts',
+    () => [
+      buildAll,
+      node('tools/repo/packages/no-contracts.mjs'),
+      node('tools/repo/packages/lint-tarballs.mjs'),
+    ],
+  ],
+  'quick-start': [
+    'the programs in the READMEs run against packed tarballs',
+    () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
+  ],
+  examples: [
+    'the examples compile and run against packed tarballs',
+    (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
+  ],
+  'api-docs': [
+    'every export is documented; writes the API reference to docs/api',
+    (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
+  ],
+  contracts: [
+    'the tests reach every contract; --write updates docs/contracts.md',
+    (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
+  ],
+  coverage: [
+    'unit tests cover 95 % of the branches in core/src/paxos',
+    () => [buildCode, node('tools/repo/coverage/main.mjs')],
+  ],
+  'nvm-model': [
+    'the NVM log survives a crash at every point of a model of persistent memory',
+    (args) => [onSources('packages/log-nvm/test/crash-model/main.ts', ...args)],
+  ],
+};
+
+function check([name = '', ...args]) {
+  if (Object.hasOwn(checks, name)) return checks[name][1](args);
+  const list = Object.entries(checks).map(([each, [text]]) => `  ${each.padEnd(12)} ${text}`);
+  const unknown = name === '' || name === '--help' ? [] : [`There is no check named "${name}".`];
+  throw new UsageError([...unknown, 'usage: npm run check -- <name>', ...list].join('\n'));
+}
+
+function test(args) {
+  const needsBuild =
+    args.includes('--integration') || (process.env.RSL_BUILD ?? 'source') !== 'source';
+  return [...(needsBuild ? [buildCode] : []), node('tools/repo/test/main.mjs', ...args)];
+}
+
+function bench(args) {
+  // The comparison builds other systems from sources in this repository, so it is not published.
+  if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
+  return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
+}
+
+const scripts = {
+  start: (args) => [buildServer, node('tools/cluster/main.mjs', ...args)],
+  build: (args) => [exec(...turbo('build', ...args))],
+  test,
+  'test:full': (args) => [exec('bash', '.ci/full', ...args)],
+  typecheck: (args) => [exec(...turbo('typecheck', ...args))],
+  lint: (args) => [exec('oxlint', '--type-aware', '--deny-warnings', ...args)],
+  format: (args) => [exec('biome', 'format', '--write', ...args)],
+  check,
+  e2e: (args) => [buildCode, onBuild('tools/e2e/main.ts', ...args)],
+  simulate: (args) => [
+    ...(args.some((arg) => arg.startsWith('--build')) ? [buildCode] : []),
+    onSources('tools/simulate/main.ts', ...args),
+  ],
+  mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
+  bench,
+  changeset: (args) => [exec('changeset', ...args)],
+};
+
+/** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */
+export function stepsOf(script, args) {
+  if (Object.hasOwn(scripts, script)) return scripts[script](args);
+  throw new UsageError(`usage: npm run ${Object.keys(scripts).join(' | ')}`);
+}
