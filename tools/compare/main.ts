@@ -46,7 +46,9 @@ const found: Record<string, unknown>[] = [];
 for (const name of names) found.push(await against(name, peers[name] as Peer));
 console.table(found);
 console.log(JSON.stringify(found));
-if (found.some(({ isAhead }) => isAhead !== true)) process.exitCode = 1;
+// As in rsl-bench: 1 if a comparison failed, 3 if all of them ran but a target was missed.
+if (found.some(({ isAhead }) => isAhead === undefined)) process.exitCode = 1;
+else if (found.some(({ isAhead }) => isAhead === false)) process.exitCode = 3;
 
 async function against(name: string, peer: Peer): Promise<Record<string, unknown>> {
   try {

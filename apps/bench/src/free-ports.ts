@@ -1,35 +1,27 @@
+/** Finds free TCP ports for processes that will listen on them later. */
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
+import getPort, { portNumbers } from 'get-port';
 
-/**
- * Where systems as they come take no port for a connection that goes out: nobody is given one of
- * these between now and whoever listens at it.
- */
-const first = 10_000;
-const end = 32_768;
+/** Below the ephemeral range, so that no outgoing connection takes a port in the meantime. */
+const firstPort = 10_000;
+const lastPort = 32_767;
 
-const given = new Set<number>();
-
-/** So many that nobody listens at now, each given once by this process. */
+/** No port is returned twice by this process. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
-    const port = randomInt(first, end);
-    if (given.has(port) || !(await isFree(port))) continue;
-    given.add(port);
-    ports.push(port);
+    ports.push(await getPort({ host: '127.0.0.1', port: candidates(), reserve: true }));
   }
   return ports;
 }
 
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer().listen(port, '127.0.0.1');
-  try {
-    await once(server, 'listening');
-  } catch {
-    return false;
-  }
-  await once(server.close(), 'close');
-  return true;
+export async function freeAddresses(count: number): Promise<string[]> {
+  return (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
+}
+
+/** Starts at a random port, so that concurrent processes are unlikely to pick the same one. */
+function* candidates(): Generator<number> {
+  const start = randomInt(firstPort, lastPort);
+  yield* portNumbers(start, lastPort);
+  yield* portNumbers(firstPort, start);
 }

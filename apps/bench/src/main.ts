@@ -1,21 +1,26 @@
 #!/usr/bin/env node
 /** The command line of `rsl-bench`: see README.md. */
 import { writeFileSync } from 'node:fs';
-import { answer, partWord } from './parts/part.ts';
+import { runChild } from './child-roles.ts';
+import { childCommand } from './child.ts';
 import type { CompareSettings } from './compare/compare.ts';
 import { printComparison } from './compare/print.ts';
 import { printExplanation } from './microscope/print.ts';
 import { spansOf } from './microscope/spans.ts';
 import { print } from './print.ts';
-import { type ExplainOutput, type Output, program } from './program.ts';
+import type { ExplainOutput, Output } from './program.ts';
 import type { RunSettings } from './run.ts';
+import { exitCodeOf, type Verdict, workloadVerdict } from './verdict.ts';
 
 /** What was asked for, and this machine does not have. */
 const notThere = new Set(['RSL_DEVICE_UNAVAILABLE', 'RSL_INVALID_OPTION', 'RSL_LISTEN_FAILED']);
 
-const [word, name] = process.argv.slice(2);
-if (word === partWord) await playPart(name);
-else await program({ run: measure, explain, compare: compareWith }).parseAsync().catch(fail);
+const [command, role, setup] = process.argv.slice(2);
+if (command === childCommand) await runChild(role, setup);
+else {
+  const { program } = await import('./program.ts');
+  await program({ run: measure, explain, compare: compareWith, scenario }).parseAsync().catch(fail);
+}
 
 /** What whoever has started it can mend is said without a stack. */
 function fail(error: unknown): void {
@@ -35,11 +40,11 @@ async function measure(settings: RunSettings, output: Output): Promise<void> {
     writeFileSync(output.html, reportOf(summary, curve));
   }
   if (output.json) console.log(JSON.stringify(summary));
-  if (summary.errors > 0) process.exitCode = 1;
-  const { yardstickRatio = 1 } = summary;
-  if (yardstickRatio >= output.ratioMin) return;
-  console.error(`error: ${yardstickRatio} of the yardstick, less than ${output.ratioMin}`);
-  process.exitCode = 1;
+  const verdict = workloadVerdict(summary, output.ratioMin);
+  process.exitCode = exitCodeOf(verdict);
+  if (verdict.isFast) return;
+  const ratio = `${summary.yardstickRatio} of the bare pipeline`;
+  console.error(`error: throughput was ${ratio}, below --ratio-min ${output.ratioMin}`);
 }
 
 async function explain(
@@ -64,20 +69,12 @@ async function compareWith(settings: CompareSettings, isJson: boolean): Promise<
   if (comparison.errors > 0) process.exitCode = 1;
 }
 
-/** This process is one of those that a measurement has started. */
-async function playPart(part: string | undefined): Promise<void> {
-  switch (part) {
-    case 'replica':
-      return answer((await import('./parts/replica.ts')).replicaAnswers);
-    case 'client':
-      return answer((await import('./parts/client.ts')).clientAnswers);
-    case 'pipe':
-      return answer((await import('./yardstick/pipe.ts')).pipeAnswers);
-    case 'pipe-writer':
-      return answer((await import('./yardstick/writer.ts')).writerAnswers);
-    case 'log-thread':
-      return (await import('./yardstick/log-thread.ts')).writeForEver();
-    default:
-      throw new Error(`there is no part ${part}`);
+async function scenario(run: () => Promise<Verdict>): Promise<void> {
+  try {
+    process.exitCode = exitCodeOf(await run());
+  } catch (error) {
+    fail(error);
   }
+  // A scenario may leave its load running in this process.
+  process.exit();
 }

@@ -3,15 +3,16 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaMetrics } from '@rsl/core';
+import { Child } from './child.ts';
 import { Clients } from './clients.ts';
 import { freePorts } from './free-ports.ts';
 import { turnMs } from './microscope/cost.ts';
 import type { Watched } from './microscope/explain.ts';
 import type { Marked } from './microscope/marks.ts';
 import type { ClientView } from './microscope/spans.ts';
-import { Part } from './parts/part.ts';
 import type { ReplicaMoment } from './parts/measured-replica.ts';
 import type { ReplicaAnswers } from './parts/replica.ts';
+import { waitFor } from './wait-for.ts';
 import type { Seen, Workload } from './workload.ts';
 
 const settledMsMax = 30_000;
@@ -30,13 +31,13 @@ export interface GroupSeen extends Seen {
 export class MeasuredGroup {
   readonly #workload: Workload;
   /** In the order of their replicas. */
-  readonly #processes: readonly Part<ReplicaAnswers>[];
+  readonly #processes: readonly Child<ReplicaAnswers>[];
   readonly #clients: Clients;
 
   constructor(workload: Workload) {
     this.#workload = workload;
     const length = workload.processes === 'one' ? 1 : workload.replicas;
-    this.#processes = Array.from({ length }, () => new Part('replica'));
+    this.#processes = Array.from({ length }, () => new Child('replica'));
     this.#clients = new Clients(workload);
   }
 
@@ -49,28 +50,28 @@ export class MeasuredGroup {
       listen.map((address, i) => {
         const folder = join(directory, `${i + 1}`);
         mkdirSync(folder, { recursive: true });
-        const process = this.#processes[i % this.#processes.length] as Part<ReplicaAnswers>;
+        const process = this.#processes[i % this.#processes.length] as Child<ReplicaAnswers>;
         const setup = { id: i + 1, folder, listen: address, sharedKey, workload };
-        return process.ask('open', setup);
+        return process.rpc.open(setup);
       }),
     );
     const members = listen.map((address, i) => ({
       id: i + 1,
       addresses: { [workload.transport]: address, client: clients[i] ?? '' },
     }));
-    await this.#processes[0]?.ask('bootstrap', members);
+    await this.#processes[0]?.rpc.bootstrap(members);
     await this.#clients.open(clients);
   }
 
   async measure(): Promise<GroupSeen> {
-    await this.#each((process) => process.ask('mark'));
+    await this.#each((process) => process.rpc.mark());
     await this.#clients.begin();
     await sleep(this.#workload.measureMs);
     const seen = await this.#clients.seen();
-    const cores = await this.#each((process) => process.ask('cores'));
-    const memory = await this.#each((process) => process.ask('memory'));
+    const cores = await this.#each((process) => process.rpc.cores());
+    const memory = await this.#each((process) => process.rpc.memory());
     const leaderAt = await this.#leaderAt();
-    const leader = (await this.#each((process) => process.ask('metrics'))).flat()[leaderAt];
+    const leader = (await this.#each((process) => process.rpc.metrics())).flat()[leaderAt];
     const leaderFirst = (of: readonly number[]): number[] => [
       ...of.slice(leaderAt, leaderAt + 1),
       ...of.toSpliced(leaderAt, 1),
@@ -80,10 +81,10 @@ export class MeasuredGroup {
 
   /** One more measurement: what happened to each slot, and to some commands. */
   async watch(): Promise<Watched> {
-    await this.#each((process) => process.ask('mark'));
+    await this.#each((process) => process.rpc.mark());
     await this.#beginWatching();
     await sleep(this.#workload.measureMs);
-    const metrics = (await this.#each((process) => process.ask('metrics'))).flat();
+    const metrics = (await this.#each((process) => process.rpc.metrics())).flat();
     const [clients, marked] = await this.#endWatching();
     const leaderAt = await this.#leaderAt();
     const replicas = marked.flat().map((one, i) => {
@@ -112,12 +113,12 @@ export class MeasuredGroup {
     };
     await Promise.all([
       this.#clients.beginProfile(),
-      this.#each((process) => process.ask('beginProfile')),
+      this.#each((process) => process.rpc.beginProfile()),
     ]);
     await sleep(this.#workload.measureMs);
     await Promise.all([
       this.#clients.endProfile(directory),
-      this.#each((process, i) => process.ask('endProfile', fileOf(i))),
+      this.#each((process, i) => process.rpc.endProfile(fileOf(i))),
     ]);
   }
 
@@ -125,34 +126,32 @@ export class MeasuredGroup {
   async end(): Promise<void> {
     await this.#clients.kill();
     try {
-      const untilMs = performance.now() + settledMsMax;
-      for (;;) {
-        const moments = await this.#moments();
-        const states = new Set(moments.map(({ count, sum }) => `${count} ${sum}`));
-        if (states.size === 1) return;
-        if (performance.now() > untilMs)
-          throw new Error(`states differ: ${[...states].join(', ')}`);
-        await sleep(50);
-      }
+      let states: string[] = [];
+      const agree = async (): Promise<boolean> => {
+        states = (await this.#moments()).map(({ count, sum }) => `${count} ${sum}`);
+        return new Set(states).size === 1;
+      };
+      const what = (): string => `the replicas to reach the same state: ${states.join(', ')}`;
+      await waitFor(what, agree, { intervalMs: 50, timeoutMs: settledMsMax });
     } finally {
       await this.kill();
     }
   }
 
   async kill(): Promise<void> {
-    await Promise.all([this.#clients.kill(), this.#each((process) => process.end())]);
+    await Promise.all([this.#clients.kill(), this.#each((process) => process.kill())]);
   }
 
   async #beginWatching(): Promise<void> {
-    await Promise.all([this.#clients.watch(), this.#each((process) => process.ask('watch'))]);
+    await Promise.all([this.#clients.watch(), this.#each((process) => process.rpc.watch())]);
   }
 
   #endWatching(): Promise<[ClientView, (readonly Marked[])[]]> {
-    return Promise.all([this.#clients.watched(), this.#each((process) => process.ask('watched'))]);
+    return Promise.all([this.#clients.watched(), this.#each((process) => process.rpc.watched())]);
   }
 
   async #moments(): Promise<ReplicaMoment[]> {
-    return (await this.#each((process) => process.ask('moments'))).flat();
+    return (await this.#each((process) => process.rpc.moments())).flat();
   }
 
   /** Its place among all replicas; the first one between two leaders. */
@@ -164,7 +163,7 @@ export class MeasuredGroup {
     );
   }
 
-  #each<T>(ask: (process: Part<ReplicaAnswers>, i: number) => Promise<T>): Promise<T[]> {
+  #each<T>(ask: (process: Child<ReplicaAnswers>, i: number) => Promise<T>): Promise<T[]> {
     return Promise.all(this.#processes.map(ask));
   }
 }

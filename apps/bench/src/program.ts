@@ -3,7 +3,9 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionLimits } from '@rsl/core';
 import { defaultClientLimits } from '@rsl/core/client';
 import type { CompareSettings } from './compare/compare.ts';
+import { decimal, integer } from './option-parsers.ts';
 import type { RunSettings } from './run.ts';
+import { addScenarios, type RunScenario } from './scenarios/commands.ts';
 import { readLevels, type RunningServer, sessionsFor, type Workload } from './workload.ts';
 
 interface Given {
@@ -57,10 +59,11 @@ export interface Actions {
   run(this: void, settings: RunSettings, output: Output): Promise<void>;
   explain(this: void, settings: RunSettings, output: ExplainOutput): Promise<void>;
   compare(this: void, settings: CompareSettings, json: boolean): Promise<void>;
+  readonly scenario: RunScenario;
 }
 
 /** The command line; parsing it throws a CommanderError. */
-export function program({ compare, explain, run }: Actions): Command {
+export function program({ compare, explain, run, scenario }: Actions): Command {
   const bench = new Command('rsl-bench')
     .description('Measures a group of replicas, against what the machine could do at that minute.')
     .enablePositionalOptions();
@@ -68,7 +71,7 @@ export function program({ compare, explain, run }: Actions): Command {
     .option('--runs <n>', 'the one in the middle speaks for all', integer(1, 101), 5)
     .option('--profile <path>', 'where a CPU profile of each process is put, after the runs')
     .addOption(new Option('--preset <name>', 'what else it begins with').choices(presetNames))
-    .option('--ratio-min <n>', 'fails below so much of the yardstick', fraction)
+    .option('--ratio-min <n>', 'exit with code 3 below this ratio to the bare pipeline', fraction)
     .option('--html <file>', 'where a page with charts is put')
     .option('--curve <numbers>', 'also in flight, for the page, such as 1,64,1024', integers)
     .action((said: Given, command: Command) => {
@@ -103,6 +106,7 @@ export function program({ compare, explain, run }: Actions): Command {
       const { json, rounds } = given;
       return compare({ directory, program: words, rounds, workload }, json === true);
     });
+  addScenarios(bench, scenario);
   return bench;
 }
 
@@ -157,7 +161,7 @@ function withWorkload(command: Command): Command {
     .option('--clients <n>', 'processes that share the load', integer(1, 64), 1)
     .option('--sessions <n>', 'of each of them, each with a connection', integer(1, 256))
     .option('--warm-up <seconds>', 'before anything counts', integer(0, 3_600), 10)
-    .option('--seconds <n>', 'of one run', integer(1, 86_400), 3)
+    .option('--seconds <n>', 'of one run', decimal(0.1, 86_400), 3)
     .option('--directory <path>', 'where logs are made, and removed again')
     .option('--json', 'the last line is JSON');
 }
@@ -199,7 +203,7 @@ function settingsOf(given: Given, command: Command): RunSettings {
     clients,
     sessions: given.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
     warmUpMs: 1_000 * given.warmUp,
-    measureMs: 1_000 * given.seconds,
+    measureMs: Math.round(1_000 * given.seconds),
     ...(server === undefined ? {} : { server }),
   };
   const why = transportProblemOf(given) ?? problemOf(workload);
@@ -213,7 +217,7 @@ function serverOf(
   runs: number,
 ): RunningServer | undefined {
   if (group === undefined) return undefined;
-  const lastMs = 60_000 + 2_000 * (warmUp + (runs + 1) * seconds);
+  const lastMs = 60_000 + Math.ceil(2_000 * (warmUp + (runs + 1) * seconds));
   return { name: groupName, addresses: group, lastMs };
 }
 
@@ -262,14 +266,6 @@ const addresses = (text: string): string[] => {
   if (all.length <= 64 && all.every((each) => /^[^\s/]+:\d{1,5}$/.test(each))) return all;
   throw new InvalidArgumentError('HOST:PORT,… is needed, 64 at most.');
 };
-
-const integer =
-  (from: number, through: number) =>
-  (text: string): number => {
-    const value = Number(text);
-    if (Number.isSafeInteger(value) && value >= from && value <= through) return value;
-    throw new InvalidArgumentError(`an integer from ${from} to ${through} is needed.`);
-  };
 
 const nvmDirectory = (text: string): string => {
   const [, path] = /^nvm:(.+)$/.exec(text) ?? [];

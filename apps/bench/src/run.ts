@@ -106,7 +106,7 @@ async function inFolder<T>(
   const folder = mkdtempSync(join(directory ?? tmpdir(), 'rsl-bench-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   const signals = (['SIGINT', 'SIGTERM'] as const).map((signal) => {
-    // Its parts end with this process.
+    // Child processes exit when this process does.
     const onSignal = (): void => {
       remove();
       process.exit(128 + constants.signals[signal]);

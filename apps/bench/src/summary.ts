@@ -14,6 +14,8 @@ export interface Figures {
 }
 
 export interface Run extends Figures {
+  /** The rate at which all clients together scheduled commands. Zero without `--rate`. */
+  readonly duePerSecond: number;
   readonly clientCores: number;
   readonly cores: readonly number[];
   /** Of each replica’s process, the leader’s first. */
@@ -75,6 +77,7 @@ export function summaryOf(
   const runs = seen.map((one) => {
     return {
       ...figuresOf(one),
+      duePerSecond: Math.round(one.duePerSecond ?? 0),
       clientCores: one.cores,
       cores: one.replicaCores,
       memoryMiB: one.memoryMiB,

@@ -62,6 +62,8 @@ export interface Seen {
   readonly done: number;
   readonly errors: number;
   readonly firstError: string | undefined;
+  /** The rate at which commands were scheduled, answered or not. Zero without `--rate`. */
+  readonly duePerSecond?: number;
   /** Answered in each tenth of a second. */
   readonly tenths: readonly number[];
   /** See `Latencies.packed`. */

@@ -2,11 +2,13 @@
 // as a line of JSON. A load generator prints {"event":"start"} once it is warm, and at its end
 // {"event":"end", "ops_per_s", "p50_us", "p99_us", ...}.
 import { spawn } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import pWaitFor from 'p-wait-for';
 
 export { sleep };
 
@@ -51,19 +53,19 @@ export class Cluster {
   }
 }
 
-/** Resolves once somebody listens there. */
+/** Resolves once a server accepts connections on the port. */
 export async function waitPort(port, ms = 20_000) {
-  const untilMs = performance.now() + ms;
-  for (;;) {
-    const isOpen = await new Promise((resolve) => {
+  const isOpen = () =>
+    new Promise((resolve) => {
       const socket = connect(port, '127.0.0.1', () => resolve(true));
       socket.once('error', () => resolve(false));
       socket.once('connect', () => socket.destroy());
     });
-    if (isOpen) return;
-    if (performance.now() > untilMs) throw new Error(`nobody listens at port ${port}`);
-    await sleep(100);
-  }
+  // p-wait-for adds an abort listener per poll, and Node 20 warns about more than ten.
+  setMaxListeners(0, signal);
+  await pWaitFor(isOpen, { interval: 100, timeout: ms }).catch((cause) => {
+    throw new Error(`no server listened on port ${port} within ${ms} ms`, { cause });
+  });
 }
 
 /** The figures of one run of a load generator. */

@@ -1,14 +1,19 @@
 const tickMs = 1;
 
+export interface Schedule {
+  /** The commands sent so far, per second of the schedule. A late timer does not change it. */
+  duePerSecond(): number;
+  stop(): void;
+}
+
 /**
  * So many every second, whatever becomes of them. What is due in a tick is due at its end, however
- * late the timer comes: nobody’s delay hides another’s (no coordinated omission). The function
- * given back ends it.
+ * late the timer comes: nobody’s delay hides another’s (no coordinated omission).
  */
 export function steadily(
   perSecond: number,
   send: (count: number, dueMs: number) => void,
-): () => void {
+): Schedule {
   const fromMs = performance.now();
   let ticks = 0;
   let sent = 0;
@@ -20,5 +25,8 @@ export function steadily(
       sent = due;
     }
   }, tickMs);
-  return () => clearInterval(timer);
+  return {
+    duePerSecond: () => (1_000 * sent) / (Math.max(1, ticks) * tickMs),
+    stop: () => clearInterval(timer),
+  };
 }

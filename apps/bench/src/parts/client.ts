@@ -4,10 +4,11 @@ import { tcpConnector } from '@rsl/transport-tcp';
 import { Commands } from '../load/commands.ts';
 import type { Keys } from '../load/keys.ts';
 import { type Carry, Load, Tallied } from '../load/load.ts';
-import { steadily } from '../load/steadily.ts';
+import { type Schedule, steadily } from '../load/steadily.ts';
 import { Collections } from '../microscope/collections.ts';
 import { followedOneIn } from '../microscope/marks.ts';
 import type { ClientView } from '../microscope/spans.ts';
+import { waitFor } from '../wait-for.ts';
 import { group, type Seen, shareOf, type Workload } from '../workload.ts';
 import { profilerAnswers } from './profiler.ts';
 
@@ -26,7 +27,7 @@ let clients: readonly Client[] = [];
 let loads: readonly Load[] = [];
 /** Of each client, in a group that is not ours. */
 let keys: readonly Keys[] = [];
-let stopRate = (): void => {};
+let schedule: Schedule | undefined;
 
 /** What a `client` can be asked. */
 export const clientAnswers = {
@@ -51,7 +52,7 @@ export const clientAnswers = {
     });
     let turn = 0;
     if (perSecond !== undefined) {
-      stopRate = steadily(mine(perSecond), (count, dueMs) => {
+      schedule = steadily(mine(perSecond), (count, dueMs) => {
         turn += 1;
         loads[turn % loads.length]?.send(count, dueMs);
       });
@@ -62,7 +63,7 @@ export const clientAnswers = {
 
   /** Leaves nothing in the group. Gives how many keys had another value than they must have. */
   finish: async (): Promise<number> => {
-    stopRate();
+    schedule?.stop();
     await Promise.all(loads.map((load) => load.end()));
     const wrong = await Promise.all(keys.map((each) => each.remove(timeoutMs)));
     await Promise.all(clients.map((client) => client.close()));
@@ -81,7 +82,13 @@ export const clientAnswers = {
   perSecond: async (): Promise<number> => tallied.perSecond(),
 
   begin: async (): Promise<void> => tallied.begin(),
-  seen: async (): Promise<Seen> => tallied.seen,
+  /** A run without a single result has no latency, so it is extended until there is one. */
+  seen: (): Promise<Seen> =>
+    waitFor('the first result of the run', () => {
+      const { seen } = tallied;
+      const duePerSecond = schedule?.duePerSecond() ?? 0;
+      return seen.done + seen.errors > 0 && { ...seen, duePerSecond };
+    }),
 } as const;
 
 function connected(addresses: readonly string[], workload: Workload): readonly Client[] {

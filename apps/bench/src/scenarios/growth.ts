@@ -1,9 +1,7 @@
-// What a durable command costs as one thing grows and the others stay: about eight minutes. Some
-// only, by name: `npm run bench:growth -- replicas payload`. The last line is JSON.
-import { parseArgs } from 'node:util';
-import { chosen, measuredWith, type Summary } from './rsl-bench.ts';
-
-const { positionals } = parseArgs({ allowPositionals: true });
+// `rsl-bench growth`: measures the cost of a durable command while one parameter grows and the
+// others stay fixed. All parameters together take about eight minutes.
+import type { Verdict } from '../verdict.ts';
+import { chosen, measuredWith, smallRun, type Summary } from './shared/run-workload.ts';
 
 /** Unless it is said otherwise: three replicas, 64 bytes, one session, 1,024 in flight. */
 const growing = {
@@ -20,12 +18,18 @@ const growing = {
 };
 const briefly = '--warm-up 6 --runs 3 --seconds 2';
 
-const found = chosen(growing, positionals)
-  .flatMap(([, all]) => all)
-  .map((options) => ({ options, ...pointOf(measuredWith(`${options} ${briefly}`)) }));
-console.table(found);
-console.log(JSON.stringify(found));
-if (found.some(({ errors }) => errors > 0)) process.exitCode = 1;
+export async function run(
+  { small }: { readonly small?: boolean },
+  names: string[],
+): Promise<Verdict> {
+  const duration = small ? smallRun : briefly;
+  const found = chosen(growing, names)
+    .flatMap(([, all]) => all)
+    .map((options) => ({ options, ...pointOf(measuredWith(`${options} ${duration}`)) }));
+  console.table(found);
+  console.log(JSON.stringify(found));
+  return { isRight: found.every(({ errors }) => errors === 0), isFast: true };
+}
 
 /** `processorUs`: for one command, of clients and replicas together. */
 function pointOf({ commandsPerSecond, errors, p50Us, p99Us, runs, yardstickRatio }: Summary) {

@@ -1,18 +1,18 @@
-// What a window of many slots in flight is worth: three replicas in one process, one command a
-// slot, every frame 10 ms under way. Prints one line of JSON; fails below 40 × at 64 slots.
+// `rsl-bench pipelining`: measures throughput with 1 to 64 slots in flight. Three replicas run in
+// one process, each slot holds one command, and every frame is delayed by 10 ms.
 import { type Replica, startReplica } from '@rsl/core';
 import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import type { Verdict } from '../verdict.ts';
 
 const frameDelayMs = 10;
-const measureMs = 3_000;
 const windows = [1, 4, 16, 64];
 const ratioMin = 40;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
-async function slotsPerSecond(window: number): Promise<number> {
+async function slotsPerSecond(window: number, measureMs: number): Promise<number> {
   const network = new MemoryNetwork({
-    later: (delayMs, run) => setTimeout(run, delayMs),
+    later: (delayMs, task) => setTimeout(task, delayMs),
     fate: () => [frameDelayMs],
   });
   const replicas = await Promise.all(
@@ -58,16 +58,23 @@ async function slotsPerSecond(window: number): Promise<number> {
   return Math.round(rate);
 }
 
-const commandsPerSecond: Record<string, number> = {};
-for (const window of windows) commandsPerSecond[window] = await slotsPerSecond(window);
-const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
-console.log(
-  JSON.stringify({
-    frameDelayMs,
-    commandsPerSlot: 1,
-    commandsPerSecond,
-    ratio: Number(ratio.toFixed(1)),
-    ratioMin,
-  }),
-);
-process.exit(ratio >= ratioMin ? 0 : 1);
+export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {
+  const commandsPerSecond: Record<string, number> = {};
+  for (const window of windows) {
+    commandsPerSecond[window] = await slotsPerSecond(window, 1_000 * seconds);
+  }
+  const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
+  // A failed command throws, so a run that gets here was correct.
+  const verdict = { isRight: true, isFast: ratio >= ratioMin };
+  console.log(
+    JSON.stringify({
+      frameDelayMs,
+      commandsPerSlot: 1,
+      commandsPerSecond,
+      ratio: Number(ratio.toFixed(1)),
+      ratioMin,
+      ...verdict,
+    }),
+  );
+  return verdict;
+}

@@ -1,56 +1,50 @@
-// What saving costs who is served meanwhile: three processes, each with a replica, its engine on a
-// thread, its log and snapshots in files, one machine. Commands are due at a steady rate, half of
-// what gets through, at the leader; while one after the other saves its whole state, and while
-// nobody does, twice. Fails if throughput dips or latencies rise too much. The last line is JSON.
+// `rsl-bench saving`: measures how saving a large state affects throughput and latency. Three
+// replica processes serve commands at half their maximum rate. Phases without a save alternate
+// with phases in which one replica after another saves.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
-import { exitCodeOf, type Verdict } from '../../../../tools/cluster/verdict.ts';
-import { holdingOf } from './holders.ts';
-import { freeAddresses } from './ports.ts';
-import { leading, Remote, settled } from './remote.ts';
-import type { Load, Phase } from './words.ts';
+import { freeAddresses } from '../free-ports.ts';
+import type { Verdict } from '../verdict.ts';
+import type { Holding } from './shared/holders.ts';
+import { leading, ReplicaProcess, settled } from './shared/replica-process.ts';
+import type { Load, Phase } from './shared/types.ts';
 
-const { values } = parseArgs({
-  options: {
-    small: { type: 'boolean', default: false },
-    // Logs and saves go through the page cache, as they do unless they are told otherwise.
-    cached: { type: 'boolean', default: false },
-    values: { type: 'string' },
-    'state-mib': { type: 'string' },
-    // Half of what it is unless given: here three replicas share two cores and a disk.
-    'save-mib-per-second': { type: 'string', default: '16' },
-    'quiet-seconds': { type: 'string' },
-  },
-});
-
-const MiB = 1024 * 1024;
-const stateMiB = Number(values['state-mib'] ?? (values.small ? 32 : 1_024));
-/** How long nobody saves. */
-const quietMs = 1_000 * Number(values['quiet-seconds'] ?? (values.small ? 2 : 20));
-const saveMiBPerSecond = Number(values['save-mib-per-second']);
-const isCount = (one: number): boolean => Number.isSafeInteger(one) && one >= 1;
-if (!isCount(stateMiB) || !isCount(saveMiBPerSecond) || !(quietMs >= 1_000)) {
-  console.error('--state-mib, --save-mib-per-second: an integer from 1; --quiet-seconds: from 1');
-  process.exit(2);
+interface Options {
+  readonly small?: boolean;
+  readonly cached?: boolean;
+  readonly values: Holding;
+  readonly stateMib?: number;
+  readonly saveMibPerSecond: number;
+  readonly quietSeconds?: number;
 }
 
-const holding = holdingOf(values.values);
-const direct = !values.cached;
+const MiB = 1024 * 1024;
 const valueBytes = 1_024;
 const commandBytes = 100;
-const keys = (stateMiB * MiB) / valueBytes;
-/** With --small it is only seen whether it works: the machine may be doing other things. */
-const dipMax = values.small ? 0.5 : 0.1;
-const p99RatioMax = values.small ? 50 : 2;
-const mostMs = values.small ? 2_000 : 6_000;
-const settlingMs = values.small ? 1_000 : 2_000;
-const saveBytesPerSecondMax = saveMiBPerSecond * MiB;
 const freeBytesPerSecondMax = 128 * MiB;
-/** The snapshot before is freed for so long after a save, with half as much to spare. */
-const freeingMs = (1_500 * stateMiB * MiB) / freeBytesPerSecondMax;
+
+function settingsOf({ small = false, ...options }: Options) {
+  const stateMiB = options.stateMib ?? (small ? 32 : 1_024);
+  return {
+    stateMiB,
+    holding: options.values,
+    direct: options.cached !== true,
+    saveMiBPerSecond: options.saveMibPerSecond,
+    keys: (stateMiB * MiB) / valueBytes,
+    quietMs: 1_000 * (options.quietSeconds ?? (small ? 2 : 20)),
+    // --small only checks that the scenario works, possibly on a busy machine.
+    dipMax: small ? 0.5 : 0.1,
+    p99RatioMax: small ? 50 : 2,
+    mostMs: small ? 2_000 : 6_000,
+    settlingMs: small ? 1_000 : 2_000,
+    // The time that deleting the previous snapshot takes after a save, plus 50 %.
+    freeingMs: (1_500 * stateMiB * MiB) / freeBytesPerSecondMax,
+  };
+}
+
+type Settings = ReturnType<typeof settingsOf>;
 
 interface Save {
   readonly id: number;
@@ -60,84 +54,86 @@ interface Save {
   readonly phase: string;
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'rsl-saving-'));
-const ids = [1, 2, 3];
-const addresses = await freeAddresses(ids.length);
-const members = ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
-const remotes = ids.map(
-  (id, i) =>
-    new Remote({
-      id,
-      folder: join(folder, String(id)),
-      members,
-      listen: addresses[i] as string,
-      routes: {},
-      valueBytes,
-      holding,
-      log: { direct },
-      store: { direct, freeBytesPerSecondMax },
-      // Only when it is told to; one is enough, and leaves room on the disk.
-      snapshots: {
-        everySlots: 0,
-        everyBytes: 0,
-        keep: 1,
-        spareSnapshots: 0,
-        saveBytesPerSecondMax,
-      },
-    }),
-);
+async function startReplicas(folder: string, settings: Settings): Promise<ReplicaProcess[]> {
+  const { direct, holding } = settings;
+  const saveBytesPerSecondMax = settings.saveMiBPerSecond * MiB;
+  const ids = [1, 2, 3];
+  const addresses = await freeAddresses(ids.length);
+  const members = ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
+  return ids.map(
+    (id, i) =>
+      new ReplicaProcess({
+        id,
+        folder: join(folder, String(id)),
+        members,
+        listen: addresses[i] as string,
+        routes: {},
+        valueBytes,
+        holding,
+        log: { direct },
+        store: { direct, freeBytesPerSecondMax },
+        // Only when it is told to; one is enough, and leaves room on the disk.
+        snapshots: {
+          everySlots: 0,
+          everyBytes: 0,
+          keep: 1,
+          spareSnapshots: 0,
+          saveBytesPerSecondMax,
+        },
+      }),
+  );
+}
 
-async function measure(): Promise<Verdict> {
-  await Promise.all(remotes.map((remote) => remote.ask({ kind: 'open' })));
-  await remotes[0]?.ask({ kind: 'bootstrap' });
-  const leader = await leading(remotes);
-  await leader.ask({ kind: 'fill', from: 0, count: keys });
-  await settled([leader, ...remotes]);
+async function measure(replicas: readonly ReplicaProcess[], settings: Settings): Promise<Verdict> {
+  const { keys, mostMs } = settings;
+  await Promise.all(replicas.map((replica) => replica.rpc.open()));
+  await replicas[0]?.rpc.bootstrap();
+  const leader = await leading(replicas);
+  await leader.rpc.fill(0, keys);
+  await settled([leader, ...replicas]);
 
   const load = { commandBytes, keys };
-  const most = await leader.ask({
-    kind: 'most',
-    load: { ...load, perSecond: 0 },
-    ms: mostMs,
-  });
-  await settled([leader, ...remotes]);
+  const most = await leader.rpc.mostPerSecond({ ...load, perSecond: 0 }, mostMs);
+  await settled([leader, ...replicas]);
   const perSecond = Math.floor(most / 2);
-  const { phases, saves } = await underLoad(leader, { ...load, perSecond });
+  const { phases, saves } = await underLoad(leader, replicas, { ...load, perSecond }, settings);
   const p99OfAllMs = {
-    quiet: await leader.ask({ kind: 'p99', phases: Object.keys(phases).filter(isQuiet) }),
-    saving: await leader.ask({ kind: 'p99', phases: saves.map(({ phase }) => phase) }),
+    quiet: await leader.rpc.p99(Object.keys(phases).filter(isQuiet)),
+    saving: await leader.rpc.p99(saves.map(({ phase }) => phase)),
   };
   const p99WithFreeingMs = await Promise.all(
-    saves.map(({ phase }) => leader.ask({ kind: 'p99', phases: [phase, after(phase)] })),
+    saves.map(({ phase }) => leader.rpc.p99([phase, after(phase)])),
   );
-  return told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs });
+  return told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs }, settings);
 }
 
 async function underLoad(
-  leader: Remote,
+  leader: ReplicaProcess,
+  replicas: readonly ReplicaProcess[],
   load: Load,
+  { freeingMs, quietMs, settlingMs }: Settings,
 ): Promise<{ phases: Readonly<Record<string, Phase>>; saves: Save[] }> {
-  const phase = (name: string) => leader.ask({ kind: 'phase', name });
+  const phase = (name: string) => leader.rpc.phase(name);
   const saves: Save[] = [];
-  await leader.ask({ kind: 'load', load });
+  await leader.rpc.startLoad(load);
   // Nothing counts until code and heap of all three are what they are later on: who is slow in the
   // first quiet phase makes every save look good.
-  await Promise.all(remotes.map((remote) => remote.ask({ kind: 'save' })));
+  await Promise.all(replicas.map((replica) => replica.rpc.save()));
   await sleep(settlingMs);
   for (const round of [1, 2]) {
     await phase(`${round} nobody saves`);
     await sleep(quietMs);
-    for (const remote of remotes) {
-      const leads = remote === leader;
-      const name = `${round} ${remote.id} saves${leads ? ', the leader' : ''}`;
+    for (const replica of replicas) {
+      const leads = replica === leader;
+      const name = `${round} ${replica.id} saves${leads ? ', the leader' : ''}`;
       await phase(name);
-      const { bytes, ms } = await remote.ask({ kind: 'save' });
-      saves.push({ id: remote.id, leads, bytes, ms, phase: name });
+      const { bytes, ms } = await replica.rpc.save();
+      saves.push({ id: replica.id, leads, bytes, ms, phase: name });
       await phase(after(name));
       await sleep(freeingMs);
     }
   }
-  return { phases: await leader.ask({ kind: 'unload' }), saves };
+  return { phases: await leader.rpc.stopLoad(), saves };
 }
 
 interface Measured {
@@ -152,7 +148,10 @@ interface Measured {
 }
 
 /** Prints all of it, and judges it. */
-function told({ most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs }: Measured): Verdict {
+function told(
+  { most, perSecond, phases, saves, p99OfAllMs, p99WithFreeingMs }: Measured,
+  { dipMax, direct, holding, p99RatioMax, saveMiBPerSecond, stateMiB }: Settings,
+): Verdict {
   console.table(phases);
   console.table(saves);
   const all = Object.entries(phases);
@@ -180,11 +179,14 @@ const isQuiet = (phase: string): boolean => phase.endsWith('nobody saves');
 const mean = (of: readonly number[]): number => of.reduce((sum, one) => sum + one, 0) / of.length;
 const rounded = (of: number): number => Number(of.toFixed(3));
 
-let verdict: Verdict = { isRight: false, isFast: false };
-try {
-  verdict = await measure();
-} finally {
-  await Promise.all(remotes.map((remote) => remote.kill()));
-  rmSync(folder, { recursive: true, force: true });
+export async function run(options: Options): Promise<Verdict> {
+  const settings = settingsOf(options);
+  const folder = mkdtempSync(join(tmpdir(), 'rsl-saving-'));
+  const replicas = await startReplicas(folder, settings);
+  try {
+    return await measure(replicas, settings);
+  } finally {
+    await Promise.all(replicas.map((replica) => replica.kill()));
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
-process.exit(exitCodeOf(verdict));

@@ -1,7 +1,7 @@
 /** The medium of a bare pipeline: one thread that blocks in one write after the other. */
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { partWord, programFile } from '../parts/part.ts';
+import { childCommand, programFile } from '../child.ts';
 
 const MiB = 1024 * 1024;
 /** One of two buffers, which are written in turns. */
@@ -64,7 +64,7 @@ export class LogThread {
       memory: this.#memory,
       control: this.#control.buffer,
     } satisfies Given;
-    const options = { argv: [partWord, 'log-thread'], workerData: given };
+    const options = { argv: [childCommand, 'log-thread'], workerData: given };
     this.#worker = new Worker(programFile(), options);
     this.ready = new Promise((resolve) => {
       this.#worker.on('message', (bytes: number | 'ready') => {

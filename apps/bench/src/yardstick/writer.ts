@@ -5,6 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { coresSince, markCpu } from '../cores.ts';
 import { Latencies } from '../load/latencies.ts';
 import { steadily } from '../load/steadily.ts';
+import { waitFor } from '../wait-for.ts';
 import type { Seen, Workload } from '../workload.ts';
 import { onMarks } from './marks.ts';
 
@@ -27,7 +28,12 @@ export const writerAnswers = {
     writer = new Writer(socket, workload);
   },
   begin: async (): Promise<void> => writer?.begin(),
-  seen: async (): Promise<Seen | undefined> => writer?.seen,
+  /** Extends the run until one entry is done, as the clients of a group do. */
+  seen: (): Promise<Seen> =>
+    waitFor('the first answer of the bare pipeline', () => {
+      const seen = writer?.seen;
+      return seen !== undefined && seen.done > 0 && seen;
+    }),
 } as const;
 
 export type WriterAnswers = typeof writerAnswers;

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Part } from '../parts/part.ts';
+import { Child } from '../child.ts';
 import type { Seen, Workload } from '../workload.ts';
 import type { PipeAnswers } from './pipe.ts';
 import type { WriterAnswers } from './writer.ts';
@@ -12,25 +12,23 @@ import type { WriterAnswers } from './writer.ts';
  */
 export async function yardstick(workload: Workload, directory: string): Promise<Seen> {
   const { measureMs, replicas, store, warmUpMs } = workload;
-  const pipes = Array.from({ length: replicas }, () => new Part<PipeAnswers>('pipe'));
-  const writer = new Part<WriterAnswers>('pipe-writer');
+  const pipes = Array.from({ length: replicas }, () => new Child<PipeAnswers>('pipe'));
+  const writer = new Child<WriterAnswers>('pipe-writer');
   try {
     const ports = await Promise.all(
       pipes.map((pipe, i) => {
         const folder = join(directory, `pipe-${i + 1}`);
         mkdirSync(folder, { recursive: true });
-        return pipe.ask('open', { folder, store });
+        return pipe.rpc.open({ folder, store });
       }),
     );
-    await pipes[0]?.ask('lead', ports.slice(1));
-    await writer.ask('open', { port: ports[0] as number, workload });
+    await pipes[0]?.rpc.lead(ports.slice(1));
+    await writer.rpc.open({ port: ports[0] as number, workload });
     await sleep(warmUpMs);
-    await writer.ask('begin');
+    await writer.rpc.begin();
     await sleep(measureMs);
-    const seen = await writer.ask('seen');
-    if (seen === undefined) throw new Error('nothing was measured');
-    return seen;
+    return await writer.rpc.seen();
   } finally {
-    await Promise.all([writer, ...pipes].map((part) => part.end()));
+    await Promise.all([writer, ...pipes].map((child) => child.kill()));
   }
 }

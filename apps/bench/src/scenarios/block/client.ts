@@ -1,6 +1,6 @@
 /** Callers of one replica: a few that wait for each command, and as many as get through. */
 import type { Replica } from '@rsl/core';
-import type { Loaded, Observed } from './words.ts';
+import type { Loaded, Observed } from './types.ts';
 
 /** Commands that wait at a time. */
 const outstanding = 8;

@@ -1,101 +1,65 @@
-/** Three processes, and the groups that have a replica in each of them. */
-import { type ChildProcess, fork } from 'node:child_process';
+/** A group that has one replica in each of the child processes. */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import type { PeerAddress } from '@rsl/core';
-import { freePorts } from '../../free-ports.ts';
-import type { Answer, Moment, Question, Setup, Wanted } from './words.ts';
+import type { Child } from '../../child.ts';
+import { freeAddresses } from '../../free-ports.ts';
+import { waitFor } from '../../wait-for.ts';
+import type { Replicas } from './replicas.ts';
+import type { Moment } from './types.ts';
 
-/** As long as a group may take to agree on who leads it. */
 const electingMsMax = 60_000;
 
-export class Remote {
-  readonly id: number;
-  readonly #child: ChildProcess;
-  readonly #waiting = new Map<number, (answer: Answer['answer']) => void>();
-  #questions = 0;
-
-  constructor(setup: Setup) {
-    this.id = setup.id;
-    const file = fileURLToPath(new URL('./process.ts', import.meta.url));
-    this.#child = fork(file, [JSON.stringify(setup)], { execArgv: process.execArgv });
-    this.#child.on('message', ({ number, answer }: Answer) => {
-      this.#waiting.get(number)?.(answer);
-      this.#waiting.delete(number);
-    });
-    this.#child.on('exit', (code) => {
-      if (code === 0) return;
-      console.error(`process ${this.id} has ended with ${code}`);
-      process.exit(1);
-    });
-  }
-
-  ask<T extends Answer['answer']>(group: string, wanted: Wanted): Promise<T> {
-    this.#questions += 1;
-    const number = this.#questions;
-    this.#child.send({ number, group, wanted } satisfies Question);
-    return new Promise((resolve) => this.#waiting.set(number, resolve as never));
-  }
-
-  end(): void {
-    this.#child.disconnect();
-  }
-}
+/** By replica id. */
+export type Processes = ReadonlyMap<number, Child<Replicas>>;
 
 export class Group {
   readonly name: string;
-  readonly #processes: readonly Remote[];
+  readonly #processes: Processes;
 
-  private constructor(name: string, processes: readonly Remote[]) {
+  private constructor(name: string, processes: Processes) {
     this.name = name;
     this.#processes = processes;
   }
 
-  /** Opens a replica in each process and forms a group of them, at one of them. */
+  /** Opens a replica in each process and bootstraps the group on replica `at`. */
   static async form(
     name: string,
     folder: string,
-    { processes, at }: { readonly processes: readonly Remote[]; readonly at: number },
+    { processes, at }: { readonly processes: Processes; readonly at: number },
   ): Promise<Group> {
-    const ports = await freePorts(processes.length);
-    const members = processes.map(({ id }, i) => ({
-      id,
-      addresses: { tcp: `127.0.0.1:${ports[i]}` },
-    })) satisfies PeerAddress[];
     const group = new Group(name, processes);
-    await group.askAll(group.ids, { kind: 'open', members, folder: join(folder, name) });
-    await group.ask(at, { kind: 'bootstrap' });
+    const addresses = await freeAddresses(processes.size);
+    const members = group.ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
+    const opening = { members, folder: join(folder, name) };
+    await Promise.all(group.ids.map((id) => group.at(id).open(name, opening)));
+    await group.at(at).bootstrap(name, members);
     return group;
   }
 
   get ids(): readonly number[] {
-    return this.#processes.map(({ id }) => id);
+    return [...this.#processes.keys()];
   }
 
-  ask<T extends Answer['answer']>(id: number, wanted: Wanted): Promise<T> {
-    const found = this.#processes.find((each) => each.id === id);
+  at(id: number): Child<Replicas>['rpc'] {
+    const found = this.#processes.get(id);
     if (found === undefined) throw new Error(`there is no process ${id}`);
-    return found.ask(this.name, wanted);
+    return found.rpc;
   }
 
-  askAll<T extends Answer['answer']>(ids: readonly number[], wanted: Wanted): Promise<T[]> {
-    return Promise.all(ids.map((id) => this.ask<T>(id, wanted)));
+  moment(id: number): Promise<Moment> {
+    return this.at(id).moment(this.name);
   }
 
-  /** Of whom all say that it leads. */
-  async leader(): Promise<number> {
-    const endMs = performance.now() + electingMsMax;
-    while (performance.now() < endMs) {
-      const moments = await this.askAll<Moment>(this.ids, { kind: 'moment' });
+  /** Waits until all replicas agree on a leader, and returns its id. */
+  leader(): Promise<number> {
+    const find = async () => {
+      const moments = await Promise.all(this.ids.map((id) => this.moment(id)));
       const leaders = new Set(moments.map(({ leader }) => leader));
-      const found = this.ids.find((id) => leaders.size === 1 && leaders.has(id));
-      if (found !== undefined) return found;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-    throw new Error(`${this.name} has no leader that all know after ${electingMsMax} ms`);
+      return this.ids.find((id) => leaders.size === 1 && leaders.has(id));
+    };
+    return waitFor(`group ${this.name} to agree on a leader`, find, { timeoutMs: electingMsMax });
   }
 
   async close(): Promise<void> {
-    await this.askAll(this.ids, { kind: 'close' });
+    await Promise.all(this.ids.map((id) => this.at(id).close(this.name)));
   }
 }

@@ -1,22 +1,16 @@
-// What a state machine that blocks costs, its own group and another: three processes, each with a
-// replica of both. One process leads both groups; its state machine of the first stands still, and
-// the clients of the other two processes go on or do not. Once with everything on one thread, once
-// with engines on threads of their own. The last line is JSON; fails unless the latter kept both
-// leaders, voted on, and acknowledged at the other replicas all the time.
+// `rsl-bench block`: measures how a blocked state machine affects its own group and another one.
+// Three processes each host a replica of both groups, and the state machine blocks in the process
+// that leads both. The scenario runs inline and then with engine threads. With threads, both
+// leaders must stay, and the other replicas must keep acknowledging commands.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { exitCodeOf } from '../../../../../tools/cluster/verdict.ts';
-import { Group, Remote } from './group.ts';
-import type { Loaded, Moment, Observed, Setup } from './words.ts';
-
-const { values } = parseArgs({ options: { seconds: { type: 'string', default: '30' } } });
-const seconds = Number(values.seconds);
-if (!Number.isSafeInteger(seconds) || seconds < 1 || seconds > 600) {
-  console.error(`--seconds: an integer from 1 to 600, not ${values.seconds}`);
-  process.exit(2);
-}
+import { Child } from '../../child.ts';
+import type { Verdict } from '../../verdict.ts';
+import { waitFor } from '../../wait-for.ts';
+import { Group, type Processes } from './group.ts';
+import type { Replicas } from './replicas.ts';
+import type { Moment, Observed, Setup } from './types.ts';
 
 const loadMs = 5_000;
 /** How often the second group is formed until the process that leads the first leads it. */
@@ -44,22 +38,20 @@ interface Run {
   readonly bystander: Measured;
 }
 
-async function measure(isolation: Isolation): Promise<Run> {
+async function measure(isolation: Isolation, seconds: number): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), `rsl-block-${isolation}-`));
-  const processes = [1, 2, 3].map((id) => new Remote({ id, isolation }));
-  const groups: Group[] = [];
+  const start = (setup: Setup) => new Child<Replicas>('block-replicas', { setup, nodeFlags: [] });
+  const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
     const first = await Group.form('blocked', folder, { processes, at: 1 });
-    groups.push(first);
-    const loaded: Loaded = await first.ask(await first.leader(), { kind: 'load', ms: loadMs });
+    const loaded = await first.at(await first.leader()).load(first.name, loadMs);
     await new Promise((resolve) => setTimeout(resolve, 1_000));
     const { second, at } = await beside(first, folder, processes);
-    groups.push(second);
-    const [blocked, bystander] = await standStill([first, second], at);
+    const [blocked, bystander] = await standStill([first, second], at, seconds);
+    await Promise.all([first.close(), second.close()]);
     return { ...loaded, blocked, bystander };
   } finally {
-    await Promise.all(groups.map((group) => group.close()));
-    for (const each of processes) each.end();
+    await Promise.all([...processes.values()].map((child) => child.kill()));
     rmSync(folder, { recursive: true });
   }
 }
@@ -68,7 +60,7 @@ async function measure(isolation: Isolation): Promise<Run> {
 async function beside(
   first: Group,
   folder: string,
-  processes: readonly Remote[],
+  processes: Processes,
 ): Promise<{ readonly second: Group; readonly at: number }> {
   for (let forming = 1; forming <= formingsMax; forming += 1) {
     const at = await first.leader();
@@ -83,30 +75,37 @@ async function beside(
 async function standStill(
   [first, second]: readonly [Group, Group],
   at: number,
+  seconds: number,
 ): Promise<[Measured, Measured]> {
   const groups = [first, second] as const;
-  const before = await Promise.all(groups.map((g) => g.ask<Moment>(at, { kind: 'moment' })));
+  const before = await Promise.all(groups.map((g) => g.moment(at)));
   const [ofFirst, ofSecond] = before as [Moment, Moment];
-  const block = first.ask(at, { kind: 'block', ms: 1_000 * seconds });
+  const block = first.at(at).block(first.name, 1_000 * seconds);
+  // A failure is reported when `meanwhile` awaits the call.
+  block.catch(() => {});
   // It has begun once nobody answers there; the clients begin with it.
   await new Promise((resolve) => setTimeout(resolve, 100));
   return Promise.all([
-    meanwhile(first, at, { before: ofFirst, block }),
-    meanwhile(second, at, { before: ofSecond, block }),
+    meanwhile(first, at, { before: ofFirst, block, seconds }),
+    meanwhile(second, at, { before: ofSecond, block, seconds }),
   ]);
 }
 
 async function meanwhile(
   group: Group,
   at: number,
-  { before, block }: { readonly before: Moment; readonly block: Promise<unknown> },
+  {
+    before,
+    block,
+    seconds,
+  }: { readonly before: Moment; readonly block: Promise<unknown>; readonly seconds: number },
 ): Promise<Measured> {
   const others = group.ids.filter((id) => id !== at);
-  await group.askAll(others, { kind: 'begin' });
+  await Promise.all(others.map((id) => group.at(id).begin(group.name)));
   await new Promise((resolve) => setTimeout(resolve, 1_000 * seconds - 200));
-  const observed = await group.askAll<Observed>(others, { kind: 'end' });
-  const moments = await group.askAll<Moment>(others, { kind: 'moment' });
-  const after = await group.ask<Moment>(at, { kind: 'moment' });
+  const observed = await Promise.all(others.map((id) => group.at(id).end(group.name)));
+  const moments = await Promise.all(others.map((id) => group.moment(id)));
+  const after = await group.moment(at);
   await block;
   const endedAtMs = performance.now();
   await executed(group, at, Math.max(...moments.map(({ executedThrough }) => executedThrough)));
@@ -127,34 +126,36 @@ async function meanwhile(
 }
 
 async function executed(group: Group, at: number, through: number): Promise<void> {
-  const endMs = performance.now() + catchingUpMsMax;
-  while ((await group.ask<Moment>(at, { kind: 'moment' })).executedThrough < through) {
-    if (performance.now() > endMs) throw new Error(`${group.name}: ${through} is never executed`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+  await waitFor(
+    `replica ${at} of group ${group.name} to execute slot ${through}`,
+    async () => (await group.moment(at)).executedThrough >= through,
+    { intervalMs: 10, timeoutMs: catchingUpMsMax },
+  );
 }
 
 /** Its leader led on, voted, and acknowledged what the other two replicas' callers wanted. */
-function wentOn(group: Measured): boolean {
+function wentOn(group: Measured, seconds: number): boolean {
   const isUndisturbed = group.leaderChanges === 0 && group.errors === 0;
   const isBusy = group.acknowledged >= perSecondMin * seconds && group.writesOfVotes > 0;
   return group.leaderWasBlocked && isUndisturbed && isBusy;
 }
 
-const inline = await measure('inline');
-const thread = await measure('thread');
-const rows = Object.entries({ inline, thread }).flatMap(([isolation, run]) => [
-  [`${isolation}, the group that blocks`, run.blocked],
-  [`${isolation}, the other group`, run.bystander],
-]) as [string, Measured][];
-console.table(Object.fromEntries(rows.map(([name, group]) => [name, shown(group)])));
-const verdict = {
-  isRight: thread.blocked.errors + thread.bystander.errors === 0,
-  isFast: wentOn(thread.blocked) && wentOn(thread.bystander),
-};
-const throughput = Number((thread.commandsPerSecond / inline.commandsPerSecond).toFixed(2));
-console.log(JSON.stringify({ blockedSeconds: seconds, inline, thread, throughput, ...verdict }));
-process.exit(exitCodeOf(verdict));
+export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {
+  const inline = await measure('inline', seconds);
+  const thread = await measure('thread', seconds);
+  const rows = Object.entries({ inline, thread }).flatMap(([isolation, result]) => [
+    [`${isolation}, the group that blocks`, result.blocked],
+    [`${isolation}, the other group`, result.bystander],
+  ]) as [string, Measured][];
+  console.table(Object.fromEntries(rows.map(([name, group]) => [name, shown(group)])));
+  const verdict = {
+    isRight: thread.blocked.errors + thread.bystander.errors === 0,
+    isFast: wentOn(thread.blocked, seconds) && wentOn(thread.bystander, seconds),
+  };
+  const throughput = Number((thread.commandsPerSecond / inline.commandsPerSecond).toFixed(2));
+  console.log(JSON.stringify({ blockedSeconds: seconds, inline, thread, throughput, ...verdict }));
+  return verdict;
+}
 
 function shown(group: Measured): Record<string, boolean | number> {
   const { writesOfVotes, ...rest } = group;

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { waitFor } from '../../wait-for.ts';
 import { closeGroups, type Group, startGroups } from './group.ts';
 import type { Place } from './ports.ts';
 
@@ -17,7 +18,6 @@ export interface IdleReport {
 }
 
 const sleepAfterMs = 1_000;
-const patienceMs = 120_000;
 const wakesMeasured = 50;
 
 setFlagsFromString('--expose-gc');
@@ -52,12 +52,13 @@ function memory(): { readonly rss: number; readonly heap: number } {
 }
 
 async function allAsleep(groups: readonly Group[]): Promise<void> {
-  const untilMs = performance.now() + patienceMs;
   const isAwake = ({ replicas }: Group): boolean => replicas.some((r) => !r.status().asleep);
-  for (let awake = groups; awake.length > 0; awake = awake.filter(isAwake)) {
-    if (performance.now() > untilMs) throw new Error(`${awake.length} groups do not sleep`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+  let awake = groups;
+  const areAsleep = (): boolean => {
+    awake = awake.filter(isAwake);
+    return awake.length === 0;
+  };
+  await waitFor(() => `${awake.length} groups to sleep`, areAsleep, { intervalMs: 100 });
 }
 
 async function cpuPercentOver(seconds: number): Promise<number> {

@@ -19,7 +19,6 @@ export interface LoadedReport {
 /** With more the one group gets no faster, and the many hardly. */
 const inFlightOfOne = 64_000;
 const inFlightOfEach = 4_000;
-const rounds = 5;
 /**
  * A hundred groups look at the time a hundred times as often as one: here, less often each. And a
  * process with so much to do takes its time: nobody is to stand for election because of that.
@@ -35,7 +34,11 @@ interface Rate {
 }
 
 /** What one group and many are worth, each with as much to do as it can use. */
-export async function measureLoaded(place: Place, groups: number): Promise<LoadedReport> {
+export async function measureLoaded(
+  place: Place,
+  groups: number,
+  rounds: number,
+): Promise<LoadedReport> {
   const one: Rate[] = [];
   const many: Rate[] = [];
   for (let round = 0; round < rounds; round += 1) {

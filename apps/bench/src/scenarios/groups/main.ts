@@ -1,12 +1,18 @@
-// Many groups in one process, three replicas of each: what they cost while they have nothing to do,
-// and what they are worth together. Prints a line of JSON; fails above the bars.
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
-import { type IdleReport, measureIdle } from './idle.ts';
-import { type LoadedReport, measureLoaded } from './loaded.ts';
-import { openPlace } from './ports.ts';
+// `rsl-bench groups`: runs many groups of three replicas in one process, and measures what idle
+// groups cost and how the throughput of many loaded groups compares with that of one.
+import { Child } from '../../child.ts';
+import type { Verdict } from '../../verdict.ts';
+import { measureIdle } from './idle.ts';
+import { measureLoaded } from './loaded.ts';
+import { openPlace, type Place, type PlaceName } from './ports.ts';
+
+interface Options {
+  readonly groups: number;
+  readonly seconds: number;
+  readonly loaded: number;
+  readonly rounds: number;
+  readonly place: PlaceName;
+}
 
 const cpuPercentMax = 5;
 /** Of a group, which is three replicas here. */
@@ -17,61 +23,44 @@ const ratioMin = 0.8;
 /** What waits in a hundred groups outlives a small nursery, and is copied again and again. */
 const nursery = '--max-semi-space-size=64';
 
-const { values } = parseArgs({
-  options: {
-    groups: { type: 'string', default: '1000' },
-    seconds: { type: 'string', default: '10' },
-    loaded: { type: 'string', default: '100' },
-    place: { type: 'string', default: 'shared' },
-    /** One of the two, in this process, which sends it to its parent. */
-    part: { type: 'string' },
-  },
-});
-if (values.place !== 'memory' && values.place !== 'shared') {
-  console.error('usage: npm run groups -- [--place memory|shared] [--groups N] [--seconds N]');
-  process.exit(2);
-}
-const { place } = values;
-
-if (values.part === undefined) await judge();
-else await told(await measured(values.part));
-process.exit();
-
-async function judge(): Promise<void> {
-  const idle = await apart<IdleReport>('idle', []);
-  const loaded = await apart<LoadedReport>('loaded', [nursery]);
+export async function run(options: Options): Promise<Verdict> {
+  const idle = await inChild([], ({ rpc }) => rpc.idle(options));
+  const loaded = await inChild([nursery], ({ rpc }) => rpc.loaded(options));
   const bars = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
-  console.log(JSON.stringify({ place, idle, loaded, bars }));
-  const isFine =
-    idle.cpuPercent < cpuPercentMax &&
-    idle.residentBytes <= residentBytesMax &&
-    idle.wakeMs.p50 <= wakeMsMax &&
-    loaded.ratio >= ratioMin;
-  process.exitCode = isFine ? 0 : 1;
+  const verdict = {
+    isRight: idle.residentBytes <= residentBytesMax,
+    isFast:
+      idle.cpuPercent < cpuPercentMax && idle.wakeMs.p50 <= wakeMsMax && loaded.ratio >= ratioMin,
+  };
+  console.log(JSON.stringify({ place: options.place, idle, loaded, bars, ...verdict }));
+  return verdict;
 }
 
-/** In a process of its own: what a thousand groups leave behind in a heap slows down a hundred. */
-async function apart<Report>(part: string, flags: readonly string[]): Promise<Report> {
-  const args = [...process.argv.slice(2), '--part', part];
-  const execArgv = [...process.execArgv, ...flags];
-  const child = fork(fileURLToPath(import.meta.url), args, { execArgv });
-  child.once('exit', (code) => {
-    if (code !== 0) process.exit(1);
-  });
-  const [report] = (await once(child, 'message')) as [Report];
-  return report;
+/** Each measurement gets a new process: the heap that idle groups leave slows down loaded ones. */
+async function inChild<T>(
+  nodeFlags: readonly string[],
+  call: (child: Child<typeof childFunctions>) => Promise<T>,
+): Promise<T> {
+  const child = new Child<typeof childFunctions>('groups', { nodeFlags });
+  try {
+    return await call(child);
+  } finally {
+    await child.kill();
+  }
 }
 
-function told(report: IdleReport | LoadedReport): Promise<void> {
-  return new Promise((resolve) => process.send?.(report, () => resolve()));
-}
+export const childFunctions = {
+  idle: ({ groups, place, seconds }: Options) =>
+    withPlace(place, (opened) => measureIdle(opened, groups, seconds)),
+  loaded: ({ loaded, place, rounds }: Options) =>
+    withPlace(place, (opened) => measureLoaded(opened, loaded, rounds)),
+};
 
-async function measured(part: string): Promise<IdleReport | LoadedReport> {
-  const opened = await openPlace(place as 'memory' | 'shared');
-  const report =
-    part === 'idle'
-      ? await measureIdle(opened, Number(values.groups), Number(values.seconds))
-      : await measureLoaded(opened, Number(values.loaded));
-  await opened.close();
-  return report;
+async function withPlace<T>(name: PlaceName, measure: (place: Place) => Promise<T>): Promise<T> {
+  const place = await openPlace(name);
+  try {
+    return await measure(place);
+  } finally {
+    await place.close();
+  }
 }

@@ -1,0 +1,118 @@
+/** Starts child processes of this program and calls their functions over the IPC channel. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { realpathSync } from 'node:fs';
+import { type BirpcReturn, createBirpc } from 'birpc';
+
+/** The hidden subcommand that starts a child: `rsl-bench child <role> [setup]`. */
+export const childCommand = 'child';
+
+/** The entry point of this program, with the symbolic link in node_modules/.bin resolved. */
+export const programFile = (): string => realpathSync(process.argv[1] ?? '');
+
+/**
+ * V8 counts buffers against a heap that is almost empty, and would collect it several times a
+ * second without this flag. See "Memory" in docs/operations.md.
+ */
+const largeOldSpace = '--initial-old-space-size=512';
+
+export interface ChildOptions {
+  /** Passed to the child as JSON on its command line. */
+  readonly setup?: object;
+  /** Node flags in addition to those of this process. Defaults to a large old space. */
+  readonly nodeFlags?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  /** Defaults to this program. */
+  readonly program?: string;
+}
+
+/** A child process that serves the functions `F`. The roles are listed in child-roles.ts. */
+export class Child<F extends object> {
+  /** Calls have no timeout. They reject if the child exits, or has already exited. */
+  readonly rpc: BirpcReturn<F, object>;
+  readonly #process: ChildProcess;
+  readonly #exited: Promise<void>;
+  #exitError: Error | undefined;
+
+  constructor(role: string, options: ChildOptions = {}) {
+    const { env, nodeFlags = [largeOldSpace], program = programFile(), setup = {} } = options;
+    const child = fork(program, [childCommand, role, JSON.stringify(setup)], {
+      env,
+      execArgv: [...process.execArgv, ...nodeFlags],
+      serialization: 'advanced',
+    });
+    this.#process = child;
+    this.rpc = createBirpc<F, object>(
+      {},
+      {
+        post: (message: object) => {
+          if (this.#exitError !== undefined) throw this.#exitError;
+          // A send fails only if the child is gone, and its exit then rejects the call.
+          child.send(message, () => {});
+        },
+        on: (receive) => void child.on('message', receive),
+        deserialize: (reply: Reply<Failure>) => ({
+          ...reply,
+          e: reply.e && errorOf(reply.e, role),
+        }),
+        // Filling or saving a large state takes longer than the default of one minute.
+        timeout: -1,
+      },
+    );
+    this.#exited = new Promise((resolve) => {
+      const fail = (what: string): void => {
+        const error = new Error(`the ${role} process (pid ${child.pid}) ${what}`);
+        this.#exitError = error;
+        void this.rpc.$rejectPendingCalls(({ reject }) => reject(error));
+        resolve();
+      };
+      child.on('error', ({ message }) => fail(`failed: ${message}`));
+      child.on('exit', (code, signal) => fail(`exited with ${signal ?? `code ${code}`}`));
+    });
+  }
+
+  get pid(): number | undefined {
+    return this.#process.pid;
+  }
+
+  /** Sends SIGKILL and waits for the exit. A benchmark has no state that needs a clean shutdown. */
+  async kill(): Promise<void> {
+    this.#process.kill('SIGKILL');
+    await this.#exited;
+  }
+}
+
+/** Serves `functions` to the parent process, and exits when the parent does. */
+export function serve(functions: object): void {
+  createBirpc<object, object>(functions, {
+    post: (message: object) => void process.send?.(message),
+    on: (receive) => void process.on('message', receive),
+    serialize: (reply: Reply<unknown>) => ({ ...reply, e: reply.e && failureOf(reply.e) }),
+    bind: 'functions',
+  });
+  process.on('disconnect', () => process.exit(0));
+  // The parent may have exited while this process was loading.
+  if (!process.connected) process.exit(0);
+}
+
+/** birpc puts the error of a failed call in the field `e` of its reply. */
+interface Reply<E> {
+  readonly e?: E;
+}
+
+/** Structured cloning drops an error's `code`, so errors cross the channel in this form. */
+interface Failure {
+  readonly text: string;
+  readonly code?: string;
+}
+
+function failureOf(error: unknown): Failure {
+  if (!(error instanceof Error)) return { text: String(error) };
+  const { code } = error as { code?: unknown };
+  if (typeof code !== 'string' || !code.startsWith('RSL_')) return { text: `${error.stack}` };
+  return { text: error.message, code };
+}
+
+function errorOf({ code, text }: Failure, role: string): Error {
+  if (code === undefined) return new Error(`${role}: ${text}`);
+  return Object.assign(new Error(text), { code });
+}

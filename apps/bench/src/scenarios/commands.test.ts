@@ -1,0 +1,35 @@
+// The scenario subcommands and their options. No scenario runs here.
+import { Command } from 'commander';
+import { expect, test, vi } from 'vitest';
+import { addScenarios } from './commands.ts';
+
+function commandLine() {
+  const bench = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  const runScenario = vi.fn(async () => {});
+  addScenarios(bench, runScenario);
+  const parse = (line: string) => bench.parseAsync(line.split(' '), { from: 'user' });
+  return { bench, parse, runScenario };
+}
+
+const names = 'allocations bars behind block groups growth nvm pipelining restart saving set';
+
+test.each(names.split(' '))('%s is listed in the help and runs without options', async (name) => {
+  const { bench, parse, runScenario } = commandLine();
+  expect(bench.helpInformation()).toContain(`\n  ${name} `);
+  await parse(name);
+  expect(runScenario).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['block --seconds 601', /an integer from 1 to 600/],
+  ['saving --quiet-seconds 0.5', /a number from 1 to/],
+  ['behind --values maps', /pages, strings/],
+  ['groups --place disk', /memory, shared/],
+  ['allocations --in-flight many', /an integer from 1/],
+  ['bars fastest', /headline, thousand/],
+  ['growth disks', /replicas, payload/],
+])('%s is refused before anything runs', async (line, message) => {
+  const { parse, runScenario } = commandLine();
+  await expect(parse(line)).rejects.toThrow(message);
+  expect(runScenario).not.toHaveBeenCalled();
+});

@@ -1,0 +1,104 @@
+/** Starts the servers that `set` compares, and runs the Redis command-line tools against them. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import type { ReplicaStatus } from '@rsl/core';
+import { freeAddresses, freePorts } from '../../free-ports.ts';
+import { waitFor } from '../../wait-for.ts';
+
+const exec = promisify(execFile);
+
+export class Servers {
+  readonly #folder: string;
+  readonly #running: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Starts a redis-server that syncs every write before it replies. Returns its port. */
+  async startRedis(): Promise<number> {
+    const [port] = (await freePorts(1)) as [number];
+    const place = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
+    const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
+    await this.#start('redis-server', [...place, ...durable], 'Ready to accept');
+    return port;
+  }
+
+  /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of id. */
+  async startReplicas(): Promise<number[]> {
+    const ports = await freePorts(3);
+    const [peers, sessions] = [await freeAddresses(3), await freeAddresses(3)];
+    const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessions[i]}`).join(',');
+    const program = ['--initial-old-space-size=512', serverProgram(), 'start'];
+    await Promise.all(
+      ports.map((port, i) => {
+        const args = [...program, '--id', String(i + 1), '--members', members];
+        args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
+        args.push('--clients', sessions[i] as string, ...(i === 0 ? ['--bootstrap'] : []));
+        return this.#start(process.execPath, args, '"event":"ready"');
+      }),
+    );
+    return ports;
+  }
+
+  async kill(): Promise<void> {
+    for (const { child } of this.#running) child.kill('SIGKILL');
+    await Promise.all(this.#running.map(({ closed }) => closed));
+  }
+
+  #start(file: string, args: readonly string[], readyText: string): Promise<void> {
+    const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    this.#running.push({ child, closed: new Promise((resolve) => child.on('close', resolve)) });
+    return new Promise((resolve, reject) => {
+      let lastLine = '';
+      createInterface(child.stdout).on('line', (line) => {
+        lastLine = line;
+        if (line.includes(readyText)) resolve();
+      });
+      child.on('error', ({ message }) => {
+        reject(new Error(`cannot start ${file} (${message}); install it and add it to PATH`));
+      });
+      child.on('close', (code, signal) => {
+        const command = [file, ...args].join(' ');
+        reject(new Error(`${command} exited with ${signal ?? `code ${code}`}: ${lastLine}`));
+      });
+    });
+  }
+}
+
+function serverProgram(): string {
+  const manifest = new URL(import.meta.resolve('@rsl/server/package.json'));
+  const { bin } = JSON.parse(readFileSync(manifest, 'utf8')) as { bin: { 'rsl-server': string } };
+  return fileURLToPath(new URL(bin['rsl-server'], manifest));
+}
+
+export async function redisCli(port: number, ...args: string[]): Promise<string> {
+  return (await exec('redis-cli', ['-p', String(port), ...args])).stdout.trim();
+}
+
+/** Waits until the replicas agree on a leader, and returns its port. */
+export function leaderPort(ports: readonly number[]): Promise<number> {
+  return waitFor('the replicas to agree on a leader', async () => {
+    const replies = await Promise.all(ports.map((port) => redisCli(port, 'rsl.status')));
+    const leaders = new Set(replies.map((reply) => (JSON.parse(reply) as ReplicaStatus).leader));
+    return leaders.size === 1 && ports.find((_, i) => leaders.has(i + 1));
+  });
+}
+
+/** Runs one test of redis-benchmark and returns its requests per second. */
+export async function redisBenchmark(
+  port: number,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  const { stdout } = await exec('redis-benchmark', ['-p', `${port}`, ...args, '--csv'], { signal });
+  const rows = stdout.trim().split('\n').slice(1);
+  if (/error/i.test(stdout) || rows.length !== 1) {
+    throw new Error(`redis-benchmark failed on port ${port}: ${stdout}`);
+  }
+  return Math.round(Number(rows[0]?.split(',')[1]?.replaceAll('"', '')));
+}

@@ -1,0 +1,73 @@
+/** Starts and observes the child processes of `saving` and `behind`, one replica in each. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { Child } from '../../child.ts';
+import { waitFor } from '../../wait-for.ts';
+import type { LargeStateReplica } from './replica.ts';
+import type { Setup } from './types.ts';
+
+const sampleEveryMs = 20;
+
+/** Recommended for large states in docs/operations.md. The caller's environment overrides it. */
+const tunables = [
+  'glibc.malloc.hugetlb=1',
+  'glibc.malloc.mmap_threshold=33554432',
+  'glibc.malloc.trim_threshold=268435456',
+];
+const env = { GLIBC_TUNABLES: tunables.join(':'), ...process.env };
+
+export class ReplicaProcess extends Child<LargeStateReplica> {
+  readonly id: number;
+  #isWatched = true;
+
+  constructor(setup: Setup) {
+    mkdirSync(setup.folder, { recursive: true });
+    super('large-state-replica', { setup, env });
+    this.id = setup.id;
+  }
+
+  /** The resident set size. */
+  get memoryBytes(): number {
+    const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
+    return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
+  }
+
+  /** Samples the resident set size until the returned function is called, which gives the peak. */
+  watchMemory(): () => number {
+    let most = this.memoryBytes;
+    const timer = setInterval(() => {
+      if (this.#isWatched) most = Math.max(most, this.memoryBytes);
+    }, sampleEveryMs);
+    return () => {
+      clearInterval(timer);
+      return most;
+    };
+  }
+
+  override kill(): Promise<void> {
+    this.#isWatched = false;
+    return super.kill();
+  }
+}
+
+/** Waits until all replicas agree on a leader, and returns it. */
+export function leading(replicas: readonly ReplicaProcess[]): Promise<ReplicaProcess> {
+  return waitFor('the replicas to agree on a leader', async () => {
+    const moments = await Promise.all(replicas.map(({ rpc }) => rpc.moment()));
+    const leaders = new Set(moments.map(({ leader }) => leader));
+    if (leaders.size !== 1) return undefined;
+    return replicas.find(({ id }, i) => leaders.has(id) && moments[i]?.leads === true);
+  });
+}
+
+/** Waits until the other replicas have executed everything that the first one has. */
+export async function settled([first, ...others]: readonly ReplicaProcess[]): Promise<void> {
+  if (first === undefined) return;
+  const { executedThrough } = await first.rpc.moment();
+  for (const { id, rpc } of others) {
+    await waitFor(
+      `replica ${id} to execute slot ${executedThrough}`,
+      async () => (await rpc.moment()).executedThrough >= executedThrough,
+      { timeoutMs: 600_000 },
+    );
+  }
+}
