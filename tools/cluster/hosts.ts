@@ -80,7 +80,7 @@ export class NamespaceHosts {
 
 /** Why there can be no namespaces here; undefined if there can. */
 export function whyNoNamespaces(): string | undefined {
-  if (process.getuid?.() !== 0) return 'not root';
+  if (process.getuid?.() !== 0) return 'network namespaces need root';
   try {
     ip('netns', 'add', `rsl-try${process.pid}`);
     ip('netns', 'delete', `rsl-try${process.pid}`);

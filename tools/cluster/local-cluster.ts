@@ -1,24 +1,30 @@
 /** What `npm start` starts, for tools that look at it as its users do: with redis-cli. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ReplicaStatus } from '@rsl/core';
+import { freePortRange } from './ports.ts';
 
 const main = fileURLToPath(new URL('./main.mjs', import.meta.url));
 
-/** For clients, of replicas 1 to 3. */
-export const ports = [26_401, 26_402, 26_403] as const;
+const firstPort = await freePortRange(9);
+
+/** The client ports of replicas 1 to 3. */
+export const ports = [firstPort, firstPort + 1, firstPort + 2] as const;
 
 /** Runs the cluster, and waits until it says that it is up. */
 export function started(data: string): Promise<ChildProcess> {
-  const args = ['--data', data, '--client-port', String(ports[0]), '--peer-port', '27401'];
-  args.push('--session-port', '27501');
+  const args = ['--data', data, '--client-port', `${firstPort}`];
+  args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+  // The replicas must not outlive a test that fails.
+  process.once('exit', () => child.kill('SIGTERM'));
   return new Promise((resolve, reject) => {
     child.on('exit', (code) => reject(new Error(`the cluster ended with ${code}`)));
-    child.stdout.on('data', (chunk: Buffer) => {
-      process.stdout.write(chunk);
-      if (String(chunk).includes('Ctrl-C stops')) resolve(child);
+    createInterface(child.stdout).on('line', (line) => {
+      console.log(line);
+      if (line.includes('Ctrl-C stops')) resolve(child);
     });
   });
 }

@@ -1,80 +1,100 @@
-// `npm start`: three replicas of rsl-server on this machine, each a process of its own, with their
-// data under ./data. Ctrl-C stops them; the next start finds everything again.
+// `npm start`: runs three rsl-server processes on this machine, with their data in ./data.
+// Ctrl-C stops them, and the next start continues with the same data.
 import { spawn } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import pWaitFor from 'p-wait-for';
+
+// p-wait-for adds an abort listener for every poll, and Node 20 warns after the tenth.
+setMaxListeners(0);
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const main = join(root, 'apps/server/dist/production/main.js');
 const usage = `usage: npm start -- [options]
-  --data <directory>    where the replicas keep their data   (default ./data)
-  --client-port <port>  of the first replica, for clients    (default 6401: 6401, 6402, 6403)
-  --peer-port <port>    of the first replica, for its peers  (default 7401: 7401, 7402, 7403)
-  --session-port <port> of the first, for clients with sessions (default 7501: 7501, 7502, 7503)
-  --replicas <n>        1, 3, 5 or 7                         (default 3)
-  -- <option> …         what else each rsl-server is to be given, as in  -- --window 16`;
-const readyWithinMs = 60_000;
-const stopWithinMs = 20_000;
-const pollMs = 100;
+  --data <directory>     where the replicas store their data (default: ./data)
+  --client-port <port>   first port for Redis clients (default: 6401)
+  --peer-port <port>     first port for traffic between replicas (default: 7401)
+  --session-port <port>  first port for clients with sessions (default: 7501)
+  --replicas <n>         number of replicas: 1, 3, 5 or 7 (default: 3)
+  -- <option>...         passed to every rsl-server, for example: -- --window 16
+Replica 1 uses the given ports, replica 2 the next ones, and so on.`;
+const readyWithinMs = 300_000;
+const stopWithinMs = 60_000;
+const progressIntervalMs = 3_000;
 
 const settings = settingsFrom(process.argv.slice(2));
-const replicas = Array.from({ length: settings.replicas }, (_, i) => startReplica(i + 1));
 let isStopping = false;
 let isReady = false;
+let progress;
 
+say(`Starting ${count(settings.replicas, 'replica')}...`);
+reportProgress(() => `Waiting for ${awaited()}`);
+const replicas = Array.from({ length: settings.replicas }, (_, i) => startReplica(i + 1));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop(0));
 await run();
 
 async function run() {
-  const deadline = Date.now() + readyWithinMs;
-  const statuses = await untilReady(deadline);
+  const timeout = { milliseconds: readyWithinMs, fallback: () => undefined };
+  const statuses = await pWaitFor(agreeOnLeader, { interval: 100, timeout });
   if (isStopping) return;
   if (statuses === undefined) {
-    const silent = replicas.filter((each) => !each.isReady).map(({ id }) => id);
-    const why = silent.length > 0 ? `replicas ${silent.join(', ')} are not ready` : 'nobody leads';
-    say(`after ${readyWithinMs / 1_000} s ${why}; stopping`);
+    say(`Timed out after ${readyWithinMs / 1_000} s waiting for ${awaited()}.`);
     return await stop(1);
   }
+  clearInterval(progress);
   isReady = true;
   welcome(statuses);
 }
 
-/** The state of each replica once all are ready and agree on a leader; undefined if that fails. */
-async function untilReady(deadline) {
-  while (Date.now() < deadline && !isStopping) {
-    if (replicas.every((each) => each.isReady)) {
-      const statuses = await Promise.all(replicas.map(({ clientPort }) => statusOf(clientPort)));
-      const leaders = new Set(statuses.map((status) => status?.leader));
-      const [leader] = leaders;
-      if (leaders.size === 1 && leader !== undefined) return statuses;
-    }
-    await new Promise((resume) => setTimeout(resume, pollMs));
-  }
-  return undefined;
+/** Resolves `pWaitFor` with the status of every replica once they all name the same leader. */
+async function agreeOnLeader() {
+  if (isStopping || !replicas.every((each) => each.isReady)) return false;
+  const statuses = await Promise.all(replicas.map(({ clientPort }) => statusOf(clientPort)));
+  const leaders = new Set(statuses.map((status) => status?.leader));
+  return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(statuses);
+}
+
+function awaited() {
+  const starting = replicas.filter((each) => !each.isReady);
+  return starting.length > 0 ? `${named(starting)} to start` : 'the replicas to elect a leader';
+}
+
+/** Prints what `describe` returns every few seconds, in place of the previous report. */
+function reportProgress(describe) {
+  clearInterval(progress);
+  const startedMs = performance.now();
+  progress = setInterval(() => {
+    say(`${describe()}... (${Math.round((performance.now() - startedMs) / 1_000)} s)`);
+  }, progressIntervalMs);
 }
 
 function welcome(statuses) {
   const { leader } = statuses[0];
   const keys = statuses[0].server.keys;
-  say(`${replicas.length} replicas are up${keys > 0 ? `, with ${keys} keys from before` : ''}:`);
+  say(`The cluster is ready${keys > 0 ? `, with ${count(keys, 'key')} from the last run` : ''}.`);
   for (const { id, clientPort, peerPort, sessionPort } of replicas) {
-    const role = id === leader ? 'leads ' : 'follows';
+    const role = id === leader ? 'leader  ' : 'follower';
     say(
-      `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}, with sessions :${sessionPort}` +
+      `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}  sessions :${sessionPort}` +
         `  peers :${peerPort}  data ${join(settings.shown, String(id))}`,
     );
   }
   const [first, last] = [replicas[0], replicas.at(-1)];
-  say('Every replica takes every command. Try:');
+  say('You can send any command to any replica. Try:');
   say(`  redis-cli -p ${first.clientPort} set greeting hello`);
   say(`  redis-cli -p ${last.clientPort} get greeting`);
   say(`  redis-cli -p ${last.clientPort} info rsl`);
   say(`  redis-benchmark -p ${first.clientPort} -t set,get,incr,lpush -n 100000 -P 16 -q`);
-  say(`  kill -9 ${replicas[leader - 1]?.child.pid ?? ''}    # the leader: the others go on`);
-  say('Ctrl-C stops all of them; their data stays.');
+  if (replicas.length > 1) {
+    say(
+      `  kill -9 ${replicas[leader - 1]?.child.pid ?? ''}    # kill the leader; another takes over`,
+    );
+  }
+  say('Ctrl-C stops the cluster and keeps its data.');
 }
 
 function startReplica(id) {
@@ -97,7 +117,7 @@ function startReplica(id) {
     detached: true,
   });
   const ports = { clientPort, peerPort, sessionPort };
-  const replica = { id, ...ports, data, child, isReady: false, lastError: '' };
+  const replica = { id, ...ports, data, child, isReady: false, hasExited: false, lastError: '' };
   createInterface(child.stdout).on('line', (line) => hear(replica, line));
   createInterface(child.stderr).on('line', (line) => {
     replica.lastError = line;
@@ -113,54 +133,71 @@ function startReplica(id) {
   return replica;
 }
 
-/** A line of a replica's log. What it warns of while the others are still starting is no news. */
+/** Handles a log line. Warnings during startup are expected, because the peers are not up yet. */
 function hear(replica, line) {
   const event = parsed(line);
   if (event.event === 'ready') replica.isReady = true;
   if (event.level >= 50) replica.lastError = event.msg;
   const isNews = event.event === 'leading' || event.level >= 40;
-  if (isReady && !isStopping && isNews) say(`replica ${replica.id}: ${event.msg}`);
+  if (isReady && !isStopping && isNews) say(`Replica ${replica.id}: ${event.msg}`);
 }
 
 function ended(replica, code) {
   replica.isReady = false;
+  replica.hasExited = true;
   if (isStopping) return;
-  const why = replica.lastError === '' ? '' : `: ${replica.lastError}`;
-  say(`replica ${replica.id} ended with ${code}${why}`);
+  const why = replica.lastError === '' ? '.' : `: ${replica.lastError}`;
+  say(`Replica ${replica.id} ${howItEnded(code)}${why}`);
   if (!isReady) return void stop(1);
   const rest = replicas.filter((each) => each.isReady).length;
   if (rest === 0) return void stop(1);
   const majority = Math.floor(replicas.length / 2) + 1;
   say(
     rest >= majority
-      ? `  the other ${rest} go on; Ctrl-C and start again to have it back`
-      : `  ${rest} of ${replicas.length} are no majority: nothing is answered until a restart`,
+      ? `The other ${rest} replicas keep serving. Restart the cluster to bring it back.`
+      : `The cluster needs ${majority} replicas to serve and has ${rest}. Restart it to continue.`,
   );
 }
 
 async function stop(exitCode) {
   if (isStopping) return;
   isStopping = true;
-  say('stopping …');
+  const running = () => replicas.filter(({ hasExited }) => !hasExited);
+  const stopping = running();
+  say('Stopping the cluster...');
+  reportProgress(() => `Waiting for ${named(running())} to stop`);
   for (const { child } of replicas) child.kill('SIGTERM');
   const cut = setTimeout(() => {
+    say(`Killing ${named(running())}: still running after ${stopWithinMs / 1_000} s.`);
     for (const { child } of replicas) child.kill('SIGKILL');
   }, stopWithinMs);
-  const codes = await Promise.all(replicas.map(({ exited }) => exited));
+  for (const { id, exited } of stopping) {
+    const code = await exited;
+    if (code !== 0) say(`Replica ${id} ${howItEnded(code)}.`);
+  }
   clearTimeout(cut);
-  const stoppedCleanly = codes.filter((code) => code === 0).length;
-  const data = settings.shown;
-  console.log(
-    JSON.stringify({ command: 'start', replicas: replicas.length, stoppedCleanly, data }),
-  );
+  say(`The cluster has stopped. Its data is in ${settings.data}.`);
   process.exit(exitCode);
 }
 
-/** What RSL.STATUS says, or undefined while nobody answers. */
+function howItEnded(codeOrSignal) {
+  const verb = typeof codeOrSignal === 'number' ? 'exited with code' : 'was killed by';
+  return `${verb} ${codeOrSignal}`;
+}
+
+function named(some) {
+  return `${some.length === 1 ? 'replica' : 'replicas'} ${some.map(({ id }) => id).join(', ')}`;
+}
+
+function count(number, noun) {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+/** Returns the reply to RSL.STATUS, or undefined if the replica does not answer. */
 function statusOf(port) {
   return new Promise((resume) => {
     let answer = '';
-    const socket = connect({ port, host: '127.0.0.1', timeout: 2_000 });
+    const socket = connect({ port, host: '127.0.0.1', timeout: 30_000 });
     const end = () => {
       socket.destroy();
       const status = parsed(answer.slice(answer.indexOf('\n') + 1));
@@ -202,7 +239,7 @@ function settingsFrom(args) {
   }
   const replicas = Number(values.replicas ?? 3);
   if (![1, 3, 5, 7].includes(replicas))
-    refuse(`--replicas is 1, 3, 5 or 7, not ${String(values.replicas)}`);
+    refuse(`--replicas must be 1, 3, 5 or 7, but is "${String(values.replicas)}".`);
   return {
     data: resolve(values.data ?? 'data'),
     shown: values.data ?? 'data',
@@ -218,11 +255,11 @@ function portOf(option, text, replicas) {
   const port = Number(text);
   const last = 65_536 - replicas;
   if (Number.isInteger(port) && port >= 1 && port <= last) return port;
-  return refuse(`${option} is a port of 1 … ${last}, not ${text}`);
+  return refuse(`${option} must be a port from 1 to ${last}, but is "${text}".`);
 }
 
 function refuse(why) {
-  console.error(`cluster: ${why}\n${usage}`);
+  console.error(`${why}\n${usage}`);
   process.exit(2);
 }
 

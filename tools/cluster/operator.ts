@@ -1,11 +1,12 @@
 /** Whoever changes the members: asks servers that are up, as `rsl-server members` does. */
+import pWaitFor from 'p-wait-for';
 import type { MembersState } from '../../apps/server/src/members/members-desk.ts';
-import { type Reply, ReplyError, RespConnection } from './resp-connection.ts';
+import { ask, ErrorReply } from './connection.ts';
+import { hangMs } from './deadline.ts';
 import type { Server } from './servers.ts';
 
-const askMs = 2_000;
+/** A server stops waiting for a change after this time, and the operator asks again. */
 const changeMs = 30_000;
-const tryMs = 120_000;
 
 export class Operator {
   readonly #servers: readonly Server[];
@@ -18,11 +19,12 @@ export class Operator {
 
   /** As the server in the newest configuration sees it. */
   async state(): Promise<MembersState | undefined> {
+    const list = ['RSL.MEMBERS', 'LIST'];
     const states = await Promise.all(
       this.#servers
         .filter(({ isRunning }) => isRunning)
         .map(async (server) => {
-          const reply = await ask(server, ['RSL.MEMBERS', 'LIST'], askMs).catch(() => null);
+          const reply = await ask(server.endpoint, list, hangMs).catch(() => null);
           return typeof reply === 'string' ? (JSON.parse(reply) as MembersState | null) : null;
         }),
     );
@@ -32,28 +34,29 @@ export class Operator {
 
   /** Until these are the members, and nobody needs those before them. */
   async change(to: readonly number[]): Promise<void> {
-    const giveUpMs = performance.now() + tryMs;
-    while (performance.now() < giveUpMs) {
+    const isChanged = async (): Promise<boolean> => {
       const state = await this.state();
       const words = state && wordsFor(state, to, this.#servers);
-      if (words?.length === 0) return;
+      if (words?.length === 0) return true;
       const asked = this.#servers.find(({ id, isRunning }) => isRunning && isMember(state, id));
       if (words !== undefined && asked !== undefined) await this.#ask(asked, words);
-      else await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-    const why = this.repeated.slice(-3).join('; ');
-    throw new Error(`after ${tryMs} ms the members are not ${to.join(', ')}: ${why}`);
+      return false;
+    };
+    const fallback = (): never => {
+      const errors = this.repeated.slice(-3).join('; ');
+      const what = `The members did not change to ${to.join(', ')} within ${hangMs / 1_000} s.`;
+      throw new Error(`${what} Last errors: ${errors}`);
+    };
+    await pWaitFor(isChanged, { interval: 50, timeout: { milliseconds: hangMs, fallback } });
   }
 
   async #ask(server: Server, words: readonly string[]): Promise<void> {
     const all = ['RSL.MEMBERS', ...words, 'TIMEOUT', String(changeMs)];
-    const why = await ask(server, all, changeMs + askMs).then(
-      (reply) => (reply instanceof ReplyError ? reply.text : undefined),
+    const why = await ask(server.endpoint, all, hangMs).then(
+      (reply) => (reply instanceof ErrorReply ? reply.text : undefined),
       (error: Error) => error.message,
     );
-    if (why === undefined) return;
-    this.repeated.push(why);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    if (why !== undefined) this.repeated.push(why);
   }
 }
 
@@ -74,13 +77,4 @@ function wordsFor(
   if (old !== '') return ['REMOVE', old];
   if (news !== '') return ['ADD', news];
   return state.awaits.length === 0 ? [] : undefined;
-}
-
-async function ask(server: Server, words: readonly string[], withinMs: number): Promise<Reply> {
-  const connection = await RespConnection.open(server.endpoint, askMs);
-  try {
-    return await connection.call(words, withinMs);
-  } finally {
-    connection.close();
-  }
 }

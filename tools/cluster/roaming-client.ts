@@ -1,7 +1,10 @@
-import { type Endpoint, type Reply, ReplyError, RespConnection } from './resp-connection.ts';
+// A Redis client for tests in which servers join and leave the group.
+import type { Redis } from 'ioredis';
+import { connect, type Endpoint, ErrorReply, type Reply, send } from './connection.ts';
+import { hangMs } from './deadline.ts';
 
-const connectMs = 1_000;
-const answerMs = 10_000;
+/** After this time the client tries the next server. */
+const answerMs = 60_000;
 const pauseMs = 10;
 
 /**
@@ -11,7 +14,7 @@ const pauseMs = 10;
 export class RoamingClient {
   readonly #endpoints: readonly Endpoint[];
   #at: number;
-  #connection: Promise<RespConnection> | undefined;
+  #connection: Promise<Redis> | undefined;
   /** How often it had to go elsewhere. */
   moves = 0;
 
@@ -22,11 +25,13 @@ export class RoamingClient {
 
   /** An error that the server replies with is an answer. */
   async call(...words: readonly string[]): Promise<Reply> {
+    const giveUpMs = performance.now() + hangMs;
     for (;;) {
       const connection = this.#connected();
       try {
-        return await (await connection).call(words, answerMs);
-      } catch {
+        return await send(await connection, words, answerMs);
+      } catch (cause) {
+        if (performance.now() > giveUpMs) throw timedOut(words, cause);
         await this.#leave(connection);
       }
     }
@@ -34,34 +39,40 @@ export class RoamingClient {
 
   /** The same until it succeeds: also for a server that is about to end, or has no leader. */
   async insist(...words: readonly string[]): Promise<Reply> {
+    const giveUpMs = performance.now() + hangMs;
     for (;;) {
       const connection = this.#connected();
       const reply = await this.call(...words);
-      if (!(reply instanceof ReplyError)) return reply;
+      if (!(reply instanceof ErrorReply)) return reply;
+      if (performance.now() > giveUpMs) throw timedOut(words, reply.text);
       await this.#leave(connection);
     }
   }
 
   close(): void {
-    this.#connection?.then((connection) => connection.close()).catch(() => undefined);
+    this.#connection?.then((connection) => connection.disconnect()).catch(() => undefined);
   }
 
-  #connected(): Promise<RespConnection> {
+  #connected(): Promise<Redis> {
     const endpoint = this.#endpoints[this.#at] as Endpoint;
-    this.#connection ??= RespConnection.open(endpoint, connectMs);
+    this.#connection ??= connect(endpoint, answerMs);
     return this.#connection;
   }
 
   /** All commands of a connection lose it together, and the first of them moves on. */
-  async #leave(connection: Promise<RespConnection>): Promise<void> {
+  async #leave(connection: Promise<Redis>): Promise<void> {
     if (this.#connection !== connection) return;
     this.#connection = undefined;
     this.#at = (this.#at + 1) % this.#endpoints.length;
     this.moves += 1;
-    connection.then((old) => old.close()).catch(() => undefined);
+    connection.then((old) => old.disconnect()).catch(() => undefined);
     // Nobody may be up: then this is how often it is tried.
     if (this.moves % this.#endpoints.length === 0) {
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
   }
+}
+
+function timedOut(words: readonly string[], cause: unknown): Error {
+  return new Error(`No server executed ${words.join(' ')} within ${hangMs / 1_000} s.`, { cause });
 }

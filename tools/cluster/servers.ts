@@ -1,14 +1,17 @@
+// Starts, signals and queries the rsl-server processes of a test.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
 import { Redis } from 'ioredis';
+import pWaitFor from 'p-wait-for';
+import { atMostOnce, type Endpoint } from './connection.ts';
+import { hangMs, waitingFor } from './deadline.ts';
 import type { Host } from './hosts.ts';
-import type { Endpoint } from './resp-connection.ts';
 
 export type Build = 'production' | 'development';
 
-const mainOf = (build: Build): string =>
+export const mainOf = (build: Build): string =>
   fileURLToPath(new URL(`../../apps/server/dist/${build}/main.js`, import.meta.url));
 
 export interface ServerOptions {
@@ -131,19 +134,14 @@ export class Server {
     await gone;
   }
 
-  /** A client that gives up early and says so, and never sends a command twice. */
-  client(commandTimeout = 5_000): Redis {
-    const { host, clientPort } = this.options;
+  /** A client that reconnects after a restart of the server, but never sends a command twice. */
+  client(): Redis {
     const redis = new Redis({
-      host: host.address,
-      port: clientPort,
-      enableOfflineQueue: false,
-      autoResendUnfulfilledCommands: false,
-      maxRetriesPerRequest: 0,
+      ...atMostOnce,
+      ...this.endpoint,
       retryStrategy: () => 50,
-      connectTimeout: 1_000,
-      commandTimeout,
-      lazyConnect: false,
+      connectTimeout: 5_000,
+      commandTimeout: hangMs,
     });
     redis.on('error', () => {});
     return redis;
@@ -164,14 +162,6 @@ export class Server {
     return this.#process?.exitCode ?? null;
   }
 
-  /** Resolves when its process has ended, for whatever reason. */
-  async ended(): Promise<void> {
-    const child = this.#process;
-    if (child !== undefined && this.isRunning) {
-      await new Promise((resolve) => child.once('exit', resolve));
-    }
-  }
-
   /** Resident memory, in bytes. */
   memoryBytes(): number {
     const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
@@ -183,6 +173,8 @@ export async function statusOf(client: Redis): Promise<ReplicaStatus> {
   return JSON.parse(String(await client.call('RSL.STATUS'))) as ReplicaStatus;
 }
 
+export const portsPerServer = 3;
+
 export interface ServersOptions {
   /** The ids of those that write past the page cache. */
   readonly direct?: readonly number[];
@@ -190,7 +182,10 @@ export interface ServersOptions {
   /** Ids of the members at first; all of them unless given. */
   readonly first?: readonly number[];
   readonly directory: string;
+  /** The servers use `portsPerServer` consecutive ports each, starting here. */
   readonly firstPort: number;
+  /** More arguments for `rsl-server start`. */
+  readonly more?: readonly string[];
   readonly build?: Build;
   readonly lease?: string;
   readonly snapshotEverySlots?: number;
@@ -199,9 +194,9 @@ export interface ServersOptions {
 
 export function serversOn(options: ServersOptions): Server[] {
   const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
-  const { direct = [], lease, snapshotEverySlots } = options;
-  const peerPort = (i: number): number => firstPort + i;
-  const sessionPort = (i: number): number => firstPort + 50 + i;
+  const { direct = [], more = [], lease, snapshotEverySlots } = options;
+  const peerPort = (i: number): number => firstPort + portsPerServer * i;
+  const sessionPort = (i: number): number => peerPort(i) + 1;
   const { first = hosts.map((_, i) => i + 1) } = options;
   const members = hosts
     .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}/${address}:${sessionPort(i)}`)
@@ -213,49 +208,29 @@ export function serversOn(options: ServersOptions): Server[] {
         id: i + 1,
         host,
         peerPort: peerPort(i),
-        clientPort: firstPort + 100 + i,
+        clientPort: peerPort(i) + 2,
         sessionPort: sessionPort(i),
         directory: `${directory}/${i + 1}`,
         logFile: `${directory}/${i + 1}.log`,
         members,
         build,
         environment,
-        more: direct.includes(i + 1) ? ['--direct'] : [],
+        more: direct.includes(i + 1) ? [...more, '--direct'] : more,
         ...(lease === undefined ? {} : { lease }),
         ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
       }),
   );
 }
 
-/** How long somebody waits for something, and how long after one look comes the next. */
-export interface Patience {
-  readonly withinMs?: number;
-  readonly pauseMs?: number;
-}
-
-/** Asks again and again; fails with `what` after a minute, unless given. */
-export async function until(
-  what: string,
-  holds: () => Promise<boolean>,
-  { withinMs = 60_000, pauseMs = 10 }: Patience = {},
-): Promise<void> {
-  const giveUpMs = performance.now() + withinMs;
-  for (;;) {
-    if (await holds().catch(() => false)) return;
-    if (performance.now() > giveUpMs) throw new Error(`not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  }
-}
-
-/** The id of the leader that all of these agree on. */
-export async function leaderOf(clients: readonly Redis[], patience?: Patience): Promise<number> {
+/** Waits until these servers agree on a leader, and returns its id. */
+export async function leaderOf(clients: readonly Redis[], intervalMs?: number): Promise<number> {
   let leader = 0;
   const agree = async (): Promise<boolean> => {
     const seen = await Promise.all(clients.map((client) => statusOf(client)));
     leader = seen[0]?.leader ?? 0;
     return leader !== 0 && seen.every((status) => status.leader === leader);
   };
-  await until('a leader', agree, patience);
+  await pWaitFor(() => agree().catch(() => false), waitingFor('a leader', intervalMs));
   return leader;
 }
 

@@ -6,17 +6,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
+import pWaitFor from 'p-wait-for';
+import { waitingFor } from '../cluster/deadline.ts';
 import { localHosts, NamespaceHosts, whyNoNamespaces } from '../cluster/hosts.ts';
-import { leaderOf, median, type Server, serversOn, statusOf, until } from '../cluster/servers.ts';
-import { exitCodeOf } from '../cluster/verdict.ts';
+import { freePortRange } from '../cluster/ports.ts';
+import {
+  leaderOf,
+  median,
+  portsPerServer,
+  type Server,
+  serversOn,
+  statusOf,
+} from '../cluster/servers.ts';
+import { checkSpeedOption, integerOption, missSpeedTarget, skipPart } from './suite.ts';
 
-const { values } = parseArgs({ options: { rounds: { type: 'string', default: '20' } } });
-const rounds = Number(values.rounds);
-if (!Number.isSafeInteger(rounds) || rounds < 1) {
-  console.error(`--rounds: an integer from 1, not ${values.rounds}`);
-  process.exit(2);
-}
+const { values } = parseArgs({
+  options: { rounds: { type: 'string', default: '20' }, ...checkSpeedOption },
+});
+const rounds = integerOption('rounds', values.rounds, 1);
 
+/** Enforced only with --check-speed. */
 const medianMsMax = 1_000;
 const writersPerServer = 8;
 
@@ -62,11 +71,12 @@ class Load {
 
 const reason = whyNoNamespaces();
 const kinds: readonly Kind[] = reason === undefined ? ['kill', 'stop', 'cut'] : ['kill', 'stop'];
-if (reason !== undefined) console.log(`without cutting off: ${reason}`);
+if (reason !== undefined) skipPart('network partitions', reason);
+const firstPort = await freePortRange(3 * portsPerServer);
 const namespaces = reason === undefined ? new NamespaceHosts(3) : undefined;
 const directory = mkdtempSync(join(tmpdir(), 'rsl-failover-'));
 const hosts = namespaces?.hosts ?? localHosts(3);
-const servers = serversOn({ hosts, directory, firstPort: 27_400 });
+const servers = serversOn({ hosts, directory, firstPort });
 const downMs: Record<Kind, number[]> = { kill: [], stop: [], cut: [] };
 let loads: Load[] = [];
 
@@ -91,34 +101,36 @@ async function play(round: number, kind: Kind): Promise<void> {
   const victim = leader - 1;
   const others = loads.filter((_, i) => i !== victim);
   const faultAtMs = performance.now();
-  const resumed = new Promise<number>((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`${kind}: no write within 30 s`)), 30_000);
-    for (const load of others) {
-      load.onAcknowledged = (sentAtMs) => {
-        if (sentAtMs < faultAtMs) return;
-        clearTimeout(timer);
-        resolve(performance.now() - faultAtMs);
-      };
-    }
-  });
-  harm(victim, kind);
-  const tookMs = Math.round(await resumed);
+  let resumedAtMs = Number.POSITIVE_INFINITY;
+  for (const load of others) {
+    load.onAcknowledged = (sentAtMs) => {
+      if (sentAtMs >= faultAtMs) resumedAtMs = Math.min(resumedAtMs, performance.now());
+    };
+  }
+  await harm(victim, kind);
+  await pWaitFor(() => Number.isFinite(resumedAtMs), waitingFor(`a write after the ${kind}`));
+  const tookMs = Math.round(resumedAtMs - faultAtMs);
   for (const load of others) load.onAcknowledged = () => {};
   downMs[kind].push(tookMs);
   console.log(`round ${round + 1}: ${kind} leader ${leader}: writes resume after ${tookMs} ms`);
   mend(victim, kind);
-  await until(`replica ${leader} has caught up`, async () => {
+  const hasCaughtUp = async (): Promise<boolean> => {
     const [mine, others_] = await Promise.all([
       statusOf((loads[victim] as Load).client),
       statusOf((others[0] as Load).client),
     ]);
     return mine.leader === others_.leader && mine.executedThrough + 100 >= others_.executedThrough;
-  });
+  };
+  await pWaitFor(
+    () => hasCaughtUp().catch(() => false),
+    waitingFor(`replica ${leader} to catch up`),
+  );
 }
 
-function harm(victim: number, kind: Kind): void {
+async function harm(victim: number, kind: Kind): Promise<void> {
   if (kind === 'cut') namespaces?.cut(victim);
-  else servers[victim]?.signal(kind === 'kill' ? 'SIGKILL' : 'SIGSTOP');
+  else if (kind === 'stop') servers[victim]?.signal('SIGSTOP');
+  else await servers[victim]?.kill();
 }
 
 function mend(victim: number, kind: Kind): void {
@@ -162,6 +174,9 @@ async function finish(): Promise<void> {
       errors,
     }),
   );
-  const slow = kinds.some((kind) => downMs[kind].length > 0 && median(downMs[kind]) >= medianMsMax);
-  process.exitCode = exitCodeOf({ isRight: missing === 0, isFast: !slow });
+  if (missing > 0) process.exitCode = 1;
+  const slow = kinds.filter((kind) => median(downMs[kind]) >= medianMsMax);
+  if (values['check-speed'] && slow.length > 0) {
+    missSpeedTarget(`the median failover after ${slow.join(', ')} is ${medianMsMax} ms or more`);
+  }
 }

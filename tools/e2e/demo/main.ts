@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import {
   benchmark,
   leaderPort,
@@ -13,11 +14,16 @@ import {
   started,
   stopped,
 } from '../../cluster/local-cluster.ts';
+import { integerOption, missingPrograms, skipSuite } from '../suite.ts';
 import { benchmarkWith, clientNames } from './clients.ts';
 
-const requests = 100_000;
+const { values } = parseArgs({ options: { requests: { type: 'string', default: '100000' } } });
+const missing = missingPrograms({ 'redis-cli': 'redis-tools', 'redis-benchmark': 'redis-tools' });
+if (missing !== undefined) skipSuite('demo', missing);
+
+const requests = integerOption('requests', values.requests, 100);
 /** Of the clients in JavaScript, whose every reply is looked at. */
-const requestsChecked = 20_000;
+const requestsChecked = Math.ceil(requests / 5);
 const inFlight = 16;
 const tests = ['set', 'get', 'incr', 'lpush'];
 const load = ['-n', String(requests), '-P', String(inFlight)];
@@ -33,11 +39,13 @@ try {
   for (const port of ports) expect(redis(port, 'get', 'greeting:0'), 'hello 0');
   const leader = leaderPort();
   const follower = ports.find((port) => port !== leader) as number;
+  console.log('Running redis-benchmark...');
   requestsPerSecond['redis-benchmark'] = {
     leader: await benchmark(leader, tests, load),
     follower: await benchmark(follower, tests, load),
   };
   for (const client of clientNames) {
+    console.log(`Running ${client}...`);
     requestsPerSecond[client] = {
       leader: await benchmarkWith(client, leader, { requests: requestsChecked, inFlight }),
       follower: await benchmarkWith(client, follower, { requests: requestsChecked, inFlight }),

@@ -1,32 +1,25 @@
-import { RespConnection } from '../../cluster/resp-connection.ts';
+// Reads the state of a server after a membership change.
+import { ask } from '../../cluster/connection.ts';
+import { hangMs } from '../../cluster/deadline.ts';
 import type { Server } from '../../cluster/servers.ts';
 
-const answerMs = 30_000;
 const keysAtATime = 1_000;
 
 /** How many of these keys the server does not have, each with itself as its value. */
 export async function missingAt(server: Server, keys: readonly string[]): Promise<number> {
-  const connection = await RespConnection.open(server.endpoint, answerMs);
   let missing = 0;
   for (let at = 0; at < keys.length; at += keysAtATime) {
     const some = keys.slice(at, at + keysAtATime);
-    const found = await connection.call(['MGET', ...some], answerMs);
+    const found = await ask(server.endpoint, ['MGET', ...some], hangMs);
     if (!Array.isArray(found)) throw new Error(`MGET: ${JSON.stringify(found)}`);
     missing += some.filter((key, i) => found[i] !== key).length;
   }
-  connection.close();
   return missing;
 }
 
 /** The slot that it has come to, and the digest of everything that executing has made. */
 export async function digestOf(server: Server): Promise<{ slot: number; digest: string }> {
-  const connection = await RespConnection.open(server.endpoint, answerMs);
-  try {
-    const saved = await connection.call(['RSL.SNAPSHOT', 'SAVE'], answerMs);
-    if (typeof saved !== 'string') throw new Error(`SAVE: ${JSON.stringify(saved)}`);
-    const { meta } = JSON.parse(saved) as { meta: { slot: number; digest: string } };
-    return meta;
-  } finally {
-    connection.close();
-  }
+  const saved = await ask(server.endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangMs);
+  if (typeof saved !== 'string') throw new Error(`SAVE: ${JSON.stringify(saved)}`);
+  return (JSON.parse(saved) as { meta: { slot: number; digest: string } }).meta;
 }

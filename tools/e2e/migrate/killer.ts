@@ -1,5 +1,9 @@
-import { RespConnection } from '../../cluster/resp-connection.ts';
-import { type Server, until } from '../../cluster/servers.ts';
+// Kills and restarts servers while the members change.
+import { setTimeout as delay } from 'node:timers/promises';
+import pWaitFor from 'p-wait-for';
+import { connect } from '../../cluster/connection.ts';
+import { hangMs, waitingFor } from '../../cluster/deadline.ts';
+import type { Server } from '../../cluster/servers.ts';
 
 const betweenMs = 1_500;
 const downMs = 200;
@@ -31,10 +35,10 @@ export class Killer {
 
   async #run(): Promise<void> {
     while (this.#isRunning) {
-      await wait(betweenMs);
+      await delay(betweenMs);
       await this.#servers[(2 * this.kills) % this.#servers.length]?.kill();
       this.kills += 1;
-      await wait(downMs);
+      await delay(downMs);
       const started = this.#servers.filter(({ isRunning }) => !isRunning);
       for (const server of started) server.start();
       await Promise.all(started.map(serves));
@@ -44,10 +48,9 @@ export class Killer {
 
 /** Or has ended by itself already, for it was removed. */
 async function serves(server: Server): Promise<void> {
-  await until(`${server.id} serves`, async () => {
-    if (server.isRunning) (await RespConnection.open(server.endpoint, 1_000)).close();
+  const isUp = async (): Promise<boolean> => {
+    if (server.isRunning) (await connect(server.endpoint, hangMs)).disconnect();
     return true;
-  });
+  };
+  await pWaitFor(() => isUp().catch(() => false), waitingFor(`server ${server.id} to listen`));
 }
-
-const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

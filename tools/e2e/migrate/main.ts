@@ -4,12 +4,18 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import pWaitFor from 'p-wait-for';
+import { waitingFor } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
-import { type Server, serversOn, until } from '../../cluster/servers.ts';
+import { freePortRange } from '../../cluster/ports.ts';
+import { portsPerServer, type Server, serversOn } from '../../cluster/servers.ts';
 import { Operator } from '../../cluster/operator.ts';
 import { Killer } from './killer.ts';
 import { digestOf, missingAt } from './judge.ts';
 import { Writers } from './writers.ts';
+
+parseArgs({ options: {} });
 
 const sets = [[1, 2, 5], [3, 4, 5], [1], [1, 2, 3, 4, 5], [1, 2, 3], [5], [1, 2, 4]] as const;
 const writers = 32;
@@ -19,7 +25,7 @@ const servers = serversOn({
   hosts: localHosts(5),
   first: sets[0],
   directory,
-  firstPort: 28_200,
+  firstPort: await freePortRange(5 * portsPerServer),
   snapshotEverySlots: 2_000,
 });
 const operator = new Operator(servers);
@@ -32,7 +38,10 @@ const writing = new Writers(
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
-  await until('the first members', async () => (await operator.state()) !== undefined);
+  await pWaitFor(
+    async () => (await operator.state()) !== undefined,
+    waitingFor('the group to form'),
+  );
   killer.begin();
   const tookMs: number[] = [];
   for (const set of sets.slice(1)) tookMs.push(await moveTo(set));
@@ -46,11 +55,17 @@ try {
 
 async function moveTo(set: readonly number[]): Promise<number> {
   const before = writing.acknowledged.length;
+  const killsBefore = killer.kills;
   const fromMs = performance.now();
   await operator.change(set);
   const ms = Math.round(performance.now() - fromMs);
   const written = writing.acknowledged.length - before;
   console.log(`members ${set.join(', ')}: after ${ms} ms, ${written} writes meanwhile`);
+  // However fast the change was, every step of the migration includes a kill and a write.
+  await pWaitFor(
+    () => killer.kills > killsBefore && writing.acknowledged.length > before + written,
+    waitingFor(`a kill and an acknowledged write with members ${set.join(', ')}`),
+  );
   return ms;
 }
 
@@ -73,16 +88,19 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
     }),
   );
   const isWell = missing.every((count) => count === 0) && digests.size === 1;
-  const wasTried = acknowledged.length > 0 && killer.kills > 0;
-  if (!isWell || !wasTried || unexpected.length > 0) process.exitCode = 1;
+  if (!isWell || unexpected.length > 0) process.exitCode = 1;
 }
 
 /** What each has made of the same slots. */
 async function equalised(members: readonly Server[]): Promise<readonly string[]> {
   let states: { slot: number; digest: string }[] = [];
-  await until('all members have come to the same slot', async () => {
+  const areAtOneSlot = async (): Promise<boolean> => {
     states = await Promise.all(members.map(digestOf));
     return new Set(states.map(({ slot }) => slot)).size === 1;
-  });
+  };
+  await pWaitFor(
+    () => areAtOneSlot().catch(() => false),
+    waitingFor('all members to reach the same slot'),
+  );
   return states.map(({ digest }) => digest);
 }

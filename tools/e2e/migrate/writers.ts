@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../cluster/resp-connection.ts';
+import type { Endpoint } from '../../cluster/connection.ts';
 import { RoamingClient } from '../../cluster/roaming-client.ts';
 
 /** Each writes keys of its own, one after the other, until each is acknowledged. */

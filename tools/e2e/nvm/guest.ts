@@ -1,4 +1,4 @@
-// Inside the virtual machine: three servers whose data is on its NVDIMM. First everything that was
+// Inside the virtual machine: servers whose data is on its NVDIMM. First everything that was
 // acknowledged before the power cut must be there, at each of them; then they are under load, and
 // each acknowledged key is said on stdout, until the machine is killed. Exit codes: 128 liveness,
 // 129 safety.
@@ -6,6 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
+import pWaitFor from 'p-wait-for';
+import { hangMs } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { Server, serversOn, statusOf } from '../../cluster/servers.ts';
 import { type FileSystem, isFileSystem, mount } from './mount.ts';
@@ -13,6 +15,9 @@ import { type FileSystem, isFileSystem, mount } from './mount.ts';
 const { values } = parseArgs({
   options: {
     'file-system': { type: 'string', default: 'ext4' },
+    replicas: { type: 'string', default: '3' },
+    /** The path of rsl-server, which a bundle cannot derive from its own. */
+    server: { type: 'string', default: '' },
     /** The program that asks the system about the memory behind a file. */
     granularity: { type: 'string', default: '' },
     /** A file with the keys that were acknowledged before; without it the NVDIMM is new. */
@@ -25,9 +30,7 @@ const { values } = parseArgs({
 });
 
 const MiB = 1024 * 1024;
-const readyMsMax = 400_000;
-/** Between processes that share two emulated processors an answer may take seconds. */
-const answerMsMax = 60_000;
+const readyMsMax = 3 * hangMs;
 const electionTimeoutMs = 5_000;
 const writersPerServer = 4;
 const keysInOneQuestion = 500;
@@ -48,7 +51,7 @@ async function play(fileSystem: FileSystem): Promise<void> {
 
   const servers = serversIn(mountPoint);
   for (const server of servers) server.start();
-  const clients = servers.map((server) => server.client(answerMsMax));
+  const clients = servers.map((server) => server.client());
   if (!(await areReady(clients))) {
     for (const { options } of servers) say(readFileSync(options.logFile, 'utf8').slice(-2_000));
     process.exit(128);
@@ -68,21 +71,25 @@ async function play(fileSystem: FileSystem): Promise<void> {
 function serversIn(place: string): Server[] {
   const directory = '/run/servers';
   mkdirSync(directory, { recursive: true });
-  return serversOn({ hosts: localHosts(3), directory, firstPort: 27_900 }).map(({ options }) => {
+  const hosts = localHosts(Number(values.replicas));
+  return serversOn({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
     const more = ['--log', `nvm:${place}/${options.id}.log`, '--log-bytes', `${64 * MiB}`];
     more.push('--election-timeout-ms', `${electionTimeoutMs}`);
-    return new Server({ ...options, directory: `${place}/${options.id}`, more });
+    return new Server({
+      ...options,
+      directory: `${place}/${options.id}`,
+      program: values.server,
+      more,
+    });
   });
 }
 
-/** Emulation is slow: whoever starts the machine has the bound. */
-async function areReady(clients: readonly Redis[]): Promise<boolean> {
-  const giveUpMs = performance.now() + readyMsMax;
-  while (performance.now() < giveUpMs) {
-    if (await haveVotes(clients).catch(() => false)) return true;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  return false;
+function areReady(clients: readonly Redis[]): Promise<boolean> {
+  const options = { interval: 250, timeout: readyMsMax };
+  return pWaitFor(() => haveVotes(clients).catch(() => false), options).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** A store that came back as another one is a newcomer, without a vote: it has lost something. */

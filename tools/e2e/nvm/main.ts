@@ -1,10 +1,9 @@
-// `npm run nvm-guest`: a virtual machine with an emulated NVDIMM. On ext4 and on xfs, with dax:
-// memory is mapped so that flushing cache lines makes stores durable, and libpmem2 agrees; three
-// servers with their data there survive `kill -9` of the machine, again and again, with nothing
-// acknowledged missing. What it cannot find is a flush that is missing: the emulated NVDIMM is this
-// machine's page cache, where every store stays. The checker of the log finds those.
-// Where no machine can run, the reason is printed and nothing fails, unless RSL_VM=required.
-// The last line is JSON. Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+// `npm run e2e -- nvm`: servers keep their logs on an emulated NVDIMM, on ext4 and xfs with DAX.
+// The virtual machine is killed under load, and no acknowledged write may be lost. `--smoke` uses
+// one server, ext4 and one kill.
+// The emulated NVDIMM is the host's page cache, which keeps every store, so this suite cannot find
+// a missing flush. `npm run check -- nvm-model` does.
+// Exit codes: 127 crash or contract, 128 liveness, 129 safety.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,47 +11,59 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { compile } from '@rsl/addon/build';
 import { DeviceUnavailableError } from '@rsl/core';
-import { machinePrograms, whyNoMachine } from '../vm/machine.ts';
-import { type Outcome, surviveKills } from './survive-kills.ts';
+import { build } from 'tsup';
+import { integerOption, missingPrograms, printCounts, refuse, skipSuite } from '../suite.ts';
+import { machinePrograms } from '../vm/machine.ts';
+import { surviveKills } from './survive-kills.ts';
 
-const { values } = parseArgs({ options: { kills: { type: 'string', default: '3' } } });
-const kills = Number(values.kills);
-if (!Number.isSafeInteger(kills) || kills < 1) {
-  console.error(`--kills: an integer from 1, not ${values.kills}`);
-  process.exit(2);
-}
+const { values } = parseArgs({
+  options: { kills: { type: 'string' }, smoke: { type: 'boolean', default: false } },
+});
+if (values.smoke && values.kills !== undefined) refuse('Use either --smoke or --kills.');
+const kills = values.smoke ? 1 : integerOption('kills', values.kills ?? '3', 1);
+const replicas = values.smoke ? 1 : 3;
+const fileSystems = values.smoke ? (['ext4'] as const) : (['ext4', 'xfs'] as const);
 
 const programs = {
   ...machinePrograms,
   ndctl: 'ndctl',
   'mkfs.ext4': 'e2fsprogs',
-  'mkfs.xfs': 'xfsprogs',
+  ...(values.smoke ? {} : { 'mkfs.xfs': 'xfsprogs' }),
 };
-const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-guest-'));
-try {
-  process.exitCode = await play();
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
+process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+const granularity = join(folder, 'granularity');
+const whyNot = missingPrograms(programs) ?? whyNotCompiled(granularity);
+if (whyNot !== undefined) skipSuite('nvm', whyNot);
 
-async function play(): Promise<number> {
-  const granularity = join(folder, 'granularity');
-  const whyNot = whyNoMachine(programs) ?? whyNotCompiled(granularity);
-  if (whyNot !== undefined) {
-    console.error(`skipped: ${whyNot}`);
-    return process.env['RSL_VM'] === 'required' ? 2 : 0;
-  }
+const guest = await bundleGuest();
+const counts = { passed: 0, failed: 0 };
+for (const fileSystem of fileSystems) {
   const startMs = performance.now();
-  const outcomes: Outcome[] = [];
-  for (const fileSystem of ['ext4', 'xfs'] as const) {
-    const outcome = await surviveKills({ fileSystem, folder, granularity, kills });
-    outcomes.push(outcome);
-    if (outcome.code !== 0) break;
-  }
-  const code = outcomes.at(-1)?.code ?? 127;
+  const outcome = await surviveKills({ fileSystem, folder, guest, granularity, kills, replicas });
   const seconds = Math.round((performance.now() - startMs) / 1_000);
-  console.log(JSON.stringify({ verdict: code === 0 ? 'ok' : code, seconds, outcomes }));
-  return code;
+  console.log(JSON.stringify({ ...outcome, seconds }));
+  counts[outcome.code === 0 ? 'passed' : 'failed'] += 1;
+  process.exitCode ||= outcome.code;
+}
+printCounts(counts);
+
+/** Bundles guest.ts on the host, because compiling TypeScript under emulation is slow. */
+async function bundleGuest(): Promise<string> {
+  await build({
+    config: false,
+    entry: { guest: fileURLToPath(new URL('guest.ts', import.meta.url)) },
+    outDir: folder,
+    outExtension: () => ({ js: '.mjs' }),
+    format: 'esm',
+    target: 'node20',
+    splitting: false,
+    silent: true,
+    noExternal: [/.*/],
+    // ioredis is CommonJS and needs `require`.
+    banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url);" },
+  });
+  return join(folder, 'guest.mjs');
 }
 
 /** Compiles what asks the system about its memory. */

@@ -1,13 +1,17 @@
+// Boots the NVM guest, kills it under load, and passes its acknowledged keys to the next boot.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { mainOf } from '../../cluster/servers.ts';
 import { Machine } from '../vm/machine.ts';
 import type { FileSystem } from './mount.ts';
 
 export interface Trial {
   readonly fileSystem: FileSystem;
   readonly folder: string;
+  /** The bundle of guest.ts. */
+  readonly guest: string;
+  readonly replicas: number;
   /** The program that asks the system about the memory behind a file. */
   readonly granularity: string;
   /** How often the machine is killed. */
@@ -22,7 +26,6 @@ export interface Outcome {
   readonly acknowledged: number;
 }
 
-const guest = fileURLToPath(new URL('guest.ts', import.meta.url));
 /** What the system and libpmem2 say of it, and what the logs do there. */
 const expected = [
   'memory {"mapSync":true,"granularity":"cache line"}',
@@ -30,7 +33,6 @@ const expected = [
 ] as const;
 const killed = 137;
 const contract = 127;
-const secondsMax = 600;
 /** A kill comes after so many acknowledgements, and a bit: another moment each time. */
 const acknowledgedMin = 100;
 const moreMsMax = 500;
@@ -59,19 +61,19 @@ function outcome(
 }
 
 async function run(trial: Trial, start: number, acknowledged: string[]): Promise<number> {
-  const { fileSystem, folder, granularity, kills } = trial;
+  const { fileSystem, folder, guest, granularity, kills, replicas } = trial;
   const before = acknowledged.length;
   const file = join(folder, `${fileSystem}.acknowledged`);
   writeFileSync(file, acknowledged.map((key) => `${key}\n`).join(''));
   const given = ['--file-system', fileSystem, '--granularity', granularity, '--start', `${start}`];
+  given.push('--replicas', `${replicas}`, '--server', mainOf('production'));
   if (start > 1) given.push('--acknowledged', file);
   const missing = new Set<string>(expected);
   const machine = new Machine({
     guest: [guest, ...given, ...(start > kills ? ['--last'] : [])],
     environment: {
       VM_PMEM: `${join(folder, fileSystem)}.img:1G`,
-      VM_MODULES: 'xfs',
-      VM_TIMEOUT: String(secondsMax),
+      VM_MODULES: fileSystem,
     },
     onLine(line) {
       if (!line.startsWith('+')) console.log(`${fileSystem}, start ${start}: ${line}`);

@@ -1,18 +1,35 @@
-// `npm run rdma-guest`: a virtual machine with an RDMA device in software, on which each part of
-// packages/transport-rdma/test/guest shows one thing; `-- flood probe` plays some parts. Only those
-// who name them get what takes minutes: `-- partition`, two machines that are cut off from each
-// other, `-- servers`, three of them, of which the leader is killed, and `-- bench`.
-// How fast it is there says nothing about a device. Where no machine can run, the reason is printed
-// and nothing fails, unless RSL_VM=required. Last line: `N passed, N failed, N skipped`.
+// `npm run e2e -- rdma`: runs the parts in packages/transport-rdma/test/guest in virtual machines
+// with Soft-RoCE, a software RDMA device. Timings there say nothing about real hardware.
+//   (no option)  every part except the slow ones: servers, partition and bench
+//   --smoke      only `replicas`: three replicas replicate over the device
+//   --all        every part except bench
+//   <part>...    the named parts
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { addonFlags, compile } from '@rsl/addon/build';
 import { buildHere } from '../../repo/native/build-here.ts';
-import { Machine, machinePrograms, whyNoMachine } from '../vm/machine.ts';
+import {
+  checkSpeedOption,
+  missingPrograms,
+  missSpeedTarget,
+  printCounts,
+  refuse,
+  skipSuite,
+} from '../suite.ts';
+import { Machine, machinePrograms } from '../vm/machine.ts';
 
-const secondsMax = 600;
+const flag = { type: 'boolean', default: false } as const;
+const { values, positionals } = parseArgs({
+  options: { smoke: flag, all: flag, ...checkSpeedOption },
+  allowPositionals: true,
+});
+if ([values.smoke, values.all, positionals.length > 0].filter(Boolean).length > 1) {
+  refuse('Use only one of --smoke, --all and a list of parts.');
+}
+
 const programs = {
   ...machinePrograms,
   rping: 'rdmacm-utils',
@@ -22,21 +39,24 @@ const folder = fileURLToPath(new URL('../../../packages/transport-rdma', import.
 const parts = join(folder, 'prebuilds/guest.js');
 const servers = join(folder, 'prebuilds/servers.js');
 
-const counts = { passed: 0, failed: 0, skipped: 0 };
-const whyNot = whyNoMachine(programs) ?? buildHere(folder);
-if (whyNot === undefined) {
-  build();
-  await play(process.argv.slice(2));
-} else {
-  console.error(`skipped: ${whyNot}`);
-  counts[process.env['RSL_VM'] === 'required' ? 'failed' : 'skipped'] += 1;
-}
-console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
-process.exitCode = counts.failed === 0 ? 0 : 1;
+const whyNot = missingPrograms(programs) ?? buildHere(folder);
+if (whyNot !== undefined) skipSuite('rdma', whyNot);
 
-/** What the guest runs: an emulated processor would take minutes to compile it. */
-function build(): void {
-  execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: folder });
+const counts = { passed: 0, failed: 0 };
+const missedTargets: string[] = [];
+// Everything is built on the host, because compiling under emulation takes minutes.
+execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: folder });
+if (values.smoke) await play(['replicas']);
+else {
+  compileTestPrograms();
+  await play(positionals);
+  if (values.all) await play(['servers', 'partition']);
+}
+if (counts.failed > 0) process.exitCode = 1;
+if (values['check-speed']) for (const target of missedTargets) missSpeedTarget(target);
+printCounts(counts);
+
+function compileTestPrograms(): void {
   const sources = ['test/fuzz.cc', 'endpoint.cc', 'endpoint-open.cc'];
   compile({
     sources: sources.map((source) => join(folder, 'native', source)),
@@ -77,11 +97,12 @@ async function playOn(
   const machine = new Machine({
     script: 'soft-roce.sh',
     guest,
-    environment: { VM_TIMEOUT: `${secondsMax}`, ...environment },
+    environment,
     onLine(line) {
       console.log(`${name}${line}`);
       if (line.startsWith('passed ')) counts.passed += 1;
       if (line.startsWith('FAILED ')) failures += 1;
+      if (line.startsWith('slow ')) missedTargets.push(line.slice('slow '.length));
     },
   });
   const code = await machine.ended;

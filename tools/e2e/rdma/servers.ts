@@ -6,15 +6,16 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
-import { leaderOf, Server, serversOn, until } from '../../cluster/servers.ts';
+import pWaitFor from 'p-wait-for';
+import { waitingFor } from '../../cluster/deadline.ts';
+import { leaderOf, Server, serversOn } from '../../cluster/servers.ts';
 
 const address = '10.9.0.1';
 const keysEach = 50;
 /** Three processes share two emulated processors: whoever looks often takes what they need. */
-const patience = { withinMs: 240_000, pauseMs: 250 };
+const pollMs = 250;
 /** There a heartbeat may take seconds. */
 const electionTimeoutMs = 10_000;
-const commandTimeoutMs = 30_000;
 const directory = '/run/servers';
 const keyFile = `${directory}/key`;
 const [, program = ''] = process.argv;
@@ -82,9 +83,9 @@ async function start(server: Server): Promise<void> {
   writeFileSync(server.options.logFile, '', { flag: 'a' });
   const before = readies();
   server.start();
-  await until(`${server.id} is ready`, async () => readies() > before, patience);
+  await pWaitFor(() => readies() > before, waitingFor(`server ${server.id} to start`, pollMs));
   clients.get(server)?.disconnect();
-  clients.set(server, server.client(commandTimeoutMs));
+  clients.set(server, server.client());
 }
 
 function clientOf(server: Server): Redis {
@@ -97,11 +98,11 @@ function clientOf(server: Server): Redis {
 async function leader(among: readonly Server[]): Promise<Server> {
   let found: Server | undefined;
   const isFound = async (): Promise<boolean> => {
-    const id = await leaderOf(among.map(clientOf), patience);
+    const id = await leaderOf(among.map(clientOf), pollMs);
     found = among.find((server) => server.id === id);
     return found !== undefined;
   };
-  await until('a leader among them', isFound, patience);
+  await pWaitFor(isFound, waitingFor('a running server to become leader', pollMs));
   assert.ok(found !== undefined);
   return found;
 }
@@ -116,7 +117,10 @@ async function write(text: string, to: readonly Server[]): Promise<void> {
     const server = to[i % to.length];
     assert.ok(server !== undefined);
     const isWritten = async (): Promise<boolean> => (await clientOf(server).set(key, key)) === 'OK';
-    return until(`${key} is written`, isWritten, patience);
+    return pWaitFor(
+      () => isWritten().catch(() => false),
+      waitingFor(`the write of "${key}"`, pollMs),
+    );
   });
   await Promise.all(written);
 }

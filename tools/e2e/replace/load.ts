@@ -1,6 +1,11 @@
-import type { Endpoint } from '../../cluster/resp-connection.ts';
-import { ReplyError } from '../../cluster/resp-connection.ts';
+// The write load of the replace suite, and its throughput and latency figures.
+import pWaitFor from 'p-wait-for';
+import { type Endpoint, ErrorReply } from '../../cluster/connection.ts';
+import { waitingFor } from '../../cluster/deadline.ts';
 import { RoamingClient } from '../../cluster/roaming-client.ts';
+
+/** Without a limit, a machine too slow for the rate would overload and reject commands. */
+const inFlightMax = 1_000;
 
 /** What clients have seen since some moment. */
 export interface Seen {
@@ -15,7 +20,7 @@ export interface Seen {
   readonly longestWaitMs: number;
 }
 
-/** Clients that write at a steady rate, whatever becomes of it: each command has its time. */
+/** Clients that write at a steady rate. Latency counts from the time a command was due. */
 export class Load {
   readonly #clients: readonly RoamingClient[];
   readonly #perMs: number;
@@ -78,13 +83,15 @@ export class Load {
   /** Resolves once everything has been answered. */
   async end(): Promise<void> {
     clearInterval(this.#timer);
-    while (this.#open > 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await pWaitFor(() => this.#open === 0, waitingFor('the last replies'));
     for (const client of this.#clients) client.close();
   }
 
   #tick(): void {
     const due = Math.floor((performance.now() - this.#fromMs) * this.#perMs);
-    for (; this.#sent < due; this.#sent += 1) void this.#write(this.#sent);
+    for (; this.#sent < due && this.#open < inFlightMax; this.#sent += 1) {
+      void this.#write(this.#sent);
+    }
   }
 
   async #write(number: number): Promise<void> {
@@ -93,7 +100,7 @@ export class Load {
     this.#open += 1;
     const key = `k${number}`;
     const reply = await client.call('SET', key, key);
-    if (reply instanceof ReplyError) this.errors.push(reply.text);
+    if (reply instanceof ErrorReply) this.errors.push(reply.text);
     else this.acknowledged.push(key);
     const nowMs = performance.now();
     this.#answers.push(nowMs);

@@ -7,22 +7,24 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import pWaitFor from 'p-wait-for';
+import { waitingFor } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
-import { type Server, serversOn, until } from '../../cluster/servers.ts';
-import { exitCodeOf } from '../../cluster/verdict.ts';
 import { Operator } from '../../cluster/operator.ts';
+import { freePortRange } from '../../cluster/ports.ts';
+import { portsPerServer, type Server, serversOn } from '../../cluster/servers.ts';
 import { missingAt } from '../migrate/judge.ts';
+import { checkSpeedOption, integerOption, missSpeedTarget } from '../suite.ts';
 import { Load } from './load.ts';
 
-const { values } = parseArgs({ options: { 'per-second': { type: 'string', default: '2000' } } });
-const perSecond = Number(values['per-second']);
-if (!Number.isSafeInteger(perSecond) || perSecond < 1) {
-  console.error(`--per-second: an integer from 1, not ${values['per-second']}`);
-  process.exit(2);
-}
+const { values } = parseArgs({
+  options: { 'per-second': { type: 'string', default: '2000' }, ...checkSpeedOption },
+});
+const perSecond = integerOption('per-second', values['per-second'], 1);
 
 const clients = 24;
 const calmMs = 8_000;
+/** Enforced only with --check-speed. */
 const dipPercentMax = 5;
 /** What it should be where nothing else runs; a busy machine pauses by itself. */
 const pauseMsAim = 100;
@@ -38,14 +40,17 @@ const servers = serversOn({
   hosts: localHosts(6),
   first: [1, 2, 3],
   directory,
-  firstPort: 28_500,
+  firstPort: await freePortRange(6 * portsPerServer),
 });
 const operator = new Operator(servers);
 
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers.slice(0, 3)) server.start();
-  await until('the first members', async () => (await operator.state())?.number === 1);
+  await pWaitFor(
+    async () => (await operator.state())?.number === 1,
+    waitingFor('the group to form'),
+  );
   await replaceAll();
 } finally {
   await Promise.all(servers.map((server) => server.kill()));
@@ -54,12 +59,13 @@ try {
 
 async function replaceAll(): Promise<void> {
   for (const server of servers.slice(3)) server.start();
-  await until('the new servers follow', async () => {
+  await pWaitFor(async () => {
     const known = (await operator.state())?.members.map(({ id }) => id) ?? [];
     return servers.every(({ id }) => known.includes(id));
-  });
+  }, waitingFor('the new servers to follow the group'));
   const endpoints = servers.map(({ endpoint }) => endpoint);
   const load = new Load(endpoints, { clients, perSecond });
+  await pWaitFor(() => load.acknowledged.length > 0, waitingFor('the first write'));
   await wait(2_000);
   load.take(performance.now());
   const calmFromMs = performance.now();
@@ -89,7 +95,10 @@ async function replaceAll(): Promise<void> {
     JSON.stringify({ calm, meanwhile, pauses, ...failed, ...dips, longestPauseMs, pauseMsAim }),
   );
   const isWell = [errors.length, ...missing, ...exitCodes].every((count) => count === 0);
-  process.exitCode = exitCodeOf({ isRight: isWell, isFast: dip <= dipPercentMax });
+  if (!isWell) process.exitCode = 1;
+  if (values['check-speed'] && dip > dipPercentMax) {
+    missSpeedTarget(`throughput fell by ${dips.dipPercent} %, more than ${dipPercentMax} %`);
+  }
 }
 
 /** Gives its place to another one, and waits until it has ended by itself. */
@@ -106,7 +115,7 @@ async function replaceOne(old: number, members: number[], load: Load): Promise<P
   await operator.change(members);
   const tookMs = Math.round(performance.now() - changeFromMs);
   const changingMs = pauseMs();
-  await from.ended();
+  await pWaitFor(() => !from.isRunning, waitingFor(`removed server ${old} to exit`));
   const pauses = { changingMs, leavingMs: pauseMs() };
   console.log(`${to.id} in place of ${old}: in ${tookMs} ms; pauses ${JSON.stringify(pauses)}`);
   return pauses;

@@ -1,6 +1,8 @@
+// A Redis client of the torture suite. It records every command in the history.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@rsl/core/testing';
-import { type Endpoint, RespConnection } from '../../cluster/resp-connection.ts';
+import type { Redis } from 'ioredis';
+import { connect, type Endpoint, isOpen, send } from '../../cluster/connection.ts';
 import type { History } from './history.ts';
 import { wordsOf } from './redis-model.ts';
 import type { Workload } from './workload.ts';
@@ -19,13 +21,11 @@ export interface ClientOptions {
   readonly reconnectAfterMs: number;
 }
 
-const connectWithinMs = 1_000;
-
 /** One connection to one replica, opened again whenever it goes; commands are never repeated. */
 export class Client {
   readonly #options: ClientOptions;
   #isStopping = false;
-  #connection: RespConnection | undefined;
+  #connection: Redis | undefined;
   readonly #running: Promise<void>;
 
   constructor(options: ClientOptions) {
@@ -37,14 +37,20 @@ export class Client {
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
-    this.#connection?.close();
+    this.#connection?.disconnect();
+  }
+
+  /** Stops without waiting for replies. Commands in flight get an unknown outcome. */
+  abort(): void {
+    this.#isStopping = true;
+    this.#connection?.disconnect();
   }
 
   async #run(): Promise<void> {
-    const { endpoint, depth, reconnectAfterMs } = this.#options;
+    const { endpoint, depth, reconnectAfterMs, replyWithinMs } = this.#options;
     while (!this.#isStopping) {
       try {
-        this.#connection = await RespConnection.open(endpoint, connectWithinMs);
+        this.#connection = await connect(endpoint, replyWithinMs);
       } catch {
         await delay(reconnectAfterMs);
         continue;
@@ -54,11 +60,11 @@ export class Client {
     }
   }
 
-  async #use(connection: RespConnection): Promise<void> {
+  async #use(connection: Redis): Promise<void> {
     const { name, workload, history, random, pauseMsMax, replyWithinMs } = this.#options;
-    while (!this.#isStopping && !connection.isClosed) {
+    while (!this.#isStopping && isOpen(connection)) {
       const input = workload.next(name);
-      await history.record(name, input, () => connection.call(wordsOf(input), replyWithinMs));
+      await history.record(name, input, () => send(connection, wordsOf(input), replyWithinMs));
       await delay(random.below(pauseMsMax + 1));
     }
   }

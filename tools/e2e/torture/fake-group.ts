@@ -1,6 +1,8 @@
+// A fake cluster with deliberate bugs, for testing the torture suite itself.
 import { createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
-import { type Endpoint, readReply } from '../../cluster/resp-connection.ts';
+import { createInterface } from 'node:readline';
+import type { Endpoint } from '../../cluster/connection.ts';
 import type { Group } from './group.ts';
 import {
   executed,
@@ -25,7 +27,7 @@ export type Misdeed =
   | 'sends what is no reply'
   | 'gives an error that clients may not get';
 
-const everyCommands = 60;
+const everyCommands = 15;
 
 /** One state behind three ports, without replication: torture has to see what it does wrong. */
 export class FakeGroup implements Group {
@@ -44,7 +46,8 @@ export class FakeGroup implements Group {
   static async listening(misdeed: Misdeed, replicas = 3): Promise<FakeGroup> {
     const group = new FakeGroup(misdeed);
     for (let i = 0; i < replicas; i += 1) {
-      const server = createServer((socket) => group.#serve(socket, i)).listen(0, '127.0.0.1');
+      const server = createServer({ noDelay: true }, (socket) => group.#serve(socket, i));
+      server.listen(0, '127.0.0.1');
       group.#servers.push(server);
       await once(server, 'listening');
     }
@@ -74,14 +77,17 @@ export class FakeGroup implements Group {
 
   #serve(socket: Socket, replica: number): void {
     this.#sockets.add(socket);
-    let held = Buffer.alloc(0);
     socket.on('error', () => {});
-    socket.on('data', (bytes) => {
-      held = Buffer.concat([held, bytes]);
-      for (let read = readReply(held, 0); read !== undefined; read = readReply(held, 0)) {
-        held = held.subarray(read.end);
-        if (!this.#isSilent) socket.write(this.#reply(read.reply as string[], replica));
-      }
+    // A command is `*count` and then `$length` and a word for each; no word has a line break.
+    let lines: string[] = [];
+    const reader = createInterface({ input: socket, crlfDelay: Number.POSITIVE_INFINITY });
+    reader.on('error', () => {});
+    reader.on('line', (line) => {
+      lines.push(line);
+      if (lines.length <= 2 * Number(lines[0]?.slice(1))) return;
+      const words = lines.filter((_, i) => i > 0 && i % 2 === 0);
+      lines = [];
+      if (!this.#isSilent) socket.write(this.#reply(words, replica));
     });
   }
 

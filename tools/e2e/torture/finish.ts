@@ -1,13 +1,17 @@
-import { setTimeout as delay } from 'node:timers/promises';
+// The checks after the faults: every replica serves, and all replicas have the same state.
 import { crc32 } from 'node:zlib';
 import type { ReplicaStatus } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
+import pWaitFor from 'p-wait-for';
 import {
+  ask,
+  connect,
   type Endpoint,
+  ErrorReply,
   type Reply,
-  ReplyError,
-  RespConnection,
-} from '../../cluster/resp-connection.ts';
+  send,
+} from '../../cluster/connection.ts';
+import { hangMs } from '../../cluster/deadline.ts';
 import type { Group } from './group.ts';
 import type { History } from './history.ts';
 import type { ValueOf } from './increments.ts';
@@ -15,9 +19,7 @@ import { TortureFailed } from './judge.ts';
 import { type RedisInput, wordsOf } from './redis-model.ts';
 import { isListKey } from './workload.ts';
 
-const connectWithinMs = 1_000;
-const replyWithinMsMax = 15_000;
-const askAgainMs = 200;
+const askAgainMs = 100;
 const readsUnderWayMax = 64;
 
 /** Every replica acknowledges a write; gives how long that took. */
@@ -25,8 +27,8 @@ export async function assertServing(group: Group, withinMs: number): Promise<num
   const startMs = performance.now();
   await Promise.all(
     group.endpoints.map((endpoint, i) =>
-      until(`a write through replica ${i + 1}`, startMs + withinMs, async (leftMs) => {
-        const reply = await ask(endpoint, ['SET', `serving:${i + 1}`, 'yes'], leftMs);
+      assertLive(`a write through replica ${i + 1}`, withinMs, async () => {
+        const reply = await askOrThrow(endpoint, ['SET', `serving:${i + 1}`, 'yes'], withinMs);
         return reply === 'OK' ? true : undefined;
       }),
     ),
@@ -43,9 +45,8 @@ export async function assertEqualStates(
   history: History,
   withinMs: number,
 ): Promise<{ digest: string; executedThrough: number }> {
-  const giveUpMs = performance.now() + withinMs;
   const keys = [...new Set(history.operations.map(({ input }) => input.key))].toSorted();
-  return await until('equal positions, before and after all is read', giveUpMs, async () => {
+  return await assertLive('all replicas to rest at the same slot', withinMs, async () => {
     const before = await restingPosition(group);
     if (before === undefined) return undefined;
     const digests = await Promise.all(
@@ -76,7 +77,7 @@ async function areSnapshotsEqual({ endpoints }: Group): Promise<boolean> {
 }
 
 async function savedAt(endpoint: Endpoint): Promise<SnapshotMeta> {
-  const reply = await ask(endpoint, ['RSL.SNAPSHOT', 'SAVE'], replyWithinMsMax);
+  const reply = await askOrThrow(endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangMs);
   if (typeof reply !== 'string') throw new Error('RSL.SNAPSHOT SAVE is no text');
   return (JSON.parse(reply) as { meta: SnapshotMeta }).meta;
 }
@@ -88,7 +89,7 @@ export async function valuesOf(endpoint: Endpoint, keys: readonly string[]): Pro
   const values = new Map<string, number>();
   for (let at = 0; at < keys.length; at += keysAtOnce) {
     const some = keys.slice(at, at + keysAtOnce);
-    const reply = await ask(endpoint, ['MGET', ...some], replyWithinMsMax);
+    const reply = await askOrThrow(endpoint, ['MGET', ...some], hangMs);
     if (!Array.isArray(reply)) throw new TortureFailed('contract', 'MGET gives no array');
     for (const [i, key] of some.entries()) values.set(key, Number(reply[i] ?? 0));
   }
@@ -116,7 +117,7 @@ function assertNoAlarm({ self, counters, reason }: ReplicaStatus): void {
 }
 
 async function statusAt(endpoint: Endpoint): Promise<ReplicaStatus> {
-  const reply = await ask(endpoint, ['RSL.STATUS'], replyWithinMsMax);
+  const reply = await askOrThrow(endpoint, ['RSL.STATUS'], hangMs);
   if (typeof reply !== 'string') throw new Error('RSL.STATUS is no text');
   return JSON.parse(reply) as ReplicaStatus;
 }
@@ -128,15 +129,15 @@ async function digestOf(
   keys: readonly string[],
   history: History,
 ): Promise<string | undefined> {
-  const connection = await RespConnection.open(endpoint, connectWithinMs);
+  const connection = await connect(endpoint, hangMs);
   try {
     let digest = 0;
     for (let at = 0; at < keys.length; at += readsUnderWayMax) {
       const outputs = await Promise.all(
         keys.slice(at, at + readsUnderWayMax).map(async (key) => {
           const input: RedisInput = { command: isListKey(key) ? 'LRANGE' : 'GET', key };
-          const send = (): Promise<Reply> => connection.call(wordsOf(input), replyWithinMsMax);
-          return { key, output: await history.record(client, input, send) };
+          const read = (): Promise<Reply> => send(connection, wordsOf(input), hangMs);
+          return { key, output: await history.record(client, input, read) };
         }),
       );
       if (outputs.some(({ output }) => output === undefined)) return undefined;
@@ -144,39 +145,42 @@ async function digestOf(
     }
     return digest.toString(16).padStart(8, '0');
   } finally {
-    connection.close();
+    connection.disconnect();
   }
 }
 
-async function ask(endpoint: Endpoint, words: readonly string[], withinMs: number): Promise<Reply> {
-  const connection = await RespConnection.open(endpoint, connectWithinMs);
-  try {
-    const reply = await connection.call(words, Math.min(withinMs, replyWithinMsMax));
-    if (reply instanceof ReplyError) throw new Error(reply.text);
-    return reply;
-  } finally {
-    connection.close();
-  }
+async function askOrThrow(
+  endpoint: Endpoint,
+  words: readonly string[],
+  timeoutMs: number,
+): Promise<Reply> {
+  const reply = await ask(endpoint, words, timeoutMs);
+  if (reply instanceof ErrorReply) throw new Error(reply.text);
+  return reply;
 }
 
-/** Asks again until there is an answer; what cannot be asked now may be asked later. */
-async function until<T>(
+/**
+ * Waits until `find` returns a value, and reports a liveness failure if it never does. Errors other
+ * than TortureFailed are expected while replicas restart.
+ */
+export async function assertLive<T>(
   what: string,
-  giveUpMs: number,
-  find: (leftMs: number) => Promise<T | undefined>,
+  withinMs: number,
+  find: () => Promise<T | undefined>,
 ): Promise<T> {
-  let why = 'not yet';
-  for (;;) {
-    try {
-      const found = await find(Math.max(1, giveUpMs - performance.now()));
-      if (found !== undefined) return found;
-    } catch (error) {
+  let lastError = '';
+  const attempt = async () => {
+    const found = await find().catch((error: unknown) => {
       if (error instanceof TortureFailed) throw error;
-      why = error instanceof Error ? error.message : String(error);
-    }
-    if (performance.now() > giveUpMs) {
-      throw new TortureFailed('liveness', `not within its bound: ${what} (${why})`);
-    }
-    await delay(askAgainMs);
-  }
+      lastError = ` Last error: ${String(error)}`;
+      return undefined;
+    });
+    return found === undefined ? false : pWaitFor.resolveWith(found);
+  };
+  const fallback = (): never => {
+    const message = `Timed out after ${withinMs} ms waiting for ${what}.${lastError}`;
+    throw new TortureFailed('liveness', message);
+  };
+  const timeout = { milliseconds: withinMs, fallback };
+  return await pWaitFor<T>(attempt, { interval: askAgainMs, timeout });
 }

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../cluster/resp-connection.ts';
+import type { Endpoint } from '../../cluster/connection.ts';
 
 /** What is tortured: replicas that clients reach at these places. */
 export interface Group {

@@ -1,6 +1,7 @@
+// Records the commands of the torture clients and their outcomes, for the checker.
 import { errorCodes } from '@rsl/core';
 import type { Operation } from '@rsl/core/testing';
-import { ConnectionLost, type Reply, ReplyError } from '../../cluster/resp-connection.ts';
+import { ErrorReply, NotSent, OutcomeUnknown, type Reply } from '../../cluster/connection.ts';
 import { isRead, type RedisInput, type RedisOutput } from './redis-model.ts';
 
 export type RedisOperation = Operation<RedisInput, RedisOutput>;
@@ -17,12 +18,17 @@ interface Counts {
 export class History {
   readonly #operations: RedisOperation[] = [];
   readonly #counts = new Map<string, Counts>();
+  readonly #unknownWrites = new Map<string, number>();
   /** Replies that no client may ever get. */
   readonly strange: string[] = [];
   acknowledged = 0;
 
   get operations(): readonly RedisOperation[] {
     return this.#operations;
+  }
+
+  unknownWritesTo(key: string): number {
+    return this.#unknownWrites.get(key) ?? 0;
   }
 
   countsByCommand(): Record<string, Counts> {
@@ -41,11 +47,12 @@ export class History {
     try {
       reply = await send();
     } catch (error) {
-      if (!(error instanceof ConnectionLost)) this.strange.push(String(error));
+      if (error instanceof NotSent) return undefined;
+      if (!(error instanceof OutcomeUnknown)) this.strange.push(String(error));
       return this.#addUnknown({ client, input, startMs }, counts);
     }
     const endMs = performance.now();
-    if (reply instanceof ReplyError) {
+    if (reply instanceof ErrorReply) {
       if (this.#isDenied(reply, input)) counts.denied += 1;
       else this.#addUnknown({ client, input, startMs }, counts);
       return undefined;
@@ -63,10 +70,12 @@ export class History {
   ): undefined {
     counts.unknown += 1;
     if (isRead(operation.input)) return;
+    const { key } = operation.input;
+    this.#unknownWrites.set(key, this.unknownWritesTo(key) + 1);
     this.#operations.push({ ...operation, output: undefined, endMs: undefined });
   }
 
-  #isDenied(reply: ReplyError, input: RedisInput): boolean {
+  #isDenied(reply: ErrorReply, input: RedisInput): boolean {
     const known = Object.entries(errorCodes).find(([code]) => code === reply.code);
     if (known === undefined) this.strange.push(`${input.command} ${input.key}: ${reply.text}`);
     return known?.[1].outcome === 'not-executed';

@@ -6,13 +6,18 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { hangMs } from '../../cluster/deadline.ts';
 import { whyNoNamespaces } from '../../cluster/hosts.ts';
+import { freePortRange } from '../../cluster/ports.ts';
+import { portsPerServer } from '../../cluster/servers.ts';
+import { checkSpeedOption, integerOption, missSpeedTarget, refuse, skipPart } from '../suite.ts';
+import { assertLive } from './finish.ts';
 import { History } from './history.ts';
 import { lineOf } from './increments.ts';
 import { type FailureKind, TortureFailed } from './judge.ts';
 import { ProcessGroup } from './process-group.ts';
 import { drawSchedule, performSchedule } from './schedule.ts';
-import { clockFromNow, defaultOptions, randomOf, torture, type TortureReport } from './torture.ts';
+import { defaultOptions, randomOf, torture, type TortureReport } from './torture.ts';
 
 const text = { type: 'string' } as const;
 const { values } = parseArgs({
@@ -21,20 +26,21 @@ const { values } = parseArgs({
     seed: { ...text, default: '1' },
     replicas: { ...text, default: '3' },
     build: { ...text, default: 'production' },
-    port: { ...text, default: '27800' },
     lease: text,
     'snapshot-every-slots': { ...text, default: '50' },
     'no-cuts': { type: 'boolean', default: false },
     'retries-as-new': { type: 'boolean', default: false },
+    ...checkSpeedOption,
   },
 });
-const seconds = integer('seconds', values.seconds, 1);
-const seed = integer('seed', values.seed, 0);
-const replicas = integer('replicas', values.replicas, 1);
-const snapshotEverySlots = integer('snapshot-every-slots', values['snapshot-every-slots'], 1);
-const firstPort = integer('port', values.port, 1_024);
+const seconds = integerOption('seconds', values.seconds, 1);
+const seed = integerOption('seed', values.seed, 0);
+const replicas = integerOption('replicas', values.replicas, 1);
+const snapshotEverySlots = integerOption('snapshot-every-slots', values['snapshot-every-slots'], 1);
+const firstPort = await freePortRange(replicas * portsPerServer);
 const build = values.build === 'development' ? 'development' : 'production';
-if (build !== values.build) refuse(`--build: production or development, not ${values.build}`);
+if (build !== values.build)
+  refuse(`--build must be production or development, but is "${values.build}".`);
 
 const exitCodes: Readonly<Record<FailureKind, number>> = {
   contract: 127,
@@ -42,12 +48,17 @@ const exitCodes: Readonly<Record<FailureKind, number>> = {
   safety: 129,
 };
 
-const noCuts = values['no-cuts'] ? 'asked for' : whyNoNamespaces();
-if (noCuts !== undefined) console.log(`without cutting off: ${noCuts}`);
+/** Enforced only with --check-speed. */
+const speedTargetsMs = { servedAfterMs: 30_000, equalAfterMs: 60_000 } as const;
+/** Acknowledged commands between two moments at which no fault is active. */
+const progressMin = 100;
+
+const whyNoCuts = values['no-cuts'] ? undefined : whyNoNamespaces();
+if (whyNoCuts !== undefined) skipPart('network partitions', whyNoCuts);
 console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build`);
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-torture-'));
-const withNetworks = noCuts === undefined;
+const withNetworks = !values['no-cuts'] && whyNoCuts === undefined;
 const { lease } = values;
 const group = new ProcessGroup({
   replicas,
@@ -63,6 +74,7 @@ const faults = drawSchedule(randomOf(seed, 'schedule'), {
   milliseconds: seconds * 1_000,
 });
 const history = new History();
+let acknowledgedBefore = 0;
 const startMs = performance.now();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => void group.close().then(() => process.exit(130)));
@@ -71,10 +83,11 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 try {
   const retriesAsNew = values['retries-as-new'];
   const report = await torture(group, { ...defaultOptions, seed, retriesAsNew }, history, () =>
-    performSchedule(faults, group, clockFromNow()),
+    performSchedule(faults, group, progress),
   );
   await group.close();
   console.log(lineOf(report.increments));
+  if (values['check-speed']) checkSpeed(report);
   summarize('ok', report);
   rmSync(directory, { recursive: true, force: true });
 } catch (error) {
@@ -84,11 +97,23 @@ try {
   if (!(error instanceof TortureFailed)) console.error(error);
   writeFileSync(join(directory, 'history.json'), JSON.stringify(history.operations));
   console.error(`data, logs and history are kept in ${directory}`);
-  const leased = lease === undefined ? '' : ` --lease ${lease}`;
-  const anew = values['retries-as-new'] ? ' --retries-as-new' : '';
-  console.error(`again: npm run torture -- --seed ${seed} --seconds ${seconds}${leased}${anew}`);
+  console.error(`To repeat the run: npm run e2e -- torture ${process.argv.slice(2).join(' ')}`);
   summarize(kind, { directory });
   process.exitCode = exitCodes[kind];
+}
+
+async function progress(): Promise<void> {
+  await assertLive(`${progressMin} acknowledged commands between faults`, hangMs, async () =>
+    history.acknowledged >= acknowledgedBefore + progressMin ? true : undefined,
+  );
+  acknowledgedBefore = history.acknowledged;
+}
+
+function checkSpeed(report: TortureReport): void {
+  for (const name of ['servedAfterMs', 'equalAfterMs'] as const) {
+    const [tookMs, targetMs] = [report[name], speedTargetsMs[name]];
+    if (tookMs > targetMs) missSpeedTarget(`${name} is ${tookMs}, more than ${targetMs}`);
+  }
 }
 
 function summarize(
@@ -111,15 +136,4 @@ function summarize(
       commands: history.countsByCommand(),
     }),
   );
-}
-
-function integer(name: string, given: string, min: number): number {
-  const value = Number(given);
-  if (Number.isSafeInteger(value) && value >= min) return value;
-  return refuse(`--${name}: an integer from ${min}, not ${given}`);
-}
-
-function refuse(why: string): never {
-  console.error(why);
-  process.exit(2);
 }

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { localHosts, NamespaceHosts } from '../../cluster/hosts.ts';
-import type { Endpoint } from '../../cluster/resp-connection.ts';
+import type { Endpoint } from '../../cluster/connection.ts';
 import { type Build, type Server, serversOn } from '../../cluster/servers.ts';
 import type { Group } from './group.ts';
 import { type Fault, type Faulty, isCut } from './schedule.ts';

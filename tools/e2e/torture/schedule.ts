@@ -1,3 +1,5 @@
+// Draws the faults of a torture run from a seed, and performs them.
+import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@rsl/core/testing';
 
 export type FaultKind =
@@ -88,18 +90,28 @@ export interface Faulty {
   end(fault: Fault): void;
 }
 
-/** Performs the schedule from now on. */
+/**
+ * Performs the faults. Whenever none is active, the schedule pauses until `progress` resolves.
+ * Otherwise a slow machine could spend the whole run restarting, and leave nothing to check.
+ */
 export async function performSchedule(
   faults: readonly Fault[],
   group: Faulty,
-  waitUntil: (atMs: number) => Promise<void>,
+  progress: () => Promise<void>,
 ): Promise<void> {
   const events = faults.flatMap((fault) => [
-    { atMs: fault.fromMs, perform: () => group.begin(fault) },
-    { atMs: fault.untilMs, perform: () => group.end(fault) },
+    { atMs: fault.fromMs, change: 1, perform: () => group.begin(fault) },
+    { atMs: fault.untilMs, change: -1, perform: () => group.end(fault) },
   ]);
-  for (const { atMs, perform } of events.toSorted((a, b) => a.atMs - b.atMs)) {
-    await waitUntil(atMs);
+  let startMs = performance.now();
+  let active = 0;
+  for (const { atMs, change, perform } of events.toSorted((a, b) => a.atMs - b.atMs)) {
+    await delay(Math.max(0, startMs + atMs - performance.now()));
+    if (active === 0) {
+      await progress();
+      startMs = performance.now() - atMs;
+    }
     perform();
+    active += change;
   }
 }

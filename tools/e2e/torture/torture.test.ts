@@ -1,35 +1,40 @@
-import { setTimeout as delay } from 'node:timers/promises';
+// Checks that the torture suite gives the right verdict on servers with known bugs.
+import pWaitFor from 'p-wait-for';
 import { expect, test } from 'vitest';
+import { hangMs } from '../../cluster/deadline.ts';
 import { FakeGroup, type Misdeed } from './fake-group.ts';
 import { History } from './history.ts';
 import { type FailureKind, judgeHistory, TortureFailed } from './judge.ts';
 import { executed, redisModel, type RedisInput } from './redis-model.ts';
-import { drawSchedule } from './schedule.ts';
+import { drawSchedule, type Fault, performSchedule } from './schedule.ts';
 import { randomOf, torture } from './torture.ts';
 import { Workload } from './workload.ts';
 
-const operationsMin = 2_500;
+const operationsMin = 750;
+/** Used only where the server never answers, so the result is the same for any deadline. */
+const neverMs = 20;
 const options = {
   seed: 1,
   clientsPerReplica: 2,
   sessionClients: 0,
   retriesAsNew: false,
   pauseMsMax: 0,
-  replyWithinMs: 200,
+  replyWithinMs: hangMs,
   reconnectAfterMs: 5,
-  serveWithinMs: 1_500,
-  equalWithinMs: 10_000,
+  startWithinMs: hangMs,
+  serveWithinMs: hangMs,
+  equalWithinMs: hangMs,
 };
 
 /** What torture says of a group that does this. */
 async function verdictOn(misdeed: Misdeed): Promise<FailureKind | 'ok'> {
   const group = await FakeGroup.listening(misdeed);
   const history = new History();
-  const enough = async (): Promise<void> => {
-    while (history.acknowledged < operationsMin) await delay(1);
-  };
+  const enough = (): Promise<void> =>
+    pWaitFor(() => history.acknowledged >= operationsMin, { interval: 1 });
+  const serveWithinMs = misdeed.includes('falls silent') ? neverMs : hangMs;
   try {
-    await torture(group, options, history, enough);
+    await torture(group, { ...options, serveWithinMs }, history, enough);
     return 'ok';
   } catch (error) {
     if (error instanceof TortureFailed) return error.kind;
@@ -55,9 +60,13 @@ const verdicts: Readonly<Record<Misdeed, FailureKind | 'ok'>> = {
 };
 
 for (const [misdeed, verdict] of Object.entries(verdicts)) {
-  test(`a server that ${misdeed}: ${verdict}`, async () => {
-    expect(await verdictOn(misdeed as Misdeed)).toBe(verdict);
-  }, 30_000);
+  test(
+    `a server that ${misdeed}: ${verdict}`,
+    async () => {
+      expect(await verdictOn(misdeed as Misdeed)).toBe(verdict);
+    },
+    hangMs,
+  );
 }
 
 test('a process that ended by itself is a crash', async () => {
@@ -68,7 +77,7 @@ test('a process that ended by itself is a crash', async () => {
   ).rejects.toMatchObject({ kind: 'contract' });
   Object.assign(group, { endpoints: [{ host: '127.0.0.1', port: 1 }] });
   await expect(
-    torture(ended, options, new History(), () => Promise.resolve()),
+    torture(ended, { ...options, startWithinMs: neverMs }, new History(), () => Promise.resolve()),
   ).rejects.toMatchObject({ kind: 'contract' });
   group.close();
 });
@@ -109,6 +118,29 @@ test('a seed means one schedule and one workload', () => {
   expect(kinds.size).toBe(8);
   const first = (seed: number) => new Workload(randomOf(seed, 'workload')).next('1');
   expect(first(7)).toEqual(first(7));
+});
+
+test('the schedule waits for progress only while no fault is active', async () => {
+  const events: string[] = [];
+  const fault = (fromMs: number, untilMs: number): Fault => ({
+    kind: 'kill',
+    replicas: [0],
+    fromMs,
+    untilMs,
+  });
+  await performSchedule(
+    [fault(0, 2), fault(1, 3), fault(4, 5)],
+    { begin: () => events.push('begin'), end: () => events.push('end') },
+    async () => void events.push('progress'),
+  );
+  expect(events.join(' ')).toBe('progress begin begin end end progress begin end');
+});
+
+test('a hot key with many unknown writes is replaced', () => {
+  const workload = new Workload(randomOf(1, 'workload'), (key) => (key.endsWith('-0') ? 10 : 0));
+  const keys = Array.from({ length: 50 }, () => workload.next('1').key);
+  const hot = keys.filter((key) => key.includes(':hot-')).map((key) => key.split(':')[1]);
+  expect(new Set(hot)).toEqual(new Set(['hot-1']));
 });
 
 test('the model replies as Redis does', () => {

@@ -1,6 +1,7 @@
-import { setTimeout as delay } from 'node:timers/promises';
+// One torture run: clients work during the faults, and then every check must pass.
 import { crc32 } from 'node:zlib';
 import { SeededRandom } from '@rsl/core/testing';
+import { hangMs } from '../../cluster/deadline.ts';
 import { Client } from './client.ts';
 import { assertEqualStates, assertServing, valuesOf } from './finish.ts';
 import type { Group } from './group.ts';
@@ -23,6 +24,8 @@ export interface TortureOptions {
   /** Then a client gives up the connection. */
   readonly replyWithinMs: number;
   readonly reconnectAfterMs: number;
+  /** From the start until a write is acknowledged through every replica. */
+  readonly startWithinMs: number;
   /** From the end of the faults until a write is acknowledged through every replica. */
   readonly serveWithinMs: number;
   /** And from then on until all states are equal. */
@@ -36,8 +39,9 @@ export const defaultOptions = {
   pauseMsMax: 6,
   replyWithinMs: 4_000,
   reconnectAfterMs: 20,
-  serveWithinMs: 30_000,
-  equalWithinMs: 60_000,
+  startWithinMs: hangMs,
+  serveWithinMs: hangMs,
+  equalWithinMs: hangMs,
 } as const;
 
 export interface TortureReport {
@@ -45,6 +49,7 @@ export interface TortureReport {
   readonly digest: string;
   readonly executedThrough: number;
   readonly servedAfterMs: number;
+  readonly equalAfterMs: number;
   readonly increments: IncrementCounts;
 }
 
@@ -80,10 +85,11 @@ async function run(
   faults: () => Promise<void>,
 ): Promise<TortureReport> {
   group.start();
-  await assertServing(group, options.serveWithinMs);
+  await assertServing(group, options.startWithinMs);
   const increments = new Increments();
+  const redisClients = startClients(group, options, history);
   const clients = [
-    ...startClients(group, options, history),
+    ...redisClients,
     ...startSessionClients(group, options, increments, history.strange),
   ];
   let servedAfterMs: number;
@@ -91,15 +97,26 @@ async function run(
     await faults();
     await group.heal();
     servedAfterMs = await assertServing(group, options.serveWithinMs);
+  } catch (error) {
+    for (const client of redisClients) client.abort();
+    throw error;
   } finally {
     await Promise.all(clients.map((client) => client.stop()));
   }
   assertNothingStrange(group, history);
+  const equalFromMs = performance.now();
   const states = await assertEqualStates(group, history, options.equalWithinMs);
+  const equalAfterMs = Math.round(performance.now() - equalFromMs);
   assertNothingStrange(group, history);
   const { keys } = judgeHistory(history.operations);
   const told = await assertIncrements(group, increments);
-  return { ...states, keys, servedAfterMs: Math.round(servedAfterMs), increments: told };
+  return {
+    ...states,
+    keys,
+    servedAfterMs: Math.round(servedAfterMs),
+    equalAfterMs,
+    increments: told,
+  };
 }
 
 /** As every replica has them. */
@@ -130,7 +147,9 @@ function startSessionClients(
 function startClients(group: Group, options: TortureOptions, history: History): Client[] {
   const { seed, name: run = '', clientsPerReplica } = options;
   const { pauseMsMax, replyWithinMs, reconnectAfterMs } = options;
-  const workload = new Workload(randomOf(seed, `workload ${run}`));
+  const workload = new Workload(randomOf(seed, `workload ${run}`), (key) =>
+    history.unknownWritesTo(key),
+  );
   return group.endpoints.flatMap((endpoint, i) =>
     Array.from({ length: clientsPerReplica }, (_, n) => {
       const name = `${run}${run === '' ? '' : '.'}${i + 1}.${n + 1}`;
@@ -151,12 +170,4 @@ function assertNothingStrange(group: Group, history: History): void {
     const some = history.strange.slice(0, 5).join('; ');
     throw new TortureFailed('contract', `replies that nobody may get: ${some}`);
   }
-}
-
-/** Waits for a moment of a schedule that began when this was called. */
-export function clockFromNow(): (atMs: number) => Promise<void> {
-  const startMs = performance.now();
-  return async (atMs) => {
-    await delay(Math.max(0, startMs + atMs - performance.now()));
-  };
 }

@@ -1,3 +1,4 @@
+// Draws the commands that the torture clients send.
 import type { SeededRandom } from '@rsl/core/testing';
 import type { RedisCommand, RedisInput } from './redis-model.ts';
 
@@ -21,6 +22,11 @@ export const isListKey = (key: string): boolean => /^(list|queue):/.test(key);
  */
 const operationsPerHotKeyMax = 250;
 const operationsPerHotListMax = 100;
+/**
+ * Each write with an unknown outcome multiplies the orders that the checker must try, and a slow
+ * machine produces more of them. Replacing the key keeps its history decidable at any speed.
+ */
+const unknownWritesPerHotKeyMax = 10;
 const coldKeys = 2_000;
 const coldPercent = 15;
 
@@ -28,10 +34,12 @@ const coldPercent = 15;
 export class Workload {
   readonly #random: SeededRandom;
   readonly #hot = new Map<string, { generation: number; operations: number }>();
+  readonly #unknownWritesTo: (key: string) => number;
   #drawn = 0;
 
-  constructor(random: SeededRandom) {
+  constructor(random: SeededRandom, unknownWritesTo: (key: string) => number = () => 0) {
     this.#random = random;
+    this.#unknownWritesTo = unknownWritesTo;
   }
 
   next(client: string): RedisInput {
@@ -52,7 +60,8 @@ export class Workload {
     this.#hot.set(family, hot);
     hot.operations += 1;
     const max = isListKey(`${family}:`) ? operationsPerHotListMax : operationsPerHotKeyMax;
-    if (hot.operations > max) {
+    const unknownWrites = this.#unknownWritesTo(`${family}:hot-${hot.generation}`);
+    if (hot.operations > max || unknownWrites >= unknownWritesPerHotKeyMax) {
       hot.generation += 1;
       hot.operations = 0;
     }

@@ -1,8 +1,12 @@
-import { execFileSync, spawn } from 'node:child_process';
+// Runs a Node program in a temporary QEMU virtual machine.
+import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
+/** Only detects a hang. Emulation on a busy machine is slow. */
+const timeoutSeconds = 3_600;
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const loader = fileURLToPath(new URL('../../repo/build/run-sources.mjs', import.meta.url));
@@ -17,24 +21,6 @@ export const machinePrograms: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   setpriv: 'util-linux',
 };
-
-/** Why this machine can run no virtual one, with what to install; undefined if it can. */
-export function whyNoMachine(programs: Readonly<Record<string, string>>): string | undefined {
-  const missing = Object.entries(programs).filter(([program]) => !isThere(program));
-  if (missing.length === 0) return undefined;
-  const what = missing.map(([program, name]) => `${program} (apt-get install ${name})`).join(', ');
-  return `no virtual machine without ${what}`;
-}
-
-function isThere(program: string): boolean {
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  try {
-    execFileSync('sh', ['-c', `command -v ${program}`], { stdio: 'ignore', env });
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 export interface MachineOptions {
   /** What starts it, in this folder; soft-roce.sh gives it an RDMA device. */
@@ -51,8 +37,8 @@ export interface MachineOptions {
 const endingWithUs = ['setpriv', '--pdeathsig', 'TERM'];
 
 /**
- * The loader's lexer is WebAssembly. Under emulation it now and then ended with "memory access out
- * of bounds", likely when V8 swapped its code from another thread: so that is compiled only once.
+ * Node's CommonJS lexer is WebAssembly. Under emulation, WebAssembly sometimes failed with "memory
+ * access out of bounds", likely when V8 replaced its code from another thread. So compile once.
  */
 const withLoader = ['--liftoff-only', '--import', loader];
 
@@ -70,7 +56,12 @@ export class Machine {
     const [setpriv = '', ...rest] = [...endingWithUs, 'bash', ...throughPipes, ...machine];
     const child = spawn(setpriv, rest, {
       stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, VM_PIDFILE: join(this.#folder, 'pid'), ...environment },
+      env: {
+        ...process.env,
+        VM_TIMEOUT: `${timeoutSeconds}`,
+        VM_PIDFILE: join(this.#folder, 'pid'),
+        ...environment,
+      },
     });
     let held = '';
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {

@@ -1,6 +1,5 @@
 // The log on persistent memory against everything that a crash or a bad medium may do to it:
-// checker SECONDS FIRST_SEED. One line for each part; exit code 1 with the first violation.
-#include <chrono>
+// checker ROUNDS FIRST_SEED. One line for each part; exit code 1 with the first violation.
 #include <cstdlib>
 #include <iostream>
 
@@ -9,13 +8,11 @@
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
-/** Seeds one after the other until time is up; at least one. */
+/** Runs one round's `count` seeds. A fixed amount of work gives the same result at any speed. */
 template <class Run>
-void during(double seconds, std::uint64_t seed, const char* what, Run run) {
-  const auto end = Clock::now() + std::chrono::duration<double>(seconds);
-  do {
+void runSeeds(std::uint64_t first, std::uint64_t round, std::uint64_t count, const char* what,
+              Run run) {
+  for (std::uint64_t seed = first + round * count; seed < first + (round + 1) * count; seed += 1) {
     try {
       run(seed);
     } catch (const Violation& violation) {
@@ -23,8 +20,7 @@ void during(double seconds, std::uint64_t seed, const char* what, Run run) {
                 << std::endl;
       std::exit(1);
     }
-    seed += 1;
-  } while (Clock::now() < end);
+  }
 }
 
 void print(const char* what, const Counts& c) {
@@ -36,22 +32,25 @@ void print(const char* what, const Counts& c) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const double seconds = argc > 1 ? std::atof(argv[1]) : 10;
+  const std::uint64_t rounds = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 25;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
   Counts memory, disk;
-  during(seconds * 0.6, first, "persistent memory",
-         [&](std::uint64_t seed) { World<8>(seed, memory).run(60); });
-  print("persistent memory", memory);
-  during(seconds * 0.2, first, "sectors",
-         [&](std::uint64_t seed) { World<512>(seed, disk).run(60); });
-  print("sectors", disk);
   Verdicts v;
-  during(seconds * 0.2, first, "faults", [&](std::uint64_t seed) {
-    Faults(seed, v).run(20'000);
-    if (v.wrong > 0)
-      throw Violation(std::to_string(v.wrong) + " of " + std::to_string(v.faults) +
-                      " faults went unnoticed");
-  });
+  // Every round runs all three parts, so a bug that only the last part finds is found early.
+  for (std::uint64_t round = 0; round < rounds; round += 1) {
+    runSeeds(first, round, 10, "persistent memory",
+             [&](std::uint64_t seed) { World<8>(seed, memory).run(60); });
+    runSeeds(first, round, 15, "sectors",
+             [&](std::uint64_t seed) { World<512>(seed, disk).run(60); });
+    runSeeds(first, round, 1, "faults", [&](std::uint64_t seed) {
+      Faults(seed, v).run(20'000);
+      if (v.wrong > 0)
+        throw Violation(std::to_string(v.wrong) + " of " + std::to_string(v.faults) +
+                        " faults went unnoticed");
+    });
+  }
+  print("persistent memory", memory);
+  print("sectors", disk);
   std::cout << "faults: " << v.faults << ", of which " << v.refused << " refused, " << v.lostValues
             << " values said to be lost, " << v.harmless << " without effect, 0 unnoticed"
             << std::endl;

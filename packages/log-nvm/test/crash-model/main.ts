@@ -1,8 +1,11 @@
 /**
- * `npm run nvm`: the core of @rsl/log-nvm against crashes and damage, and then with bugs in it, all
- * of which must be noticed. `-- --small`: a minute, with half of the bugs, the others tomorrow;
- * `-- --seconds 600`, `-- --seed 7`; `-- --only NAME`: some of the bugs and nothing else;
- * `-- --layout` writes what C++ knows of the format anew.
+ * `npm run check -- nvm-model`: checks the C++ core of @rsl/log-nvm against simulated crashes and
+ * media damage, fuzzes it, and then inserts bugs that the checker must find.
+ *   --small      fewer rounds and half of the bugs; the halves alternate daily
+ *   --rounds N   how much the checker does; a round takes about half a second
+ *   --seed N     the first seed
+ *   --only NAME  only the bugs whose name contains NAME
+ *   --layout     regenerates native/layout.h from src/layout.ts
  */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,11 +20,14 @@ import { type Edit, mutants } from './mutants.ts';
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const core = 'packages/log-nvm/native';
 const run = promisify(execFile);
+/** The checker stops at the first violation, so only a bug that is missed uses all of these. */
+const roundsPerBugMax = '100';
+const counts = { passed: 0, failed: 0, skipped: 0 };
 
 const { values: options } = parseArgs({
   options: {
     small: { type: 'boolean', default: false },
-    seconds: { type: 'string' },
+    rounds: { type: 'string' },
     seed: { type: 'string', default: '1' },
     only: { type: 'string' },
     layout: { type: 'boolean', default: false },
@@ -38,24 +44,29 @@ if (options.layout) writeFileSync(join(root, core, 'layout.h'), layoutHeader());
 else {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
   try {
-    const isSound = (await checkCore(folder)) && (await fuzz(folder)) && (await breakCore(folder));
-    process.exitCode = isSound ? 0 : 1;
+    if (options.only === undefined) {
+      counts[await checkCore(folder)] += 1;
+      counts[await fuzz(folder)] += 1;
+    }
+    // If the unchanged core fails, every inserted bug would seem to be found.
+    if (counts.failed === 0) await breakCore(folder);
+    console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
+    process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function checkCore(folder: string): Promise<boolean> {
-  if (options.only !== undefined) return true;
-  const seconds = options.seconds ?? (options.small ? '10' : '120');
-  const { isViolated, said } = await check(join(folder, 'core'), [], seconds);
+async function checkCore(folder: string): Promise<keyof typeof counts> {
+  const rounds = options.rounds ?? (options.small ? '25' : '300');
+  if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be at least 1, but is ${rounds}.`);
+  const { isViolated, said } = await check(join(folder, 'core'), [], rounds);
   console.log(said);
-  return !isViolated;
+  return isViolated ? 'failed' : 'passed';
 }
 
 /** Opens what libFuzzer makes of a log, under sanitizers; skipped, and said, without clang++. */
-async function fuzz(folder: string): Promise<boolean> {
-  if (options.only !== undefined) return true;
+async function fuzz(folder: string): Promise<keyof typeof counts> {
   const program = join(folder, 'fuzz');
   const flags = ['-std=c++17', '-O1', '-g', '-fsanitize=fuzzer,address,undefined'];
   const strict = '-fno-sanitize-recover=all';
@@ -69,51 +80,52 @@ async function fuzz(folder: string): Promise<boolean> {
     ]);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    console.log('fuzzing: skipped, there is no clang++ (Debian: clang and libclang-rt-dev)');
-    return true;
+    const result = process.env['RSL_REQUIRE_ALL'] === '1' ? 'failed' : 'skipped';
+    console.log(`Fuzzing ${result}: cannot find clang++ (on Debian: clang and libclang-rt-dev).`);
+    return result;
   }
   try {
-    const seconds = `-max_total_time=${options.small ? 5 : 30}`;
-    const { stderr } = await run(program, [seconds, '-verbosity=1', `-seed=${options.seed}`], {
+    const runs = `-runs=${options.small ? 60_000 : 360_000}`;
+    const { stderr } = await run(program, [runs, '-verbosity=1', `-seed=${options.seed}`], {
       cwd: folder,
       maxBuffer: 64 * 1024 * 1024,
     });
     console.log(`fuzzing: ${/Done .*/.exec(stderr)?.[0] ?? stderr}, no error of memory`);
-    return true;
+    return 'passed';
   } catch (error) {
     console.log(`VIOLATION fuzzing: ${String((error as { stderr?: unknown }).stderr)}`);
-    return false;
+    return 'failed';
   }
 }
 
-/** True if every bug was noticed. One is compiled while the one before is looked for. */
-async function breakCore(folder: string): Promise<boolean> {
+/** Counts each bug as a case. One is compiled while the one before is looked for. */
+async function breakCore(folder: string): Promise<void> {
   const today = new Date().getDate();
   const names = Object.keys(mutants)
     .filter((name) => name.includes(options.only ?? ''))
     .filter((_, i) => !options.small || i % 2 === today % 2);
-  let missed = 0;
   const report = async (name: string, verdict: Promise<Verdict>): Promise<void> => {
     const { isViolated, said } = await verdict;
-    if (!isViolated) missed += 1;
+    counts[isViolated ? 'passed' : 'failed'] += 1;
     console.log(`${name.padEnd(48)} ${isViolated ? said : 'NOT NOTICED'}`);
   };
   let before = Promise.resolve();
   for (const [i, name] of names.entries()) {
-    const verdict = check(join(folder, `bug-${i}`), mutants[name] ?? [], '3', ['-O1', '-w']);
+    const verdict = check(join(folder, `bug-${i}`), mutants[name] ?? [], roundsPerBugMax, [
+      '-O1',
+      '-w',
+    ]);
     await before;
     before = report(name, verdict);
   }
   await before;
-  console.log(`${names.length - missed} of ${names.length} bugs noticed`);
-  return missed === 0;
 }
 
 /** Compiles a copy of core and checker with these edits, and runs it. */
 async function check(
   folder: string,
   edits: readonly Edit[],
-  seconds: string,
+  rounds: string,
   flags: readonly string[] = [],
 ): Promise<Verdict> {
   for (const part of [core, 'packages/log-nvm/test/crash-model']) {
@@ -127,7 +139,7 @@ async function check(
     flags,
   });
   try {
-    return { isViolated: false, said: (await run(program, [seconds, options.seed])).stdout.trim() };
+    return { isViolated: false, said: (await run(program, [rounds, options.seed])).stdout.trim() };
   } catch (error) {
     const said = String((error as { stdout?: unknown }).stdout);
     const at = said.indexOf('VIOLATION ');

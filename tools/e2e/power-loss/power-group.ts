@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { localHosts } from '../../cluster/hosts.ts';
-import type { Endpoint } from '../../cluster/resp-connection.ts';
+import type { Endpoint } from '../../cluster/connection.ts';
 import { type Server, serversOn } from '../../cluster/servers.ts';
 import type { Group } from '../torture/group.ts';
 import { FlakeyDisks } from './flakey-disk.ts';

@@ -3,6 +3,8 @@
 // JSON. Exit codes: 127 crash or contract, 128 liveness, 129 safety.
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import pWaitFor from 'p-wait-for';
+import { hangMs, waitingFor } from '../../cluster/deadline.ts';
 import { History } from '../torture/history.ts';
 import { TortureFailed } from '../torture/judge.ts';
 import { randomOf, torture } from '../torture/torture.ts';
@@ -22,7 +24,6 @@ const noSync = values['no-sync'];
 
 /** So long at least, until so many commands are acknowledged, is there load before a cut. */
 const loadMsMin = 1_000;
-const loadMsMax = 60_000;
 const acknowledgedMin = 50;
 const acknowledgedMax = 400;
 /** Emulation is slow, and its clock may be fast; whoever starts the machine has a bound, too. */
@@ -32,8 +33,9 @@ const options = {
   sessionClients: 0,
   retriesAsNew: false,
   pauseMsMax: 4,
-  replyWithinMs: 10_000,
+  replyWithinMs: hangMs,
   reconnectAfterMs: 500,
+  startWithinMs: 900_000,
   serveWithinMs: 900_000,
   equalWithinMs: 900_000,
 };
@@ -66,10 +68,9 @@ async function play(round: number): Promise<void> {
   const report = await torture(group, { ...options, name }, history, async () => {
     // Without syncs the group itself would be lost, and with it the question.
     if (noSync !== '') group.sync();
-    const loadStartMs = performance.now();
     await delay(loadMsMin);
-    while (history.acknowledged < before + enough && passed(loadStartMs) < loadMsMax)
-      await delay(1);
+    const waiting = waitingFor(`${enough} acknowledged commands`, 1);
+    await pWaitFor(() => history.acknowledged >= before + enough, waiting);
     atStake = history.acknowledged - before;
     await group.cutPower();
   });
@@ -78,10 +79,6 @@ async function play(round: number): Promise<void> {
     `round ${round}: power cut after ${atStake} acknowledged commands; ` +
       `serves again after ${report.servedAfterMs} ms, ${report.keys} keys are as they must be`,
   );
-}
-
-function passed(sinceMs: number): number {
-  return performance.now() - sinceMs;
 }
 
 function summarize(verdict: keyof typeof exitCodes | 'ok'): void {

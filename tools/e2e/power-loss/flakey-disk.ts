@@ -38,7 +38,8 @@ export class FlakeyDisks {
       const mountPoint = this.mountPoints[i] ?? '';
       dmsetup('create', name, '--table', this.#table(i, 'works'));
       mkdirSync(mountPoint, { recursive: true });
-      run('mount', '-o', 'commit=300', `/dev/mapper/${name}`, mountPoint);
+      // No periodic journal commit may make data durable, however long a round takes.
+      run('mount', '-o', 'commit=86400', `/dev/mapper/${name}`, mountPoint);
     }
   }
 

@@ -1,0 +1,96 @@
+// ioredis, set up to send each command at most once. A client that resends commands would hide
+// what the server did with them.
+import { Redis, type RedisOptions } from 'ioredis';
+
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A RESP2 reply; null is nil. */
+export type Reply = string | number | null | ErrorReply | readonly Reply[];
+
+/** The server replied with an error, whose first word is its code. */
+export class ErrorReply {
+  readonly text: string;
+  readonly code: string;
+
+  constructor(text: string) {
+    this.text = text;
+    this.code = text.split(' ', 1)[0] ?? '';
+  }
+}
+
+/** The connection was already closed, so the command was certainly not executed. */
+export class NotSent extends Error {
+  override readonly name = 'NotSent';
+}
+
+/** The connection closed before the reply arrived, so the command may have been executed. */
+export class OutcomeUnknown extends Error {
+  override readonly name = 'OutcomeUnknown';
+}
+
+export const atMostOnce = {
+  enableOfflineQueue: false,
+  autoResendUnfulfilledCommands: false,
+  maxRetriesPerRequest: 0,
+  // No HELLO, CLIENT SETINFO or INFO: the server sees only the commands of the test.
+  protocol: 2,
+  disableClientInfo: true,
+  enableReadyCheck: false,
+  // A stopped or partitioned server never closes its side of the connection.
+  disconnectTimeout: 0,
+} satisfies RedisOptions;
+
+/** Opens a connection that stays closed once it is lost. */
+export async function connect({ host, port }: Endpoint, timeoutMs: number): Promise<Redis> {
+  const once = { ...atMostOnce, retryStrategy: null, lazyConnect: true };
+  const redis = new Redis({ ...once, host, port, connectTimeout: timeoutMs });
+  // connect() rejects with a generic message; the reason arrives only as an event.
+  let reason = 'the connection was closed';
+  redis.on('error', (error: Error) => (reason = error.message));
+  await redis.connect().catch(() => {
+    throw new NotSent(`Cannot connect to ${host}:${port}: ${reason}`);
+  });
+  return redis;
+}
+
+export const isOpen = (redis: Redis): boolean => redis.status === 'ready' && redis.stream.writable;
+
+/**
+ * Sends one command, and closes the connection if there is no reply after `timeoutMs`. Rejects with
+ * NotSent or OutcomeUnknown; any other rejection means that the server's reply was not valid RESP.
+ */
+export async function send(
+  redis: Redis,
+  [command = '', ...args]: readonly string[],
+  timeoutMs: number,
+): Promise<Reply> {
+  if (!isOpen(redis)) throw new NotSent(`${command} was not sent: the connection is closed`);
+  const timer = setTimeout(() => redis.disconnect(), timeoutMs);
+  try {
+    return (await redis.call(command, args)) as Reply;
+  } catch (error) {
+    const { name, message } = error as Error;
+    if (name === 'ReplyError') return new ErrorReply(message);
+    if (message !== 'Connection is closed.') throw error;
+    throw new OutcomeUnknown(`The connection closed before the reply to ${command} arrived`);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Sends one command on a connection of its own. */
+export async function ask(
+  endpoint: Endpoint,
+  words: readonly string[],
+  timeoutMs: number,
+): Promise<Reply> {
+  const redis = await connect(endpoint, timeoutMs);
+  try {
+    return await send(redis, words, timeoutMs);
+  } finally {
+    redis.disconnect();
+  }
+}

@@ -1,0 +1,37 @@
+// `npm run e2e -- <name> [options]`: runs one end-to-end suite against the production build.
+import { refuse } from './suite.ts';
+
+/** Each suite's file and description. A suite runs when it is imported. */
+const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
+  torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
+  failover: ['failover.ts', 'writes resume, and none is lost, when the leader fails'],
+  migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
+  replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
+  'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],
+  demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
+  'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
+  nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a kill of the machine (VM; --smoke)'],
+  rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
+};
+
+const usage = [
+  'usage: npm run e2e -- <name> [options]',
+  ...Object.entries(suites).map(([each, [, text]]) => `  ${each.padEnd(11)} ${text}`),
+  'The options are described in docs/torture.md.',
+].join('\n');
+
+// The name is removed from argv so that the suite parses only its own options.
+const [name = ''] = process.argv.splice(2, 1);
+const suite = Object.hasOwn(suites, name) ? suites[name] : undefined;
+if (name === '--help' || process.argv.includes('--help')) console.log(usage);
+else if (name === '') refuse(usage);
+else if (suite === undefined) refuse(`There is no suite named "${name}".\n${usage}`);
+else {
+  try {
+    await import(`./${suite[0]}`);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (String(code).startsWith('ERR_PARSE_ARGS')) refuse(`${message}\n${usage}`);
+    throw error;
+  }
+}
