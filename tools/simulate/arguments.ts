@@ -17,7 +17,6 @@ export interface Arguments {
   readonly with: Omit<Case, 'seed'>;
   readonly trace: boolean;
   readonly shrink: boolean;
-  readonly ledger: boolean;
   /** A seed that fails is told at once, and ends nothing. */
   readonly keepsGoing: boolean;
   readonly build: BuildName;
@@ -36,7 +35,6 @@ const usage = `usage: npm run simulate -- [options]
   --trace               prints every frame, execution and fault; with --seed
   --shrink              looks for a smaller case that fails the same way; with --seed
   --keep-going          a seed that fails is printed, and the others still run
-  --ledger              adds a row to docs/testing.md
   --jobs N              processes; as many as there are cores
   --build NAME          source (the default), production or development`;
 
@@ -64,7 +62,6 @@ export function parsedArguments(): Arguments {
     },
     trace: values.trace,
     shrink: values.shrink,
-    ledger: values.ledger,
     keepsGoing: values['keep-going'],
     build,
   };
@@ -92,7 +89,6 @@ const parseOptions = () =>
       with: { type: 'string', default: '{}' },
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
-      ledger: { type: 'boolean', default: false },
       'keep-going': { type: 'boolean', default: false },
       build: { type: 'string', default: 'source' },
     },

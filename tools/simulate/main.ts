@@ -3,7 +3,6 @@
 // Exit codes: 127 contract or crash, 128 liveness, 129 safety.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { type Arguments, parsedArguments } from './arguments.ts';
-import { addToLedger } from './ledger.ts';
 import { Pool } from './pool.ts';
 import { runSeeds } from './run-seeds.ts';
 import { type Case, outcomeOf, type Outcome, replayLine } from './seed.ts';
@@ -46,8 +45,10 @@ async function runMany(args: Arguments): Promise<number> {
   });
   if (exitCode !== 0 && !args.keepsGoing) return exitCode;
   const summary = summaryOf(held);
-  if (args.ledger) addToLedger(summary, which, args.build);
   const perSecond = Math.round(summary.simulatedSeconds / seconds() / args.jobs);
+  const faults = Object.values(summary.faults).reduce((a, b) => a + b, 0);
+  const { seeds, commands } = summary;
+  console.log(`${seeds} seeds passed (${which}), with ${faults} faults and ${commands} commands.`);
   const figures = { which, seconds: Math.round(seconds()), ...summary };
   console.log(JSON.stringify({ ...figures, simulatedSecondsPerSecondAndJob: perSecond }));
   return exitCode;

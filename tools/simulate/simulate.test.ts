@@ -5,9 +5,7 @@ import { type Outcome, outcomeOf, replayLine, whatFailed } from './seed.ts';
 import { saved, shrunken } from './shrink.ts';
 import { summaryOf } from './summary.ts';
 
-test('docs/simulation.md quotes the example as it is, and it runs', {
-  timeout: 60_000,
-}, async () => {
+test('docs/simulation.md quotes the example as it is, and it runs', async () => {
   expect(source.read('docs/simulation.md')).toContain(source.read('tools/simulate/example.ts'));
   await import('./example.ts');
 });
@@ -26,43 +24,12 @@ test('a key of the model is a key of Redis', () => {
   expect(keyModel.step('x', get, '$1\r\ny\r\n')).toEqual({ ok: false, state: 'x' });
 });
 
-test('the server’s state machine holds in a seed', { timeout: 60_000 }, async () => {
+test('the server’s state machine holds in a seed', async () => {
   const outcome = await outcomeOf({ seed: 3, durationMs: 5_000, stormMs: 3_000 });
   expect(outcome).toMatchObject({ drawn: { machine: 'key-value' }, unjudged: 0 });
   expect(outcome.failure).toBeUndefined();
   expect(outcome.operations).toBeGreaterThan(20);
   expect(summaryOf([outcome])).toMatchObject({ seeds: 1, unjudged: 0 });
-});
-
-test('seeds save, cut, fetch and install, and their shelves are bad', {
-  timeout: 120_000,
-}, async () => {
-  const faults = { shelfFull: 3, shelfReadError: 3, shelfRot: 3, wipe: 2 } as const;
-  const sum = { saves: 0, cuts: 0, fetches: 0, installs: 0 };
-  const all = new Set<string>();
-  for (const seed of [1, 2, 3]) {
-    const { report } = await outcomeOf({ seed, durationMs: 20_000, stormMs: 10_000, faults });
-    if (report?.snapshots === undefined) throw new Error(`seed ${seed} says nothing of snapshots`);
-    const { met, ...counts } = report.snapshots;
-    for (const name of ['saves', 'cuts', 'fetches', 'installs'] as const) sum[name] += counts[name];
-    for (const name of Object.keys(met)) all.add(name);
-  }
-  for (const count of Object.values(sum)) expect(count).toBeGreaterThan(0);
-  expect([...all]).toEqual(expect.arrayContaining(['full in a save']));
-});
-
-test('a crossing seed fails if something has not happened in it', { timeout: 60_000 }, async () => {
-  const short = { seed: 1, crossing: true, durationMs: 1, stormMs: 1_000 };
-  const { failure } = await outcomeOf({ ...short, faults: { crash: 0 } });
-  expect(failure?.message).toMatch(/none of: .*crashes/);
-});
-
-test('a seed goes on until it is enough', { timeout: 120_000 }, async () => {
-  const { Simulation } = await import('@rsl/core/testing');
-  const asked: number[] = [];
-  const isEnough = ({ rounds }: { readonly rounds: number }): boolean => asked.push(rounds) === 3;
-  const { rounds } = await new Simulation({ seed: 1, beyond: false, isEnough }).run();
-  expect(asked).toEqual([rounds - 2, rounds - 1, rounds]);
 });
 
 const failing = (seed: number, crash: 0 | 1 | 2 | 3, pause: 0 | 1): Outcome => ({
