@@ -29,12 +29,12 @@ catalog:
   node-api-headers: 1.9.0
   oxlint: 1.94.0
   oxlint-tsgolint: 7.0.2007
-  p-wait-for: 6.0.0
+  p-wait-for: 5.0.2
   pino: 10.4.0
   publint: 0.3.25
   redis: 6.3.1
+  ts-blank-space: 0.10.1
   tsup: 8.5.1
-  tsx: 4.23.15
   turbo: 2.11.11
   typedoc: 0.28.20
   typescript: 6.0.3

@@ -1,45 +1,48 @@
+/**
+ * The vitest configuration for every package. `npm test -- packages/core` filters by path.
+ *
+ * Tests in a folder named `integration` run only with `npm test -- --integration`, which sets
+ * RSL_TIER. See docs/testing.md.
+ */
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { allFiles } from './tools/repo/conventions/all-files.ts';
 import { withoutContracts } from './tools/repo/coverage/without-contracts.ts';
-import { nativeFolders } from './tools/repo/native/folders.ts';
+import { addonsNeededBy } from './tools/repo/native/needed-addons.ts';
 import { build } from './tools/repo/test/build-under-test.ts';
+import { Totals } from './tools/repo/test/totals.ts';
 
-/** One project for each place where tests live, so that `--project core` runs only those. */
-const places = {
-  addon: 'packages/addon',
-  contracts: 'packages/contracts',
-  core: 'packages/core',
-  'config-change': 'packages/config-change',
-  'log-file': 'packages/log-file',
-  'log-nvm': 'packages/log-nvm',
-  'log-parts': 'packages/log-parts',
-  snapshot: 'packages/snapshot',
-  peering: 'packages/peering',
-  'transport-tcp': 'packages/transport-tcp',
-  'transport-rdma': 'packages/transport-rdma',
-  server: 'apps/server',
-  bench: 'apps/bench',
+const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
+
+const isIntegration = process.env['RSL_TIER'] === 'integration';
+const isCoverage = process.env['RSL_WITHOUT_CONTRACTS'] !== undefined;
+
+const tests = allFiles()
+  .filter((file) => /^(packages|apps|tools)\/.*\.test\.ts$/.test(file))
+  .filter((file) => file.includes('/integration/') === isIntegration);
+const mocking = tests.filter((file) => /^vi\.mock\(/m.test(readFileSync(pathOf(file), 'utf8')));
+const native = tests.filter((file) => addonsNeededBy(file).length > 0);
+const others = tests.filter((file) => !mocking.includes(file) && !native.includes(file));
+
+/**
+ * Files share a worker process, and Node loads the packages' sources itself, once per worker.
+ * Starting a process and passing every module through Vite would take longer than most files run.
+ */
+const shared = {
+  isolate: false,
+  server: {
+    deps: { external: isCoverage ? [] : [/\/(packages|apps)\/[^/]+\/src\/(?!.*\.test\.ts)/] },
+  },
 };
 
-/** Addons that a package needs are built before its tests; without one what needs it is skipped. */
-function nativeSetUp(place: string): { globalSetup?: string[]; setupFiles?: string[] } {
-  const folder = fileURLToPath(new URL(place, import.meta.url));
-  if (nativeFolders(folder).length === 0) return {};
-  const file = (name: string): string =>
-    fileURLToPath(new URL(`./tools/repo/native/${name}.ts`, import.meta.url));
-  return { globalSetup: [file('set-up')], setupFiles: [file('skip')] };
+const setupFiles = [pathOf('tools/repo/test/each-file.ts')];
+if (process.env['RSL_CONTRACT_REPORTS'] !== undefined) {
+  setupFiles.push(pathOf('tools/repo/test/hear-contracts.ts'));
 }
 
-/** Only who asks for reports of the contracts pays for them. */
-const contractReports =
-  process.env['RSL_CONTRACT_REPORTS'] === undefined ? [] : [setUp('hear-contracts')];
-
-function setUp(name: string): string {
-  return fileURLToPath(new URL(`./tools/repo/test/${name}.ts`, import.meta.url));
-}
-
-/** For counting what tests reach: contracts are taken out of the protocol's sources. */
+/** For coverage: removes contracts from the protocol's sources, so that none counts as a branch. */
 const takeContractsOut = {
   name: 'without-contracts',
   enforce: 'pre' as const,
@@ -50,31 +53,39 @@ const takeContractsOut = {
 };
 
 export default defineConfig({
-  plugins: process.env['RSL_WITHOUT_CONTRACTS'] === undefined ? [] : [takeContractsOut],
+  plugins: isCoverage ? [takeContractsOut] : [],
   define: { CONTRACTS: String(build.contracts) },
   resolve: { conditions: build.conditions },
   ssr: { resolve: { conditions: build.conditions, externalConditions: build.conditions } },
   test: {
     pool: 'forks',
-    // Those that wait for something have deadlines of their own, which say for what.
-    testTimeout: 30_000,
-    hookTimeout: 30_000,
-    // Many tests wait for time to pass: one core at a time, the default for two, is half idle.
+    // These limits only detect a hang. No test may depend on the speed of the machine.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    expect: { poll: { timeout: 20_000 } },
+    // The default would leave one of two cores idle.
     maxWorkers: Math.max(2, availableParallelism() - 1),
-    // What a test starts itself (worker threads) gets the same build and can load `.ts`.
+    // Lets the worker threads and child processes of a test load TypeScript.
     execArgv: build.execArgv,
-    setupFiles: [setUp('property-seed'), ...contractReports],
+    // A built server starts several times faster than one that compiles its sources.
+    env: isIntegration && build.name === 'source' ? { RSL_PROGRAMS: 'development' } : {},
+    unstubEnvs: true,
+    setupFiles,
+    reporters: ['default', new Totals()],
     projects: [
-      ...Object.entries(places).map(([name, root]) => ({
-        extends: true as const,
+      { extends: true, test: { name: 'default', include: others, ...shared } },
+      // vi.mock works only on modules that pass through Vite, and lasts as long as the process.
+      { extends: true, test: { name: 'mocking', include: mocking } },
+      {
+        extends: true,
         test: {
-          name,
-          root,
-          include: ['src/**/*.test.ts', 'test/**/*.test.ts'],
-          ...nativeSetUp(root),
+          name: 'native',
+          include: native,
+          ...shared,
+          globalSetup: [pathOf('tools/repo/native/set-up.ts')],
+          setupFiles: [pathOf('tools/repo/native/skip.ts')],
         },
-      })),
-      { extends: true as const, test: { name: 'tools', root: 'tools', include: ['**/*.test.ts'] } },
+      },
     ],
     coverage: {
       provider: 'v8',

@@ -26,7 +26,7 @@ or that ends in a time-out fails the run.
 npm run mutants                                  # all of them
 npm run mutants -- --only 'vote below'           # those whose file or name has these words
 npm run mutants -- --jobs 2 --json               # two at a time; verdicts as JSON
-npm run mutants -- --share 4                     # a quarter, another one each day, as CI does
+npm run mutants -- --recent 80                   # those whose files changed last, as CI does
 npm run mutants -- --write                       # and puts what was found into this document
 \`\`\`
 

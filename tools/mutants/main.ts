@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { changedFiles, mostRecent } from './recent.ts';
 import { memberSeeds } from './copy.ts';
 import { mutants } from './list/all.ts';
 import { Lane } from './lane.ts';
@@ -14,7 +15,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const { values } = parseArgs({
   options: {
     only: { type: 'string', multiple: true },
-    share: { type: 'string', default: '1' },
+    recent: { type: 'string' },
     jobs: { type: 'string', default: String(Math.min(2, availableParallelism())) },
     json: { type: 'boolean', default: false },
     'killers-only': { type: 'boolean', default: false },
@@ -25,18 +26,17 @@ const { values } = parseArgs({
 
 const { only, simulated } = values;
 const isKillersOnly = values['killers-only'] || simulated;
-const answerMsMax = simulated ? 240_000 : 60_000;
+/** Only detects a hang. */
+const answerMsMax = simulated ? 600_000 : 180_000;
 if (isKillersOnly && values.write) {
   console.error('--write needs killers and seeds: leave --killers-only and --simulated out');
   process.exit(2);
 }
-/** One in so many: others each day, so that all have their turn. */
-const share = Number(values.share);
-if (!Number.isSafeInteger(share) || share < 1) {
-  console.error(`--share: an integer from 1, not ${values.share}`);
+const recent = values.recent === undefined ? undefined : Number(values.recent);
+if (recent !== undefined && !(Number.isSafeInteger(recent) && recent >= 1)) {
+  console.error(`--recent takes a positive number of mutants, not "${values.recent}"`);
   process.exit(2);
 }
-const today = Math.floor(Date.now() / 86_400_000);
 /** With --simulated nobody but the simulator is asked: R2, R8 and S2. */
 const ofChanges = [
   'leave a configuration before its stop',
@@ -49,11 +49,10 @@ const bySimulator = ofChanges.map((name) => {
   if (mutant === undefined) throw new Error(`no mutant is named '${name}' any more`);
   return { ...mutant, killers: [memberSeeds] };
 });
-const chosen = (simulated ? bySimulator : mutants)
-  .filter((_, i) => i % share === today % share)
-  .filter(
-    ({ name, file }) => only === undefined || only.some((part) => `${file} ${name}`.includes(part)),
-  );
+const matching = (simulated ? bySimulator : mutants).filter(
+  ({ name, file }) => only === undefined || only.some((part) => `${file} ${name}`.includes(part)),
+);
+const chosen = recent === undefined ? matching : mostRecent(matching, changedFiles(root), recent);
 process.exitCode = await main(chosen);
 
 async function main(list: readonly Mutant[]): Promise<number> {

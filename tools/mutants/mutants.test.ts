@@ -1,13 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { documentOf, type Result } from './document.ts';
-import { Lane } from './lane.ts';
 import { mutants } from './list/all.ts';
 import { type Mutant, mutated } from './mutant.ts';
 import { documentFile, resultsFile, summaryOf } from './report.ts';
-import { type Asked, deadlyTrials, verdictOf, whyBroken } from './verdict.ts';
+import { type Asked, verdictOf, whyBroken } from './verdict.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -47,47 +46,6 @@ const ballots: Mutant = {
   replace: '(compareBallots(a, b) === 0)',
   killers: ['packages/core/src/paxos/ballot.test.ts'],
 };
-
-let lane: Lane;
-beforeAll(() => {
-  lane = new Lane(root, 60_000);
-});
-afterAll(() => lane.close());
-
-test('the runner sees who dies and who does not', { timeout: 120_000 }, async () => {
-  expect((await verdictOf(ballots, lane)).outcome).toBe('survived');
-
-  const deadly = { ...ballots, replace: 'compareBallots(a, b) !== 0' };
-  const verdict = await verdictOf(deadly, lane);
-  expect(verdict.outcome).toBe('killed');
-  const [file = ''] = ballots.killers;
-  expect(deadlyTrials([verdict, verdict])).toEqual([
-    { build: 'contracts', file },
-    { build: 'plain', file },
-  ]);
-
-  // Who has killed it is asked first, and alone; all of them if that one is gone.
-  const only = verdict.contracts?.test ?? '';
-  const earlier = { killer: file, test: only, plainKiller: file, plainTest: 'renamed (since' };
-  const trials = deadlyTrials([await verdictOf(deadly, lane, { earlier, isKillersOnly: true })]);
-  expect(trials).toEqual([
-    { build: 'contracts', file, only },
-    { build: 'plain', file },
-  ]);
-  expect(await lane.ask({ build: 'plain', file, only })).toEqual({ passed: 1 });
-
-  // It leaves nothing behind: the next one begins with the sources as they are.
-  for (const trial of trials) expect(await whyBroken(trial, lane)).toBeUndefined();
-});
-
-test('a mutant that matches nothing, or changes nothing, does not apply', async () => {
-  const missing = { ...ballots, find: 'nothing that is there' };
-  expect((await verdictOf(missing, lane)).outcome).toBe('does not apply');
-  const same = { ...ballots, replace: ballots.find };
-  expect((await verdictOf(same, lane)).outcome).toBe('does not apply');
-  const often = { ...ballots, find: 'Ballot' };
-  expect((await verdictOf(often, lane)).outcome).toBe('does not apply');
-});
 
 /** Tests that give one answer each time. */
 const answering = (answer: Awaited<ReturnType<Asked['ask']>>): Asked => ({

@@ -48,7 +48,8 @@ function projectOf(root: string, place: string, build: Build) {
       root,
       include,
       // As in vitest.config.ts: tests are written for that.
-      testTimeout: 30_000,
+      testTimeout: 120_000,
+      expect: { poll: { timeout: 20_000 } },
       ...how,
       setupFiles: [join(import.meta.dirname, 'setup.ts')],
     },

@@ -23,9 +23,9 @@ env = {
 };
 
 await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile']);
-for (const { setup, command } of steps) {
+for (const { setup, command, env: more } of steps) {
   if (setup !== undefined) await setUp(setup, command);
-  else exitOnFailure(await run(command, 'inherit'));
+  else exitOnFailure(await run(command, 'inherit', more));
 }
 
 function parseCommandLine() {
@@ -72,9 +72,9 @@ function exitOnFailure({ code, wasInterrupted }) {
 }
 
 /** Waits for the command to exit, even after Ctrl-C, so that it can shut down cleanly. */
-function run([program, ...args], output) {
+function run([program, ...args], output, moreEnv = {}) {
   const stdio = output === 'pipe' ? ['ignore', 'pipe', 'pipe'] : 'inherit';
-  const child = spawn(program, args, { cwd: root, env, stdio });
+  const child = spawn(program, args, { cwd: root, env: { ...env, ...moreEnv }, stdio });
   const result = { stdout: '', stderr: '', wasInterrupted: false };
   child.stdout?.on('data', (bytes) => (result.stdout += bytes));
   child.stderr?.on('data', (bytes) => (result.stderr += bytes));

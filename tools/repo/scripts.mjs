@@ -23,58 +23,65 @@ const buildServer = {
   command: turbo('build:production', '--filter=@rsl/server'),
 };
 
+const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e', 'tools/cluster');
+
 /** `npm run check -- <name>`: each check's description and steps. */
 const checks = {
-  packages: [
-    'the tarballs are complete, and production builds contain no contracts',
-    () => [
+  packages: {
+    about: 'the tarballs are complete, and production builds contain no contracts',
+    steps: () => [
       buildAll,
       node('tools/repo/packages/no-contracts.mjs'),
       node('tools/repo/packages/lint-tarballs.mjs'),
     ],
-  ],
-  'quick-start': [
-    'the programs in the READMEs run against packed tarballs',
-    () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
-  ],
-  examples: [
-    'the examples compile and run against packed tarballs',
-    (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
-  ],
-  'api-docs': [
-    'every export is documented; writes the API reference to docs/api',
-    (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
-  ],
-  contracts: [
-    'the tests reach every contract; --write updates docs/contracts.md',
-    (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
-  ],
-  coverage: [
-    'unit tests cover 95 % of the branches in core/src/paxos',
-    () => [buildCode, node('tools/repo/coverage/main.mjs')],
-  ],
-  'nvm-model': [
-    'the NVM log survives a crash at every point of a model of persistent memory',
-    (args) => [onSources('packages/log-nvm/test/crash-model/main.ts', ...args)],
-  ],
+  },
+  'quick-start': {
+    about: 'the programs in the READMEs run against packed tarballs',
+    steps: () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
+  },
+  examples: {
+    about: 'the examples compile and run against packed tarballs',
+    steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
+  },
+  'api-docs': {
+    about: 'every export is documented; writes the API reference to docs/api',
+    steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
+  },
+  contracts: {
+    about: 'the tests reach every contract; --write updates docs/contracts.md',
+    steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
+  },
+  coverage: {
+    about: 'unit tests cover 95 % of the branches in core/src/paxos',
+    steps: () => [buildCode, node('tools/repo/coverage/main.mjs')],
+  },
+  'nvm-model': {
+    about: 'the NVM log survives a crash at every point of a model of persistent memory',
+    steps: (args) => [onSources('packages/log-nvm/test/crash-model/main.ts', ...args)],
+  },
 };
 
 function check([name = '', ...args]) {
-  if (Object.hasOwn(checks, name)) return checks[name][1](args);
-  const list = Object.entries(checks).map(([each, [text]]) => `  ${each.padEnd(12)} ${text}`);
+  if (Object.hasOwn(checks, name)) return checks[name].steps(args);
+  const list = Object.entries(checks).map(([each, { about }]) => `  ${each.padEnd(12)} ${about}`);
   const unknown = name === '' || name === '--help' ? [] : [`There is no check named "${name}".`];
   throw new UsageError([...unknown, 'usage: npm run check -- <name>', ...list].join('\n'));
 }
 
 function test(args) {
-  const needsBuild =
-    args.includes('--integration') || (process.env.RSL_BUILD ?? 'source') !== 'source';
-  return [...(needsBuild ? [buildCode] : []), node('tools/repo/test/main.mjs', ...args)];
+  const vitest = exec('vitest', 'run', ...args.filter((arg) => arg !== '--integration'));
+  if (args.includes('--integration'))
+    return [buildCode, { ...vitest, env: { RSL_TIER: 'integration' } }];
+  return (process.env.RSL_BUILD ?? 'source') === 'source' ? [vitest] : [buildCode, vitest];
 }
 
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
+  // This one needs the test fakes of transport-rdma, which are not published either.
+  if (args[0] === 'messages') {
+    return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
+  }
   return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
 }
 
@@ -87,7 +94,7 @@ const scripts = {
   lint: (args) => [exec('oxlint', '--type-aware', '--deny-warnings', ...args)],
   format: (args) => [exec('biome', 'format', '--write', ...args)],
   check,
-  e2e: (args) => [buildCode, onBuild('tools/e2e/main.ts', ...args)],
+  e2e: (args) => [buildCode, stripTypesForGuests, onBuild('tools/e2e/main.ts', ...args)],
   simulate: (args) => [
     ...(args.some((arg) => arg.startsWith('--build')) ? [buildCode] : []),
     onSources('tools/simulate/main.ts', ...args),

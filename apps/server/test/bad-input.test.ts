@@ -112,7 +112,7 @@ test('a client that never reads is paused, and closed after a while', async () =
   const request = encode('GET', 'a');
   client.send(Buffer.concat(new Array<Buffer>(5_000).fill(request)));
   await expect.poll(() => server?.server.counters.commands).toBeGreaterThan(10);
-  await expect.poll(() => server?.server.counters.closed, { timeout: 5_000 }).toBe(1);
+  await expect.poll(() => server?.server.counters.closed).toBe(1);
   client.close();
   await expectServing();
 });

@@ -1,8 +1,6 @@
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Cluster } from './cluster.ts';
 import type { RedisClient } from './redis-client.ts';
-
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 let cluster: Cluster;
 let clients: RedisClient[];
@@ -64,7 +62,7 @@ test('WATCH sees what was changed through another replica', async () => {
 test('a key expires on every replica although nobody writes', async () => {
   await clients[0]?.call('SET', 'a', 1, 'PX', 150);
   const sizes = (): number[] => cluster.ids.map((id) => cluster.at(id).machine.keyspace.size);
-  await expect.poll(sizes, { timeout: 10_000 }).toEqual([0, 0, 0]);
+  await expect.poll(sizes).toEqual([0, 0, 0]);
 });
 
 test('when the leader is gone the others go on, and it comes back with all there is', async () => {

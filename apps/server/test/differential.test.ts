@@ -136,10 +136,7 @@ const command: fc.Arbitrary<Words> = fc.oneof(
 
 for (const version of [2, 3]) {
   test(`RESP${version}: random commands get the replies that Redis gives`, async (story) => {
-    if (typeof redis === 'string') {
-      console.log(`skipped: ${redis} (apt-get install redis-server)`);
-      return story.skip(redis);
-    }
+    if (typeof redis === 'string') return story.skip(`${redis} (apt-get install redis-server)`);
     const { port } = redis;
     await fc.assert(
       fc.asyncProperty(
@@ -152,7 +149,7 @@ for (const version of [2, 3]) {
       ),
       { seed: 20_260 + version, numRuns: 250 },
     );
-  }, 120_000);
+  });
 }
 
 /** `command → reply`, one line for each command. */

@@ -1,16 +1,10 @@
+/** Ports for servers that must know their own and their peers' ports before they listen. */
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
+import getPort, { portNumbers } from 'get-port';
 
-/** A port that nobody listens at now, and that systems as they come give to nobody who connects. */
-export async function freePort(): Promise<number> {
-  const port = randomInt(10_000, 32_768);
-  const server = createServer().listen(port, '127.0.0.1');
-  try {
-    await once(server, 'listening');
-  } catch {
-    return freePort();
-  }
-  await once(server.close(), 'close');
-  return port;
-}
+/**
+ * Stays below the ephemeral range, where an outgoing connection could take the port first. The
+ * random start keeps test processes that run at the same time apart.
+ */
+export const freePort = (): Promise<number> =>
+  getPort({ host: '127.0.0.1', port: portNumbers(randomInt(10_000, 32_000), 32_767) });

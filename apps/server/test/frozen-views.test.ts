@@ -208,7 +208,7 @@ test('views give the bytes of their moment, and leave no trace in later ones', a
   );
   await fc.assert(story, { seed: 8, numRuns: 60 });
   expect(slow).toBeGreaterThan(500);
-}, 120_000);
+});
 
 async function* inTurn(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;

@@ -332,7 +332,7 @@ test('a client that has sent all it wanted to send still gets its replies', asyn
   const replies = await client.replies(2 * count);
   expect(replies.at(-1)).toBe(String(count));
   await client.closed();
-}, 30_000);
+});
 
 test('closing the server answers what was sent, and takes no new clients', async () => {
   server.replica.hold();

@@ -13,8 +13,6 @@ import { recover } from '../src/recover/recover.ts';
 
 // Replicas of the old group that come back all the same: on a network in memory, with real stores.
 
-vi.setConfig({ testTimeout: 60_000 });
-
 let folder: string;
 let network: MemoryNetwork;
 /** By directory. */

@@ -11,7 +11,6 @@ interface Sum {
   readonly sum: (bytes: Uint8Array) => number;
 }
 
-vi.setConfig({ testTimeout: 60_000 });
 afterEach(() => vi.unstubAllEnvs());
 
 test('the addon of a package of this repository is there before its tests', () => {

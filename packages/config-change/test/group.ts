@@ -1,13 +1,16 @@
-/** Replicas whose members change, in one process, on real time, with memory twins of every port. */
+/** Replicas whose members change, in one process, with simulated time and in-memory ports. */
 import { type Limits, type Replica, silentLogger, startReplica, type Timings } from '@rsl/core';
 import {
   DigestMachine,
   MemoryDisk,
-  MemoryNetwork,
   memoryLog,
+  MemoryNetwork,
   memoryTransport,
+  SeededRandom,
+  SimulatedClock,
   startReplicaBeside,
 } from '@rsl/core/testing';
+import { afterAll } from 'vitest';
 import { type ChangeOptions, type ConfigChange, configChange } from '../src/index.ts';
 
 /** How replicas start: set by the files of `apart`. */
@@ -52,6 +55,8 @@ export class Group {
       group: 'tested',
       self: id,
       stateMachine,
+      clock,
+      random,
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, this.addresses.get(id) ?? `memory:${id}`),
       peers: peers.map(memberAt),
@@ -116,12 +121,10 @@ export class Group {
   }
 }
 
-const deadlineMs = 15_000;
+/** Shared by all replicas of a test file, so that the file runs the same way every time. */
+export const clock = new SimulatedClock();
+const random = new SeededRandom(1);
+afterAll(() => clock.cancelTimers());
 
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const giveUpMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    if (performance.now() > giveUpMs) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-}
+export const until = (what: string, holds: () => boolean): Promise<void> =>
+  clock.until(what, holds);

@@ -1,10 +1,8 @@
 import { silentLogger, startReplica } from '@rsl/core';
 import { memoryLog, memoryTransport, DigestMachine } from '@rsl/core/testing';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
-import { Group, memberAt, until } from './group.ts';
-
-vi.setConfig({ testTimeout: 60_000 });
+import { clock, Group, memberAt, until } from './group.ts';
 
 let group: Group;
 
@@ -23,7 +21,7 @@ async function startSlowly(id: number): Promise<void> {
   if (disk === undefined) throw new Error(`${id} has no disk`);
   let isFirst = true;
   const write = (run: () => void): void => {
-    setTimeout(run, isFirst ? 200 : 0);
+    clock.later(isFirst ? 200 : 0, run);
     isFirst = false;
   };
   const replica = await startReplica({
@@ -33,6 +31,7 @@ async function startSlowly(id: number): Promise<void> {
     log: memoryLog({ disk, write }),
     transport: memoryTransport(group.network, `memory:${id}`),
     peers: [1, 2, 3].map(memberAt),
+    clock,
     logger: silentLogger,
     layers: [configChange({ lingerMs: 0 })],
   });

@@ -1,6 +1,6 @@
 // The stories of the package, on whole replicas.
-import { afterEach, expect, test, vi } from 'vitest';
-import { Group, memberAt, until } from './group.ts';
+import { afterEach, expect, test } from 'vitest';
+import { clock, Group, memberAt, until } from './group.ts';
 
 let group: Group;
 
@@ -9,9 +9,6 @@ afterEach(async () => {
 });
 
 const timeoutMs = 10_000;
-
-// Replicas wait for each other on real time, also on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 test('a newcomer that nobody has told anything is found, learns, and votes', async () => {
   group = await new Group().formed([1, 2, 3]);
@@ -142,8 +139,8 @@ test('one that was removed and is added again is a member, ended or not', async 
     await group.start(other);
   }
   expect((await back).membership.number).toBe(3);
-  const endsMs = performance.now() + 400;
-  while (performance.now() < endsMs) await group.work(other, 1);
+  const endsMs = clock.nowMs() + 400;
+  while (clock.nowMs() < endsMs) await group.work(other, 1);
   expect(group.at(other).status().state).not.toBe('stopped');
   await group.areEqual([1, 2, 3]);
 });

@@ -192,7 +192,7 @@ test('however often connections break, every command is executed once', async ()
   await Promise.all(done);
   expect(breaks).toBeGreaterThan(1);
   expect(results).toEqual(Array.from({ length: 250 }, (_, i) => `command ${i}: 1`));
-}, 20_000);
+});
 
 test('what was sent and has no answer may have been executed, what was not, was not', async () => {
   await formed();

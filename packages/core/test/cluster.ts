@@ -1,3 +1,4 @@
+import { afterAll } from 'vitest';
 import {
   type LeaseOptions,
   type Limits,
@@ -20,9 +21,11 @@ import {
   DigestMachine,
   type MemoryClientNetwork,
   MemoryDisk,
-  MemoryNetwork,
   memoryLog,
+  MemoryNetwork,
   memoryTransport,
+  SeededRandom,
+  SimulatedClock,
   startReplicaBeside,
 } from '@rsl/core/testing';
 
@@ -44,10 +47,10 @@ export const memberAt = (
   addresses: { memory: `memory:${id}`, client: `client:${id}` },
 });
 
-/** How replicas of all clusters of a test file start: set by `test/apart`. */
+/** How replicas of all clusters of a test file start: set by `test/integration/apart`. */
 export const mode: { isApart: boolean } = { isApart: false };
 
-/** Replicas in one process on real time, with memory twins of every port. */
+/** Replicas in one process with simulated time and in-memory ports. */
 export class Cluster {
   readonly #options: ClusterOptions;
   /** Frames that get through; changed by a test that loses some. */
@@ -82,6 +85,8 @@ export class Cluster {
       group: 'tested',
       self: id,
       stateMachine,
+      clock,
+      random,
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers: this.members.filter((m) => m.id !== id),
@@ -95,7 +100,7 @@ export class Cluster {
     this.replicas.set(id, replica);
     const listen = this.#options.clients?.listener(`client:${id}`);
     if (listen !== undefined) {
-      this.servers.set(id, await serveClients(replica, { listen, stateMachine }));
+      this.servers.set(id, await serveClients(replica, { listen, stateMachine, clock }));
     }
     return replica;
   }
@@ -108,7 +113,9 @@ export class Cluster {
     return connectClient({
       group: 'tested',
       addresses,
-      connector: network.connector(),
+      connector: network.connector(clock),
+      clock,
+      random,
       ...options,
     });
   }
@@ -160,16 +167,13 @@ export class Cluster {
   }
 }
 
-const deadlineMs = 20_000;
+/** Shared by all replicas of a test file, so that the file runs the same way every time. */
+export const clock = new SimulatedClock();
+const random = new SeededRandom(1);
+afterAll(() => clock.cancelTimers());
 
-/** Looks again after every turn of the event loop, up to a deadline that only a fault meets. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const giveUpMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    if (performance.now() > giveUpMs) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-}
+export const until = (what: string, holds: () => boolean): Promise<void> =>
+  clock.until(what, holds);
 
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);

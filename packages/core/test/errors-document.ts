@@ -10,7 +10,8 @@ const outcomes = {
 
 const head = `# Errors
 
-Generated from \`packages/core/src/errors.ts\` by \`tools/repo/write-error-docs.ts\`; do not edit it.
+Generated from \`packages/core/src/errors.ts\` by \`tools/repo/write-error-docs.ts\`.
+Do not edit it.
 
 Every error of these packages has a \`code\`, an \`outcome\` and a message that says what to do.
 A code never changes once it is released. Compare codes, not classes or messages.

@@ -2,7 +2,7 @@ import type { ExecutedSlot, Replica } from '@rsl/core';
 import { startReplica, typed } from '@rsl/core';
 import { MemoryDisk, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposed, textOf, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, proposed, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -209,7 +209,7 @@ async function alone<C, R>(
 ): Promise<Replica<C, R>> {
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
   const [group, self, log] = ['alone', 1, memoryLog({ disk })];
-  const replica = await startReplica<C, R>({ group, self, stateMachine, log, transport });
+  const replica = await startReplica<C, R>({ group, self, stateMachine, log, transport, clock });
   await replica.bootstrap([{ id: 1, addresses: { memory: 'memory:1' } }]);
   return replica;
 }

@@ -1,7 +1,7 @@
 import { type Distribution, type Logger, type ReplicaMetrics, silentLogger } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposed, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, proposed, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -57,8 +57,7 @@ test('a state machine that takes long is warned of, with its slot', async () => 
   const logger: Logger = { ...silentLogger, warn: (fields) => void warned.push(fields) };
   const machine = (): DigestMachine =>
     new DigestMachine(({ commands }) => {
-      const untilMs = performance.now() + (commands.length > 0 ? 60 : 0);
-      while (performance.now() < untilMs);
+      if (commands.length > 0) clock.block(60);
     });
   cluster = await new Cluster({ replicas: 1, machine, logger }).formed();
   await cluster.at(1).propose(bytesOf('a'));

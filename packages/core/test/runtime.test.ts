@@ -1,3 +1,4 @@
+import { until } from './real-time.ts';
 import {
   type HostedReplicaOptions,
   openRuntime,
@@ -15,7 +16,6 @@ import {
   memoryTransport,
 } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { until } from './cluster.ts';
 
 const opened: Runtime[] = [];
 
@@ -91,7 +91,7 @@ test('twenty groups on three runtimes: one is closed, leaders move, commands go 
     const states = alive.map((id) => of(group, id).status().state);
     expect(new Set(states)).toEqual(new Set(['follower', 'leader']));
   }
-}, 60_000);
+});
 
 test('a replica that closes leaves the others theirs, and may be started again', async () => {
   const network = new MemoryNetwork();

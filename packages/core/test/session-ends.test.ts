@@ -1,6 +1,6 @@
 import { defaultLimits } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, until } from './cluster.ts';
+import { bytesOf, clock, until } from './cluster.ts';
 import { sent, SessionCluster } from './session-stage.ts';
 
 let cluster: SessionCluster;
@@ -69,8 +69,8 @@ test(
     const ttlMs = 1_000;
     const session = await a.relay.open(ttlMs);
     await Promise.all([cluster.stop(leader.id), cluster.stop(b.id)]);
-    const aloneMs = performance.now();
-    await until('longer than its time-out', () => performance.now() - aloneMs > 2 * ttlMs);
+    const aloneMs = clock.nowMs();
+    await until('longer than its time-out', () => clock.nowMs() - aloneMs > 2 * ttlMs);
     // Its client tries all the time, and gets through when somebody leads again.
     const back = a.relay.use(session, 0, { timeoutMs: patienceMs });
     await Promise.all([cluster.start(leader.id), cluster.start(b.id)]);
@@ -98,8 +98,8 @@ test(
         () => false,
       );
     while (await takesCommands()) await turn();
-    const fullMs = performance.now();
-    await until('twice its time-out', () => performance.now() - fullMs > 2 * ttlMs);
+    const fullMs = clock.nowMs();
+    await until('twice its time-out', () => clock.nowMs() - fullMs > 2 * ttlMs);
     room(bytesFree);
     // Whoever leads: on a busy machine it may be another one by now.
     while (!(await takesCommands())) await turn();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { DigestMachine } from '@rsl/core/testing';
-import { bytesOf, Cluster, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, until } from './cluster.ts';
 
 const timings = { sleepAfterMs: 300 };
 const allSleep = (cluster: Cluster): boolean =>
@@ -75,7 +75,7 @@ test('a state machine is woken in time although everybody sleeps', async () => {
       wakeAtMs: () => wake.atMs,
     });
   const cluster = await new Cluster({ timings, machine }).formed();
-  wake.atMs = Date.now() + 1_500;
+  wake.atMs = clock.wallMs() + 1_500;
   const leader = await cluster.leader();
   await leader.propose(bytesOf('x'));
   await until('all sleep', () => allSleep(cluster));

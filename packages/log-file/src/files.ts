@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { alignedBytes, directFlag } from '@rsl/direct-io';
-import { originOf } from '@rsl/log-parts';
+import { originOf } from '@rsl/log-parts/origin';
 import { headerOfFile } from './origin.ts';
 
 export interface Files {

@@ -2,7 +2,9 @@
  * Which file it is that a segment was made in stands in its header (S2a).
  */
 import { crc32 } from 'node:zlib';
-import { type Memory, memoryOf, type Origin } from '@rsl/log-parts';
+// The writer thread loads this file, and the package's index would bring all of core with it.
+import { type Memory, memoryOf } from '@rsl/log-parts/memory';
+import type { Origin } from '@rsl/log-parts/origin';
 
 /** Where in a segment's header. */
 const deviceAt = 56;

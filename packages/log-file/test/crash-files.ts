@@ -95,7 +95,7 @@ export class CrashFiles implements Files {
     let files = 0;
     for (const [name, bytes] of this.#initial) {
       names.set(name, files);
-      contents.set(files++, bytes);
+      contents.set(files++, bytes.slice());
     }
     let pending: Step[] = [];
     let note: number | undefined;
@@ -145,8 +145,9 @@ function overwrite(
   survives: Survives,
 ): void {
   const before = contents.get(file) ?? new Uint8Array(0);
-  const after = new Uint8Array(Math.max(before.length, position + bytes.length));
-  after.set(before);
+  const end = position + bytes.length;
+  const after = end <= before.length ? before : new Uint8Array(end);
+  if (after !== before) after.set(before);
   const sectors = Math.ceil(bytes.length / sectorBytes);
   for (let sector = 0; sector < sectors; sector++) {
     if (!survives(sector, sectors)) continue;

@@ -134,11 +134,11 @@ async function checkEveryStep(seed: number, count: number, truncating: boolean):
 describe('a crash at every step, with any part of the write in flight on the medium', () => {
   test('what was durable is there, and nothing else than what was appended', async () => {
     await checkEveryStep(1, 20, false);
-  }, 120_000);
+  });
 
   test('also while segments are removed and recycled', async () => {
     await checkEveryStep(2, 40, true);
-  }, 120_000);
+  });
 });
 
 test('what a torn write leaves is never taken for the continuation of a later one', async () => {

@@ -132,7 +132,7 @@ describe('damage', () => {
       else if (to <= markAt) expect(result).toEqual(withLost(records, result));
       else expect(result).toEqual(withLost(records.slice(0, result.length), result));
     }
-  }, 60_000);
+  });
 
   test('a log of random bytes, of any length, is refused', async () => {
     const { directory } = await smallLog();

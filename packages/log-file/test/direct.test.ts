@@ -4,10 +4,10 @@ import path from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { logStoreCases } from '@rsl/core/conformance';
 import { directFlag } from '@rsl/direct-io';
-import { describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import { fileLog, type FileLogOptions } from '../src/index.ts';
 import { type Files, systemFiles } from '../src/files.ts';
-import { ramfs } from './mounts.ts';
+import { cannotMount, ramfs } from './mounts.ts';
 import {
   append,
   contextOf,
@@ -20,9 +20,6 @@ import {
   vote,
 } from './stage.ts';
 import { openGroup, sharedOf } from './shared/stage.ts';
-
-// Threads take long to start on a busy machine, and these tests wait for a disk.
-vi.setConfig({ testTimeout: 60_000 });
 
 const direct = { direct: true, segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB } as const;
 
@@ -39,11 +36,12 @@ function isPossible(): boolean {
   } finally {
     if (fd !== undefined) fs.closeSync(fd);
   }
-  console.log('skipped: the directory for temporary files is on no disk that takes direct writes');
   return false;
 }
 
 const possible = isPossible();
+const needsDirectWrites = ({ skip }: TestContext): void =>
+  skip(!possible, 'TMPDIR must be on a disk that supports O_DIRECT');
 
 /** Of the one segment that this process has open for writing. */
 function flagsIn(directory: string): { isDirect: boolean; isSynced: boolean } {
@@ -63,7 +61,9 @@ function flagsIn(directory: string): { isDirect: boolean; isSynced: boolean } {
   return { isDirect: has(directFlag), isSynced: has(fs.constants.O_DSYNC) };
 }
 
-describe.runIf(possible).each(['thread', 'inline'] as const)('written by: %s', (sync) => {
+describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
+  beforeEach(needsDirectWrites);
+
   // A thread takes long to start for each of them, and writes from the same memory.
   for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
     test(name, () => {
@@ -111,7 +111,9 @@ describe.runIf(possible).each(['thread', 'inline'] as const)('written by: %s', (
   });
 });
 
-describe.runIf(possible)('one group of a shared log', () => {
+describe('one group of a shared log', () => {
+  beforeEach(needsDirectWrites);
+
   for (const { name, run } of logStoreCases) {
     test(name, () => {
       const shared = sharedOf(directoryOnDisk(), { ...direct, sync: 'inline' });
@@ -120,7 +122,8 @@ describe.runIf(possible)('one group of a shared log', () => {
   }
 });
 
-test.runIf(possible)('the zeros of the next segment go past the cache as well', async () => {
+test('the zeros of the next segment go past the cache as well', async (context) => {
+  needsDirectWrites(context);
   const real = systemFiles('durable');
   const open = vi.fn<Files['open']>(real.open);
   const options = { ...direct, sync: 'inline' } as const;
@@ -135,7 +138,7 @@ test.runIf(possible)('the zeros of the next segment go past the cache as well', 
 test('a medium that takes no direct writes is written through the cache, and that is told', async ({
   skip,
 }) => {
-  const directory = ramfs() ?? skip();
+  const directory = ramfs() ?? skip(cannotMount);
   const warn = vi.fn();
   const context = contextOf({ logger: { ...silentLogger, warn } });
   const { log } = await openAndRecover(directory, direct, undefined, context);

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { prepareDirectory } from '../src/directory.ts';
 import { type Files, systemFiles } from '../src/files.ts';
 import { fileLog } from '../src/index.ts';
-import { immutable, readOnly, resize, tmpfs } from './mounts.ts';
+import { cannotMount, immutable, readOnly, resize, tmpfs } from './mounts.ts';
 import {
   append,
   contextOf,
@@ -143,7 +143,7 @@ describe('a directory that cannot be used', () => {
 
 describe('a medium of its own', () => {
   test('a read-only one', async ({ skip }) => {
-    const at = tmpfs('ro') ?? skip();
+    const at = tmpfs('ro') ?? skip(cannotMount);
     await expect(openFiles(at)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
@@ -153,7 +153,7 @@ describe('a medium of its own', () => {
   test('a store where nobody may write any more, root neither', async ({ skip }) => {
     const directory = temporaryDirectory();
     await (await openAndRecover(directory)).log.close();
-    const at = readOnly(directory) ?? skip();
+    const at = readOnly(directory) ?? skip(cannotMount);
     await expect(openFiles(at)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
@@ -163,14 +163,15 @@ describe('a medium of its own', () => {
   });
 
   test('a store whose directory must not change', async ({ skip }) => {
-    const directory = immutable() ?? skip();
+    const directory = immutable() ?? skip('chattr +i needs root and a file system such as ext4');
     await expect(openFiles(directory)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('check owner and mode'),
     });
   });
 
-  test.skipIf(process.getuid?.() !== 0)('a store of somebody else', async () => {
+  test('a store of somebody else', async ({ skip }) => {
+    skip(process.getuid?.() !== 0, 'acting as another user needs root');
     const directory = temporaryDirectory();
     await (await openAndRecover(directory)).log.close();
     process.seteuid?.(65_534);
@@ -188,7 +189,7 @@ describe('a medium of its own', () => {
   test('no room to make the store: RSL_STORAGE_FULL, and it can be made later', async ({
     skip,
   }) => {
-    const at = tmpfs('size=512k') ?? skip();
+    const at = tmpfs('size=512k') ?? skip(cannotMount);
     const options = { ...smallOptions, segmentBytes: 1 * MiB };
     await expect(openFiles(at, options)).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
     expect(fs.readdirSync(at).filter((name) => !name.startsWith('lock'))).toEqual([]);

@@ -1,7 +1,7 @@
 // The room of removed segments is given back in steps, and all of it.
 import fs from 'node:fs';
 import path from 'node:path';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import { Freeing, freeStepBytes, freeStepMs, heldFilesMax } from '../src/freeing.ts';
 import { ThreadWriter } from '../src/writer.ts';
 import type { Task } from '../src/files.ts';
@@ -17,9 +17,6 @@ import {
   temporaryDirectory,
   vote,
 } from './stage.ts';
-
-// Threads take long to start on a busy machine.
-vi.setConfig({ testTimeout: 30_000 });
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -74,10 +71,12 @@ test('no segment leaves while the log is recovered; with the next write they do'
   await log.close();
 });
 
-const isLinux = process.platform === 'linux';
-if (!isLinux) console.log('skipped: only Linux tells which files are open');
+const needsLinux = ({ skip }: TestContext): void =>
+  skip(process.platform !== 'linux', 'listing open files needs /proc');
 
-describe.runIf(isLinux)('freeing', () => {
+describe('freeing', () => {
+  beforeEach(needsLinux);
+
   test('a step when one is due, and no burst after a long time', () => {
     const { directory, goOnAt, left } = holding(2, 3);
     expect([goOnAt(100), left()]).toEqual([freeStepMs, 4]);
@@ -147,7 +146,9 @@ describe.runIf(isLinux)('freeing', () => {
   });
 });
 
-describe.runIf(isLinux)('the thread of the writer', () => {
+describe('the thread of the writer', () => {
+  beforeEach(needsLinux);
+
   async function retired(bytes: number) {
     const [directory, writer] = [temporaryDirectory(), new ThreadWriter('durable')];
     const run = (task: Task) => new Promise((resolve) => writer.run(task, resolve));

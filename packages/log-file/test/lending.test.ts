@@ -28,4 +28,4 @@ test('a write comes from the memory that was lent last, whatever the thread does
   expect([...stored.subarray(0, 8)]).toEqual(new Array(8).fill(7));
   fs.closeSync(fd);
   await writer.close();
-}, 30_000);
+});

@@ -1,6 +1,8 @@
+import fs from 'node:fs';
+import path from 'node:path';
 import type { LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import {
   append,
   KiB,
@@ -147,7 +149,7 @@ async function check(given: readonly Step[]): Promise<void> {
 
 test('behaves like a log in memory, whatever is asked of it', async () => {
   await fc.assert(fc.asyncProperty(steps, check), { numRuns: 60 });
-}, 120_000);
+});
 
 test('a replica that lags far behind is served without loading the log', async () => {
   const slots = 200_000;
@@ -160,7 +162,12 @@ test('a replica that lags far behind is served without loading the log', async (
       range(slot, slot + 999).map((n) => vote(n, 1, 100)),
     );
   }
-  const startedMs = performance.now();
+  const logBytes = fs
+    .readdirSync(directory)
+    .reduce((sum, name) => sum + fs.statSync(path.join(directory, name)).size, 0);
+  const anyFile = await fs.promises.open(import.meta.filename);
+  const read = vi.spyOn(Object.getPrototypeOf(anyFile) as typeof anyFile, 'read');
+  await anyFile.close();
   let next = 1;
   while (next <= slots) {
     const values = await log.read(next, slots, 1024 * KiB);
@@ -168,14 +175,18 @@ test('a replica that lags far behind is served without loading the log', async (
     next += values.length;
     expect(values.at(-1)?.slot).toBe(next - 1);
   }
-  expect(performance.now() - startedMs).toBeLessThan(10_000);
+  const reads = read.mock.settledResults.map(({ value }) => value as { bytesRead: number });
+  const readBytes = reads.reduce((sum, { bytesRead }) => sum + bytesRead, 0);
+  read.mockRestore();
+  expect(readBytes).toBeGreaterThan(slots * 100);
+  expect(readBytes).toBeLessThan(2 * logBytes);
   await log.close();
 
   const again = await openAndRecover(directory, options);
   expect(again.records).toHaveLength(slots);
   expect(await again.log.read(slots - 1, slots, 1)).toHaveLength(1);
   await again.log.close();
-}, 60_000);
+});
 
 test('a read that is under way keeps its segments, whatever is truncated meanwhile', async () => {
   const { log } = await openAndRecover(temporaryDirectory());

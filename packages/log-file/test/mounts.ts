@@ -1,10 +1,12 @@
-/** Small file systems of a test's own. Only root may mount them; others see what is skipped. */
+/** Small file systems of a test's own. Each function returns undefined if it is not allowed. */
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll } from 'vitest';
 import { temporaryDirectory } from './stage.ts';
+
+export const cannotMount = 'mounting a file system needs root on Linux';
 
 const mounts: string[] = [];
 const immutables: string[] = [];
@@ -18,11 +20,7 @@ afterAll(() => {
 });
 
 function mountAt(at: string, given: readonly string[]): string | undefined {
-  const { status, stderr } = spawnSync('mount', [...given, at]);
-  if (status !== 0) {
-    console.log(`skipped: nothing can be mounted here (${String(stderr).trim() || 'no mount'})`);
-    return undefined;
-  }
+  if (spawnSync('mount', [...given, at]).status !== 0) return undefined;
   mounts.push(at);
   return at;
 }
@@ -44,13 +42,12 @@ export function readOnly(directory: string): string | undefined {
 /** An empty directory in which nothing can be made, on a file system that knows that. */
 export function immutable(): string | undefined {
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'rsl-log-'));
-  const { status, stderr } = spawnSync('chattr', ['+i', directory]);
+  const { status } = spawnSync('chattr', ['+i', directory]);
   if (status === 0) {
     immutables.push(directory);
     return directory;
   }
   fs.rmSync(directory, { recursive: true });
-  console.log(`skipped: no directory can be kept from changing (${String(stderr).trim()})`);
   return undefined;
 }
 

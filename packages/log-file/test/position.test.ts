@@ -56,7 +56,7 @@ test('the position grows with what is durable, and never goes back', async () =>
     expect(log.info().position, `crash at ${at}`).toBeGreaterThanOrEqual(told[note ?? 0] ?? 0);
     await log.close();
   }
-}, 60_000);
+});
 
 test('an older copy is at an older position', async () => {
   const directory = temporaryDirectory();

@@ -243,7 +243,7 @@ describe('a store that takes a new name (S2)', () => {
       }
     }
     expect([...seen].toSorted()).toEqual([old, renewed].toSorted());
-  }, 60_000);
+  });
 
   test('without room for it nothing changes', async () => {
     const real = systemFiles('none');

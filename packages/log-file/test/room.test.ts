@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { FileLogStore } from '../src/file-log-store.ts';
 import { type Files, systemFiles } from '../src/files.ts';
 import type { FileLogOptions } from '../src/options.ts';
-import { resize, tmpfs } from './mounts.ts';
+import { cannotMount, resize, tmpfs } from './mounts.ts';
 import {
   append,
   clocked,
@@ -307,7 +307,7 @@ describe('bytesFree', () => {
 describe('a small file system', () => {
   for (const sync of ['inline', 'thread'] as const) {
     test(`fills up, and the log goes on when there is room, ${sync}`, async ({ skip }) => {
-      const at = tmpfs('size=600k') ?? skip();
+      const at = tmpfs('size=600k') ?? skip(cannotMount);
       const large = { ...options, sync, segmentBytes: 128 * KiB };
       const { log } = await openAndRecover(at, large);
       const slot = await fill(log, 1);
@@ -330,7 +330,7 @@ describe('a small file system', () => {
   }
 
   test('what others take is seen, and so is what they give back', async ({ skip }) => {
-    const at = tmpfs('size=4m') ?? skip();
+    const at = tmpfs('size=4m') ?? skip(cannotMount);
     let nowMs = 0;
     const log = await openFiles(
       at,

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { LogRecord, PortContext } from '@rsl/core/protocol';
-import { afterAll } from 'vitest';
+import { afterAll, vi } from 'vitest';
 import { FileLogStore } from '../src/file-log-store.ts';
 import type { Files } from '../src/files.ts';
 import { completeOptions, type FileLogOptions } from '../src/options.ts';
@@ -78,7 +78,6 @@ export function ticking() {
   return { context, ticks, pass: () => [...ticks].forEach((tick) => tick()) };
 }
 
-/** Lets the event loop turn until it is so; the test's own time limit ends what never is. */
-export async function eventually(isSo: () => boolean): Promise<void> {
-  while (!isSo()) await new Promise((resolve) => setImmediate(resolve));
-}
+/** The deadline only detects a hang. */
+export const eventually = (isSo: () => boolean): Promise<boolean> =>
+  vi.waitUntil(isSo, { interval: 1, timeout: 20_000 });

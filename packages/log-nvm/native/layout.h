@@ -1,4 +1,4 @@
-// Written from src/layout.ts: `npm run nvm -- --layout`.
+// Written from src/layout.ts: `npm run check -- nvm-model --layout`.
 #pragma once
 #include <cstdint>
 

@@ -45,7 +45,7 @@ export function layoutHeader(): string {
     const digits = typeof value === 'bigint' ? `0x${value.toString(16)}` : String(value);
     return `constexpr std::uint64_t ${name} = ${digits};`;
   });
-  return `// Written from src/layout.ts: \`npm run nvm -- --layout\`.
+  return `// Written from src/layout.ts: \`npm run check -- nvm-model --layout\`.
 #pragma once
 #include <cstdint>
 

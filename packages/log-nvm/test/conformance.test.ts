@@ -1,12 +1,10 @@
 import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
-import { describe, test, vi } from 'vitest';
+import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
 import { type NativeLog, openNativeLog } from '../src/native-log.ts';
 import { NvmLogStore } from '../src/nvm-log-store.ts';
 import { completeOptions, type NvmLogOptions } from '../src/options.ts';
 import { contextOf, MiB, temporaryFile, withCommit } from './stage.ts';
-
-vi.setConfig({ testTimeout: 30_000 });
 
 const modes: Record<string, NvmLogOptions> = {
   'taken for persistent memory': { assumePmem: true, bytes: 16 * MiB },

@@ -1,10 +1,8 @@
 import { defaultLimits, type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { nvmLog, type NvmLogOptions } from '../src/index.ts';
 import { contextOf, flip, MiB, openLog, placeOfValue, temporaryFile } from './stage.ts';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 

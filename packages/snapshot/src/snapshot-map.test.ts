@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
@@ -85,12 +86,13 @@ test('a view shows what the map held when it was frozen, whatever is done to the
       for (let i = 0; i < count; i += 1) {
         const next = walk.entries.next();
         if (next.done === true) {
-          expect(walk.found.size).toBe(walk.expected.size);
-          expect(same(walk.found, walk.expected)).toBe(true);
+          assert.equal(walk.found.size, walk.expected.size);
+          assert.equal(same(walk.found, walk.expected), true);
           walked += 1;
           return true;
         }
-        expect(walk.found.has(next.value[0])).toBe(false);
+        // `expect` is too slow for a million calls.
+        assert(!walk.found.has(next.value[0]));
         walk.found.set(...next.value);
       }
       return false;
@@ -103,7 +105,7 @@ test('a view shows what the map held when it was frozen, whatever is done to the
           if (one.kind === 'set') {
             map.set(key, value);
             model.set(key, value);
-          } else expect(map.delete(key)).toBe(model.delete(key));
+          } else assert.equal(map.delete(key), model.delete(key));
         }
       } else if (one.kind === 'clear') {
         map.clear();
@@ -119,18 +121,18 @@ test('a view shows what the map held when it was frozen, whatever is done to the
     };
     for (const one of steps) {
       run(one);
-      expect(map.size).toBe(model.size);
+      assert.equal(map.size, model.size);
     }
     for (const walk of walks) advance(walk, Infinity);
-    expect(same(new Map(map), model)).toBe(true);
+    assert.equal(same(new Map(map), model), true);
     for (let n = 0; n < keysMax; n += 37) {
-      expect(map.get(keyOf(n))).toBe(model.get(keyOf(n)));
-      expect(map.has(keyOf(n))).toBe(model.has(keyOf(n)));
+      assert.equal(map.get(keyOf(n)), model.get(keyOf(n)));
+      assert.equal(map.has(keyOf(n)), model.has(keyOf(n)));
     }
   });
   fc.assert(property, { numRuns: 90 });
   expect(walked).toBeGreaterThan(20);
-}, 60_000);
+});
 
 test('equal maps are walked in the same order, whatever became of them before', () => {
   const property = fc.property(
@@ -152,15 +154,24 @@ test('equal maps are walked in the same order, whatever became of them before', 
         else if (isViewed) other.set(key, 2);
       }
       const expected = [...one].map(([key]) => key);
-      expect([...other].map(([key]) => key)).toEqual(expected);
-      expect([...one.freeze()].map(([key]) => key)).toEqual(expected);
+      assert.deepEqual(
+        [...other].map(([key]) => key),
+        expected,
+      );
+      assert.deepEqual(
+        [...one.freeze()].map(([key]) => key),
+        expected,
+      );
       const frozen = [...walked].filter(([, value]) => value === 1);
-      expect(frozen.map(([key]) => key)).toEqual(expected);
-      expect([...(view ?? [])]).toEqual([]);
+      assert.deepEqual(
+        frozen.map(([key]) => key),
+        expected,
+      );
+      assert.deepEqual([...(view ?? [])], []);
     },
   );
   fc.assert(property, { numRuns: 15 });
-}, 60_000);
+});
 
 const same = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>
   a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);

@@ -98,5 +98,5 @@ describe('a crash after any call of the medium', () => {
       expect((await foundIn(store)).get(20)).toBe(600);
       await store.close();
     }
-  }, 60_000);
+  });
 });

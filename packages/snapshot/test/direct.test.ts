@@ -2,15 +2,12 @@
 import fs from 'node:fs';
 import { snapshotStoreCases } from '@rsl/core/conformance';
 import { directBlockBytes, takesDirect } from '@rsl/direct-io';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { DirectFile, directBytesMax, type Writable } from '../src/direct-file.ts';
 import { systemFiles } from '../src/files.ts';
 import { completeOptions, type FileSnapshotsOptions } from '../src/options.ts';
 import { aboutOf, bytesOf } from './content.ts';
 import { directoryOnDisk, openOn } from './stage.ts';
-
-// These tests wait for a disk.
-vi.setConfig({ testTimeout: 60_000 });
 
 const content = bytesOf(3 * 1024 * 1024 + 12_345);
 
@@ -46,8 +43,7 @@ describe('on a disk', () => {
     const cached = await saved({});
     const before = process.resourceUsage().fsRead;
     if (!takesDirect(cached) || process.resourceUsage().fsRead === before) {
-      console.log('skipped: the directory for temporary files is on no disk whose reads count');
-      skip();
+      skip('TMPDIR must be on a disk that supports O_DIRECT and counts reads');
     }
     expect(fromDisk(await saved({ direct: true }))).toBeGreaterThan(0.9);
   });

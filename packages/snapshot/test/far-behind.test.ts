@@ -17,6 +17,14 @@ const command = (i: number): Uint8Array => Buffer.from(`key${i % keys}=${i} ${va
 const contentOf = (id: number): string =>
   JSON.stringify((group.machines.get(id) as KeyValues).entries);
 
+async function expectEqualStates(id: number, other: number): Promise<void> {
+  const hasCaughtUp = (): boolean =>
+    group.at(id).executedThrough >= group.at(other).executedThrough;
+  await until('the replica has caught up', hasCaughtUp);
+  // Not toBe: a diff of two strings of 2 MB takes minutes.
+  expect(contentOf(id) === contentOf(other)).toBe(true);
+}
+
 const options = {
   everySlots: 100,
   everyBytes: 0,
@@ -81,9 +89,9 @@ test('from far behind it goes on after cuts, its restart and the death of a sour
   const others = [...group.replicas.keys()].filter((other) => other !== id);
   await group.stop(others[0] as number);
 
-  await until('both are equal', () => contentOf(id) === contentOf(others[1] as number));
+  await expectEqualStates(id, others[1] as number);
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
-}, 60_000);
+});
 
 test('a group whose frames are smaller than a chunk copies a snapshot all the same', async () => {
   const { chunkBytes, windowChunks } = defaultLayerOptions;
@@ -94,6 +102,6 @@ test('a group whose frames are smaller than a chunk copies a snapshot all the sa
   );
   const [other] = group.replicas.keys();
   await group.start(id);
-  await until('both are equal', () => contentOf(id) === contentOf(other as number));
+  await expectEqualStates(id, other as number);
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
-}, 60_000);
+});

@@ -1,16 +1,19 @@
-/** Replicas with snapshots in one process, on real time, with memory twins of every port. */
+/** Replicas with snapshots in one process, with simulated time and in-memory ports. */
 import { type Limits, type Replica, startReplica } from '@rsl/core';
 import type { Port, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import {
   DigestMachine,
   MemoryDisk,
+  memoryLog,
   MemoryNetwork,
   MemoryShelf,
-  memoryLog,
   memorySnapshots,
   memoryTransport,
+  SeededRandom,
+  SimulatedClock,
   startReplicaBeside,
 } from '@rsl/core/testing';
+import { afterAll, assert, vi } from 'vitest';
 import { type Progress, type Snapshots, type SnapshotsOptions, snapshots } from '../src/index.ts';
 
 /** How replicas start: set by the files of `apart`. */
@@ -20,7 +23,7 @@ export interface GroupOptions {
   readonly snapshots?: Omit<SnapshotsOptions, 'store'>;
   readonly limits?: Partial<Limits>;
   readonly machine?: (id: number) => StateMachine;
-  /** Instead of memory. */
+  /** A store on disk instead of in memory. The group then runs on real time. */
   readonly store?: (id: number) => Port<SnapshotStore>;
 }
 
@@ -64,6 +67,8 @@ export class Group {
       group: 'tested',
       self: id,
       stateMachine,
+      ...(this.#usesRealTime ? {} : { clock }),
+      random,
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers: this.ids.filter((other) => other !== id).map(memberAt),
@@ -99,7 +104,7 @@ export class Group {
 
   async leader(): Promise<Replica> {
     let found: Replica | undefined;
-    await until('a leader', () => {
+    await this.until('a leader', () => {
       const running = [...this.replicas.values()];
       found = running.find((r) => r.status().state === 'leader');
       return found !== undefined && running.every((r) => r.status().leader === found?.id);
@@ -125,7 +130,19 @@ export class Group {
 
   async settled(): Promise<void> {
     const running = [...this.replicas.keys()];
-    await until('all are equal', () => new Set(running.map((id) => this.digest(id))).size === 1);
+    await this.until(
+      'all are equal',
+      () => new Set(running.map((id) => this.digest(id))).size === 1,
+    );
+  }
+
+  async until(what: string, holds: () => boolean): Promise<void> {
+    if (this.#usesRealTime) await vi.waitFor(() => assert(holds(), what), { timeout: 20_000 });
+    else await until(what, holds);
+  }
+
+  get #usesRealTime(): boolean {
+    return this.#options.store !== undefined;
   }
 
   async close(): Promise<void> {
@@ -133,12 +150,10 @@ export class Group {
   }
 }
 
-const deadlineMs = 20_000;
+/** Shared by all replicas of a test file, so that the file runs the same way every time. */
+export const clock = new SimulatedClock();
+const random = new SeededRandom(1);
+afterAll(() => clock.cancelTimers());
 
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const giveUpMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    if (performance.now() > giveUpMs) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-}
+export const until = (what: string, holds: () => boolean): Promise<void> =>
+  clock.until(what, holds);

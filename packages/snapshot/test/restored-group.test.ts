@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileSnapshots } from '../src/index.ts';
 import { restoreBackup } from '../src/offline/index.ts';
-import { Group, until } from './group.ts';
+import { Group } from './group.ts';
 import { KeyValues } from './key-values.ts';
 import { temporaryDirectory } from './stage.ts';
 
@@ -27,7 +27,10 @@ const entriesOf = (id: number): string[] => (group.machines.get(id) as KeyValues
 const put = (id: number, pair: string) => group.at(id).propose(Buffer.from(pair));
 
 const settled = (): Promise<void> =>
-  until('all are equal', () => new Set(group.ids.map((id) => entriesOf(id).join())).size === 1);
+  group.until(
+    'all are equal',
+    () => new Set(group.ids.map((id) => entriesOf(id).join())).size === 1,
+  );
 
 /** Of a group of its own, which has ended; returns the file of a backup. */
 async function backedUp(): Promise<string> {
@@ -67,7 +70,7 @@ test('all members of a new group begin with the backup, and go on behind it', as
   for (const id of group.ids) {
     expect(group.at(id).executedThrough).toBeGreaterThan(founding.slot);
     // From its first slot on each has a snapshot that says whose it is.
-    await until('it has saved', () => group.layer(id).list[0]?.membership.number === 1);
+    await group.until('it has saved', () => group.layer(id).list[0]?.membership.number === 1);
     expect(group.layer(id).list[0]?.membership).toMatchObject(first);
   }
 });

@@ -1,6 +1,6 @@
-// `npm run bench:messages`: what one frame there and one back cost a process, over TCP and over
-// RDMA: calls of the system, wake-ups, bytes copied and garbage. All is counted, no time is
-// measured: RDMA runs over libraries that stand in for a device. The last line is JSON.
+// `npm run bench -- messages`: counts the system calls, wake-ups, copied bytes and garbage of one
+// round trip over TCP and over RDMA. It measures no time, because RDMA runs over fake libraries
+// here. The last line is JSON.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

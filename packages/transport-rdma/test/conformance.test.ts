@@ -13,7 +13,7 @@ for (const [how, security] of [
 ] as const) {
   describe(how, () => {
     for (const scene of transportCases) {
-      test(scene.name, { timeout: 30_000 }, () =>
+      test(scene.name, () =>
         scene.run(async (limits = {}) => {
           const options = { listen: '127.0.0.1:0', ...security, libraryFolder: fakeVerbs() };
           const transport = await rdma(options).open(context({ limits }));

@@ -29,9 +29,7 @@ function load(replica: Replica, name: string): { stop(): Promise<readonly string
   };
 }
 
-test('a group moves from TCP to RDMA member by member, and back, under load', {
-  timeout: 120_000,
-}, async () => {
+test('a group moves from TCP to RDMA member by member, and back, under load', async () => {
   const options = { sharedKey: 'known to all members', libraryFolder: fakeVerbs() };
   const three = new ThreeReplicas('127.0.0.1', 7_320, options);
   const acknowledged: string[] = [];

@@ -1,13 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { probeRdma, rdma } from '../src/index.ts';
 import { context } from './context.ts';
 import { fakeVerbs } from './fake-verbs.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
-const libraryFolder = fakeVerbs();
+let libraryFolder: string;
+beforeEach(() => void (libraryFolder = fakeVerbs()));
+
 const command = fileURLToPath(new URL('../src/probe-command.ts', import.meta.url));
 
 test('a machine that has everything tells its devices', () => {

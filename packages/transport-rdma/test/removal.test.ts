@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import type { RdmaOptions } from '../src/index.ts';
 import { type FakeDevice, fakeDevice, fakeVerbs } from './fake-verbs.ts';
 import { Member, sharedKey } from './member.ts';
@@ -6,22 +6,19 @@ import { Talker } from './talker.ts';
 import { until } from './until.ts';
 
 let device: FakeDevice;
-beforeAll(() => {
-  device = fakeDevice();
-});
-
+let options: RdmaOptions;
 const opened: Member[] = [];
-afterEach(async () => {
-  await Promise.all(opened.splice(0).map((member) => member.close()));
-  device.giveBack();
-});
 
-const options: RdmaOptions = {
-  listen: '127.0.0.1:0',
-  sharedKey,
-  libraryFolder: fakeVerbs(),
-  reconnectDelayMsMin: 5,
-};
+// Not beforeAll: that would compile even on a machine where these tests are skipped.
+beforeEach(() => {
+  device ??= fakeDevice();
+  const libraryFolder = fakeVerbs();
+  options = { listen: '127.0.0.1:0', sharedKey, libraryFolder, reconnectDelayMsMin: 5 };
+  return async () => {
+    await Promise.all(opened.splice(0).map((member) => member.close()));
+    device.giveBack();
+  };
+});
 
 async function talkers(): Promise<readonly [Talker, Talker]> {
   const one = await Talker.open(1, options);

@@ -72,5 +72,5 @@ test('when nothing comes for so long it sleeps', async () => {
     return turns() - before;
   };
   // Only timers turn it: each transport has one of 25 ms.
-  await expect.poll(() => turnsWithin(100), { timeout: 10_000 }).toBeLessThan(50);
+  await expect.poll(() => turnsWithin(100)).toBeLessThan(50);
 });

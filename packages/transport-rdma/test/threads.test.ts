@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
+import { until } from './until.ts';
 import { rdma } from '../src/index.ts';
 import { context } from './context.ts';
 import { fakeVerbs } from './fake-verbs.ts';
@@ -13,14 +14,6 @@ afterEach(async () => {
 });
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const giveUpMs = performance.now() + 20_000;
-  while (!(await holds())) {
-    expect(performance.now(), what).toBeLessThan(giveUpMs);
-    await turn();
-  }
-}
 
 /** Replica 1 here, connected with replica 2 on a thread. */
 async function stage() {

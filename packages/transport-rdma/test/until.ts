@@ -1,16 +1,11 @@
-import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
+/** Waiting, for tests that also run in a virtual machine, where there is no vitest. */
+import pWaitFor from 'p-wait-for';
 
-/** For emulated machines, on processors that others use; what takes longer does not come. */
-const patienceMs = 120_000;
-/** Whom we wait for may need the processor. */
-const pauseMs = 2;
+/** Only detects a hang, so it is long enough for an emulated CPU on a busy host. */
+const milliseconds = 120_000;
 
-/** Looks again and again; throws an error that says what did not come true. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const giveUpMs = performance.now() + patienceMs;
-  while (!holds()) {
-    assert.ok(performance.now() < giveUpMs, `not within ${patienceMs} ms: ${what}`);
-    await delay(pauseMs);
-  }
-}
+export const until = (what: string, holds: () => boolean | Promise<boolean>): Promise<void> =>
+  pWaitFor(holds, {
+    interval: 2,
+    timeout: { milliseconds, message: `waited ${milliseconds} ms for: ${what}` },
+  });

@@ -1,7 +1,8 @@
 /**
  * Small frames over loopback from one process to another: how many arrive in a second.
  *
- *   node --conditions=@rsl/source --import ../../tools/repo/build/run-sources.mjs bench/throughput.ts
+ *   node --conditions=@rsl/source --import ../../tools/repo/build/run-sources.mjs \
+ *     bench/throughput.ts
  *
  * Prints one line of JSON. Arguments: bytes of a frame (64), seconds (3), who dials (sender).
  */

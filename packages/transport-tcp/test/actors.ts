@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import type { Limits } from '@rsl/core';
 import type { Endpoint, LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { vi } from 'vitest';
@@ -16,19 +17,9 @@ import {
 import { type TcpOptions, type TcpTransport, tcp } from '../src/index.ts';
 import { context, type LogLine } from './context.ts';
 
-// What a test waits for has its own deadline, which says what did not come.
-vi.setConfig({ testTimeout: 30_000 });
-
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-
-/** Looks at every turn; the deadline is met only by a fault. */
-export async function until(holds: () => boolean, what: string, deadlineMs = 20_000) {
-  const giveUpMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    assert.ok(performance.now() < giveUpMs, `not within ${deadlineMs} ms: ${what}`);
-    await turn();
-  }
-}
+/** The deadline only detects a hang. */
+export const until = (holds: () => boolean, what: string): Promise<void> =>
+  vi.waitFor(() => assert.ok(holds(), what), { interval: 1, timeout: 20_000 });
 
 /** A process of a group, as seen from a test. Frames are kept as copies. */
 export class Actor {
@@ -191,7 +182,7 @@ export class Stranger {
     const find = () =>
       this.told.find((each) => likes.includes(each.type) && each.channel === channel);
     const isOver = (): boolean => find() !== undefined || this.closed;
-    await until(isOver, `'${type}' of channel ${channel}`, 5_000);
+    await until(isOver, `'${type}' of channel ${channel}`);
     // The wrong answer, or the end of the connection, is told at once, not waited for.
     assert.equal(find()?.type, wanted, `'${type}' of channel ${channel}`);
     return find()?.body ?? Buffer.alloc(0);
@@ -339,7 +330,7 @@ export class Wire {
     const later = (act: () => void): void => {
       const turns = this.#turns();
       last = last.then(async () => {
-        for (let i = 0; i < turns; i++) await turn();
+        for (let i = 0; i < turns; i++) await setImmediate();
         act();
       });
     };

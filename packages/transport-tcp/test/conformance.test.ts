@@ -6,7 +6,7 @@ import { storeOf } from './actors.ts';
 import { context } from './context.ts';
 
 for (const scene of transportCases) {
-  test(scene.name, { timeout: 30_000 }, () =>
+  test(scene.name, () =>
     scene.run(async (limits = {}) => {
       const transport = await tcp('127.0.0.1:0').open(context({ limits }));
       return { transport, addresses: { tcp: transport.address } };
@@ -32,7 +32,7 @@ function crowd(transport: TcpTransport, id: number, others: readonly string[]): 
 describe('with other groups on the same links', () => {
   for (const scene of transportCases) {
     const addresses: string[] = [];
-    test(scene.name, { timeout: 30_000 }, () =>
+    test(scene.name, () =>
       scene.run(async (limits = {}) => {
         const transport = await tcp('127.0.0.1:0').open(context({ limits }));
         crowd(transport, addresses.length + 1, addresses);

@@ -41,4 +41,4 @@ test('joins whose answers nobody takes end the link', async () => {
     expect(number).toBeLessThan(2_400_000);
   }
   expect(one.count('invalid.join')).toBe(1);
-}, 60_000);
+});

@@ -117,7 +117,7 @@ test('groups come to a link in any order, from either side, and each has one cha
       for (let i = random.below(4); i > 0; i--) await turn();
       if (random.below(3) > 0) dials[1 - first]?.();
     }
-    await until(() => allUp(pairs), `seed ${seed}: all groups are up`, 6_000);
+    await until(() => allUp(pairs), `seed ${seed}: all groups are up`);
     await allExchange(pairs, 'hello');
     for (let i = 0; i < 20; i++) await turn();
     for (const each of pairs.flat()) {
@@ -126,7 +126,7 @@ test('groups come to a link in any order, from either side, and each has one cha
     expect([one.count('links'), two.count('links')]).toEqual([1, 1]);
     await clear();
   }
-}, 60_000);
+});
 
 test('a link that breaks takes all groups down, and one dial brings all of them up', async () => {
   const pairs = await processes(50);
@@ -245,7 +245,7 @@ test('one group’s flood keeps others waiting for one write and a turn of each'
   }
   bulk.socket.resume();
   const last = 2 * 199 + 1;
-  await until(() => bulk.told.some(({ channel }) => channel === last), 'the last arrives', 6_000);
+  await until(() => bulk.told.some(({ channel }) => channel === last), 'the last arrives');
 
   const order = bulk.told;
   const lastQuick = order.findLastIndex(({ channel }) => channel !== 1);

@@ -13,7 +13,7 @@ function kit(how: (memory: Port<Transport, ProcessContext>) => Ports): void {
   for (const scene of transportCases) {
     const network = new MemoryNetwork();
     let opened = 0;
-    test(scene.name, { timeout: 30_000 }, () =>
+    test(scene.name, () =>
       scene.run(async (limits = {}) => {
         opened += 1;
         const memory = `m${opened}`;

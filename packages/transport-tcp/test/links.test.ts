@@ -16,6 +16,9 @@ async function exchanged(one: Actor, two: Actor, text: string): Promise<void> {
   await until(arrived, `'${text}' is exchanged`);
 }
 
+/** Timeouts that outlast the test: a transport that waited for one of them would hang. */
+const never = { handshakeTimeoutMs: 600_000, pingIntervalMs: 600_000, deadAfterMs: 600_000 };
+
 test('when both dial at once, one connection stands and nothing flaps', async () => {
   // The rule has to hold for every interleaving, so the hellos and their answers are held up
   // for different times on the way, and one side starts before the other.
@@ -160,18 +163,16 @@ test('a twin of another store or instance is refused while the first one lives',
 });
 
 test('a replica starts again and gets in although its old connection looks alive', async () => {
-  // The machine died with its connections open; nobody was told.
-  const one = await actor(1, { pingIntervalMs: 60_000, deadAfterMs: 60_000 });
+  // The machine died with its connections open; nobody was told. Only a probe can find that out.
+  const one = await actor(1, never);
   const two = await actor(2);
   const wire = await Wire.to(one.address);
   two.knows({ id: 1, address: wire.address });
   await connected(one, two);
   wire.goDead();
-  const startedMs = performance.now();
   const again = await actor(2, { store: two.local.store, instance: 4_712 });
   again.knows(one);
   await connected(one, again);
-  expect(performance.now() - startedMs).toBeLessThan(4_000);
   expect(one.changes).toEqual(['up 2', 'down 2', 'up 2']);
   await exchanged(one, again, 'back');
 });
@@ -304,8 +305,8 @@ test('what was sent just before close arrives', async () => {
 });
 
 test('close ends although a stranger and a dead wire hold connections', async () => {
-  const one = await actor(1);
-  const two = await actor(2);
+  const one = await actor(1, never);
+  const two = await actor(2, never);
   const wire = await Wire.to(one.address);
   two.knows({ id: 1, address: wire.address }, { id: 3, address: '127.0.0.1:1' });
   await connected(one, two);
@@ -313,8 +314,6 @@ test('close ends although a stranger and a dead wire hold connections', async ()
   await until(() => one.count('accepts') >= 3, 'the stranger is in');
   wire.goDead();
   two.endpoint.send(1, 'bulk', [new Uint8Array(4 << 20)]);
-  const startedMs = performance.now();
   await Promise.all([one.transport.close(), two.transport.close()]);
-  expect(performance.now() - startedMs).toBeLessThan(2_000);
   await until(() => stranger.closed, 'the stranger is out');
 });

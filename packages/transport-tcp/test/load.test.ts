@@ -56,18 +56,14 @@ test('100,000 small messages arrive in order, each way, through drains', async (
     }
     sent.set(from, next);
   };
-  await until(
-    () => {
-      push(one, 2);
-      push(two, 1);
-      return expected.get(one) === total && expected.get(two) === total;
-    },
-    'all arrive',
-    60_000,
-  );
+  await until(() => {
+    push(one, 2);
+    push(two, 1);
+    return expected.get(one) === total && expected.get(two) === total;
+  }, 'all arrive');
   expect(refused.size).toBeGreaterThan(0);
   await until(() => [...refused].every(({ drains }) => drains > 0), 'whoever was refused is told');
-}, 60_000);
+});
 
 test('frames of 8 MiB arrive whole, in one part and in many', async () => {
   const [one, two] = await pair();

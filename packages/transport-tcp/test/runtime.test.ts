@@ -82,4 +82,4 @@ test('groups share a link between two runtimes, outlive one, and take it back', 
     () => groups.every((group) => new Set(executedBy(group)).size === 1),
     'all replicas of each group have executed the same slots',
   );
-}, 120_000);
+});

@@ -220,7 +220,7 @@ test('numbers of channels are the joiner’s, and never come again', async () =>
   for (const number of [2, 1]) {
     const { votes } = await intruder(one);
     votes.join({ group: 'x', number });
-    await until(() => votes.closed, `it is closed for ${number}`, 5_000);
+    await until(() => votes.closed, `it is closed for ${number}`);
     await until(() => !one.up.has(9), 'it is down');
   }
   expect(one.count('invalid.channel')).toBe(2);
@@ -232,7 +232,7 @@ test('a join that another replica answers is no join', async () => {
   const { address } = await strangeProcess(() => local);
   one.knows({ id: 9, address });
   const isSettled = (): boolean => one.count('refusedBy.wrong-id') >= 3 || one.changes.length > 0;
-  await until(isSettled, 'it is refused, always', 5_000);
+  await until(isSettled, 'it is refused, always');
   expect(one.changes).toEqual([]);
   expect(one.count('links')).toBe(1);
 });
@@ -260,7 +260,7 @@ test('a link that no group uses is closed after the handshake timeout', async ()
   const one = await actor(1, { ...quiet, handshakeTimeoutMs: 100 });
   const { votes, bulk } = await strangeLink(one.address);
   votes.join({ group: 'none' });
-  await until(() => votes.closed && bulk.closed, 'it is closed', 3_000);
+  await until(() => votes.closed && bulk.closed, 'it is closed');
   const used = await intruder(one);
   await until(() => used.votes.told.some(({ type }) => type === 5), 'it is joined');
   expect(used.votes.closed).toBe(false);

@@ -11,7 +11,7 @@ const renewal = 'packages/log-file/test/renewal.test.ts';
 const record = 'packages/log-file/src/record.test.ts';
 const copied = 'packages/log-file/test/copied.test.ts';
 const stories = 'packages/log-file/test/mutant-stories.test.ts';
-const unsynced = 'packages/log-file/test/unsynced.test.ts';
+const unsynced = 'packages/log-file/test/integration/unsynced.test.ts';
 
 const recover = inFile(
   'packages/log-file/src/recover.ts',

@@ -2,7 +2,7 @@ import { inFile, type Mutant } from '../mutant.ts';
 
 const forward = 'packages/log-file/test/shared/copy-forward.test.ts';
 const copying = 'packages/log-file/test/shared/copying.test.ts';
-const crash = 'packages/log-file/test/shared/crash.test.ts';
+const crash = 'packages/log-file/test/integration/shared-crash.test.ts';
 const groups = 'packages/log-file/test/shared/groups.test.ts';
 const history = 'packages/log-file/test/shared/history.test.ts';
 const state = 'packages/log-file/test/shared/state.test.ts';

@@ -1,6 +1,6 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const asOpening = 'packages/log-file/test/inspect/as-opening.test.ts';
+const asOpening = 'packages/log-file/test/integration/inspect-as-opening.test.ts';
 const inspect = 'packages/log-file/test/inspect/inspect.test.ts';
 const inUse = 'packages/log-file/test/inspect/in-use.test.ts';
 const shared = 'packages/log-file/test/inspect/shared.test.ts';

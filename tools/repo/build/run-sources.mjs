@@ -1,9 +1,8 @@
-// Runs TypeScript as it stands, on this thread and on every worker thread that it starts:
+// Lets Node run the TypeScript sources, on the main thread and on every worker thread:
 // `node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs some-file.ts`
-// (The loader's own `--import tsx` does not reach worker threads.)
-import { register } from 'tsx/esm/api';
+import { register } from 'node:module';
 
-// Contracts are on where the packages' are: with sources and with the development build.
+// Contracts are on wherever they are on in the packages: in sources and in the development build.
 globalThis.CONTRACTS = !import.meta.resolve('@rsl/core').includes('/dist/production/');
 
-register();
+register('./strip-types.mjs', import.meta.url);

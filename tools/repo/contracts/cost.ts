@@ -2,7 +2,8 @@
  * What the contracts cost: the same seeds of the simulator with contracts and without, in turns, in
  * processor time. The last line is JSON. `--seeds 20` is the default.
  *
- *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs tools/repo/contracts/cost.ts
+ *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs \
+ *     tools/repo/contracts/cost.ts
  */
 import { Simulation } from '@rsl/core/testing';
 import { parseArgs } from 'node:util';

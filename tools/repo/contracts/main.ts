@@ -1,9 +1,10 @@
 /**
- * npm run contracts: finds every contract, runs the tests that reach them, fails for one that says
- * nothing, and writes docs/contracts.md.
+ * `npm run check -- contracts`: fails if no test reaches a contract, or if docs/contracts.md is out
+ * of date.
  *
- *   --check            compares docs/contracts.md instead of writing it
- *   --reports FOLDER   takes what a run of the tests under RSL_CONTRACT_REPORTS=FOLDER left there
+ *   --write            updates docs/contracts.md instead of comparing it
+ *   --reports FOLDER   uses what both test tiers wrote under RSL_CONTRACT_REPORTS=FOLDER,
+ *                      instead of running the tests
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,11 +18,10 @@ import { heardTests, readReports, silentContracts, unknownSentences } from './he
 import { reportedMutants } from './mutants.ts';
 import { scan, shippedFiles } from './scan.ts';
 
-const projects = ['contracts', 'config-change', 'core', 'log-file', 'peering', 'transport-tcp'];
 const document = 'docs/contracts.md';
 
 const { values: options } = parseArgs({
-  options: { check: { type: 'boolean', default: false }, reports: { type: 'string' } },
+  options: { write: { type: 'boolean', default: false }, reports: { type: 'string' } },
 });
 
 const { contracts, faults: written } = scan(shippedFiles().map(source.parse));
@@ -36,28 +36,23 @@ const path = join(source.root, document);
 const there = existsSync(path) ? readFileSync(path, 'utf8') : '';
 const text = contractsDocument(contracts, { tests, mutants, before: namedIn(there) });
 
-if (options.check) faults.push(...differences(text));
-else writeFileSync(path, text);
+if (options.write) writeFileSync(path, text);
+else faults.push(...differences(text));
 for (const fault of faults) console.error(fault);
 console.log(`${contracts.length} contracts in ${tests.length} tests, ${faults.length} faults`);
 process.exitCode = faults.length === 0 && contracts.length > 0 ? 0 : 1;
 
-/** Runs the tests with somebody who listens. */
+/** Runs both test tiers and records which contracts they reach. */
 function heard(): readonly ContractReport[] {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-contracts-'));
-  const run = projects.flatMap((name) => ['--project', name]);
-  const { status } = spawnSync(
-    process.execPath,
-    ['node_modules/vitest/vitest.mjs', 'run', '--reporter=dot', ...run],
-    {
-      cwd: source.root,
-      stdio: 'inherit',
-      env: { ...process.env, RSL_CONTRACT_REPORTS: folder },
-    },
+  const env = { ...process.env, RSL_CONTRACT_REPORTS: folder };
+  const options = { cwd: source.root, stdio: 'inherit', env } as const;
+  const havePassed = [[], ['--integration']].every(
+    (tier) => spawnSync('npm', ['test', '--', ...tier], options).status === 0,
   );
   const reports = readReports(folder);
   rmSync(folder, { recursive: true });
-  if (status !== 0) {
+  if (!havePassed) {
     console.error('the tests failed, so nothing is known of the contracts');
     process.exit(1);
   }
@@ -69,6 +64,6 @@ function differences(wanted: string): readonly string[] {
   if (wanted === there) return [];
   const [lines, known] = [wanted.split('\n'), there.split('\n')];
   const at = lines.findIndex((line, i) => line !== known[i]);
-  const wrong = `${document} is not what \`npm run contracts\` writes`;
+  const wrong = `${document} is not what \`npm run check -- contracts --write\` writes`;
   return at === -1 ? [`${wrong}: it goes on`] : [`${wrong}; line ${at + 1} should be ${lines[at]}`];
 }

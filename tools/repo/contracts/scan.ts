@@ -40,7 +40,7 @@ export function shippedFiles(): readonly string[] {
 }
 
 export function scan(files: readonly ts.SourceFile[]): Scan {
-  const found = files.flatMap((file) => [...source.nodes(file)].map((node) => ({ file, node })));
+  const found = files.flatMap((file) => source.nodes(file).map((node) => ({ file, node })));
   const kinds = new Map(found.flatMap(({ node }) => checkedTable(node)));
   const results = found.flatMap(({ file, node }) => [
     ...inlineContract(file, node),

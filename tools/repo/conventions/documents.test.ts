@@ -1,12 +1,9 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import ts from 'typescript';
-import { type TestContext, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import * as source from './source-files.ts';
 
 const files = source.allFiles();
 const documents = files.filter((path) => path.endsWith('.md') && !path.startsWith('.changeset/'));
-const exists = (path: string): boolean => existsSync(join(source.root, path));
 
 test('every document has one title', () => {
   const wrong = documents.filter((path) => titlesOf(source.read(path)) !== 1);
@@ -18,16 +15,8 @@ function titlesOf(text: string): number {
   return outsideOfCode.match(/^# /gm)?.length ?? 0;
 }
 
-function skipUnless(paths: readonly string[], context: TestContext): void {
-  for (const path of paths.filter((each) => !exists(each))) {
-    console.warn(`skipped: ${path} does not exist yet`);
-    context.skip();
-  }
-}
-
-test('every error code is in docs/errors.md, and no other', (context) => {
+test('every error code is in docs/errors.md, and no other', () => {
   const [code, document] = ['packages/core/src/error-codes.ts', 'docs/errors.md'];
-  skipUnless([code, document], context);
   expect(codesIn(source.read(document))).toEqual(codesIn(source.read(code)));
 });
 
@@ -35,10 +24,10 @@ function codesIn(text: string): string[] {
   return [...new Set(text.match(/\bRSL_[A-Z_]+\b/g))].toSorted();
 }
 
-test('every invariant is in docs/invariants.md, by its name', (context) => {
+test('every invariant is in docs/invariants.md, by its name', () => {
   const [code, document] = ['packages/core/src/paxos/invariants.ts', 'docs/invariants.md'];
-  skipUnless([code, document], context);
-  const names = [...source.nodes(source.parse(code))]
+  const names = source
+    .nodes(source.parse(code))
     .filter((node) => ts.isPropertyAssignment(node) || ts.isMethodDeclaration(node))
     .flatMap(({ name }) => (ts.isStringLiteral(name) ? [name.text] : []));
   expect(names).not.toEqual([]);

@@ -1,11 +1,5 @@
-/** What `tidy` demands of the source. The lists of exceptions may only shrink. */
-export const limits = { lineCharactersMax: 100, functionLinesMax: 60, fileLinesMax: 400 };
-
-/** `file function` to its number of lines, which must be exact: then it can only go down. */
-export const longFunctions: Readonly<Record<string, number>> = {};
-
-/** File to its number of lines, which must be exact. */
-export const longFiles: Readonly<Record<string, number>> = {};
+/** The rules that source.test.ts enforces. Oxlint checks sizes and import cycles. */
+export const lineCharactersMax = 100;
 
 /** Which packages a package may import, from outside or from here. Tests may import more. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
@@ -29,6 +23,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],
   'packages/transport-tcp': ['@rsl/core', '@rsl/peering'],
   'apps/bench': [
+    '@rsl/addon',
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
@@ -36,8 +31,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/snapshot',
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
+    'birpc',
     'commander',
+    'get-port',
     'hdr-histogram-js',
+    'p-wait-for',
     'uplot',
   ],
   'apps/server': [

@@ -1,14 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import * as rules from './rules.ts';
 import * as source from './source-files.ts';
 
-// All of the source is read and parsed, on whatever machine.
-vi.setConfig({ testTimeout: 60_000 });
-
-const { lineCharactersMax, functionLinesMax, fileLinesMax } = rules.limits;
+const { lineCharactersMax } = rules;
 const files = source.allFiles();
 const scripts = files.filter((path) => /\.(ts|mts|mjs)$/.test(path));
 /** Their lines are as short as the others'; nothing else here can read them. */
@@ -24,23 +21,6 @@ test(`no line is longer than ${lineCharactersMax} characters`, () => {
       .flatMap((line, i) => (line.length > lineCharactersMax ? [`${path}:${i + 1}`] : [])),
   );
   expect(long).toEqual([]);
-});
-
-test(`no file has more than ${fileLinesMax} lines, but for a list that shrinks`, () => {
-  const lengths = scripts.map((path) => [path, source.read(path).split('\n').length - 1] as const);
-  const long = lengths.filter(([, lines]) => lines > fileLinesMax);
-  expect(Object.fromEntries(long)).toEqual(rules.longFiles);
-});
-
-test(`no function has more than ${functionLinesMax} lines, but for a list that shrinks`, () => {
-  // The functions that a test gives to its runner are stories, not functions.
-  const functions = scripts
-    .filter((path) => !source.isTest(path))
-    .flatMap((path) => source.functionsOf(path).map((each) => ({ ...each, path })));
-  const long = functions
-    .filter(({ lines }) => lines > functionLinesMax)
-    .map(({ path, name, lines }) => [`${path} ${name}`, lines] as const);
-  expect(Object.fromEntries(long)).toEqual(rules.longFunctions);
 });
 
 test('what decides is pure, and so is everything that it imports', () => {
@@ -67,7 +47,7 @@ function impurities(path: string): string[] {
     .filter((name) => source.resolved(path, name) === undefined)
     .filter((name) => !rules.pureImports.includes(name))
     .map((name) => `${path} imports ${name}`);
-  const named = [...source.nodes(file)].flatMap((node) => {
+  const named = source.nodes(file).flatMap((node) => {
     const impure = impurityOf(node, file);
     return impure === undefined ? [] : [`${path}:${source.lineOf(file, node)} names ${impure}`];
   });
@@ -116,18 +96,12 @@ test('relative imports name a file that exists, with its ending, in the same pac
   expect(wrong).toEqual([]);
 });
 
-test('no files import each other in a circle', () => {
-  const finished = new Set<string>();
-  const circles: string[] = [];
-  const visit = (path: string, above: readonly string[]): void => {
-    if (above.includes(path)) circles.push([...above.slice(above.indexOf(path)), path].join(' → '));
-    if (finished.has(path) || above.includes(path)) return;
-    for (const name of source.importsOf(path)) {
-      const to = source.resolved(path, name);
-      if (to !== undefined && scripts.includes(to)) visit(to, [...above, path]);
-    }
-    finished.add(path);
-  };
-  for (const path of scripts) visit(path, []);
-  expect(circles).toEqual([]);
+const tests = scripts.filter((path) => source.isTest(path) && !path.includes('/conventions/'));
+const testsWith = (pattern: RegExp): string[] =>
+  tests.filter((path) => pattern.test(source.read(path)));
+
+test('a test that lacks a prerequisite calls skip(reason), so that CI can require it', () => {
+  expect(
+    testsWith(/\.(skipIf|runIf)\((?!CONTRACTS\))|\bskip\(\)|\b(test|describe)\.(skip|todo)\b/),
+  ).toEqual([]);
 });

@@ -14,7 +14,6 @@ const { status } = spawnSync(
   [
     'node_modules/vitest/vitest.mjs',
     'run',
-    '--project=core',
     'packages/core/src/paxos',
     '--coverage.enabled',
     '--coverage.include=packages/core/src/paxos/*.ts',

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { type NativePackage, addonFlags, buildAddon, nativePackageIn } from '@rsl/addon/build';
 import { DeviceUnavailableError } from '@rsl/core';
 
-/** With RSL_NATIVE=required it is a failure, and no reason to skip, if this machine cannot. */
-const isRequired = process.env['RSL_NATIVE'] === 'required';
+/** In CI, an addon that cannot be built is a failure and not a reason to skip. */
+const isRequired = process.env['RSL_REQUIRE_ALL'] === '1';
 
 /** Here a warning is an error. Compilers of users may know warnings that ours does not. */
 const strict = ['-Werror'];

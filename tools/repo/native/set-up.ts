@@ -1,36 +1,32 @@
-/**
- * Before the first test of a package that needs C++: addons are built, so that tests never see an
- * older one. Where there is no compiler the reason is printed, and tests that need one are skipped.
- */
-import { execFileSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+/** Builds the native addons before their tests run, so that no test sees an outdated one. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { TestProject } from 'vitest/node';
-import { nativeFolders } from './folders.ts';
+import { root } from '../conventions/all-files.ts';
+import { nativePackages } from './needed-addons.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Why there is no addon on this machine; empty if there is one. */
-    whyNoAddon: string;
+    /** Maps a package's folder to the reason why its addon cannot be built, or to ''. */
+    whyNoAddon: Record<string, string>;
   }
 }
 
-export function setup(project: TestProject): void {
-  const reasons = nativeFolders(project.config.root).map(build);
-  const whyNoAddon = reasons.filter((reason) => reason !== '').join('; ');
-  if (whyNoAddon !== '') console.warn(`\n${whyNoAddon}; tests that need it are skipped\n`);
-  project.provide('whyNoAddon', whyNoAddon);
+export async function setup(project: TestProject): Promise<void> {
+  const reasons = nativePackages.map(async (folder) => [folder, await build(folder)] as const);
+  project.provide('whyNoAddon', Object.fromEntries(await Promise.all(reasons)));
 }
 
-/** In a process that runs sources: vitest loads this file as if the packages were built. */
-function build(folder: string): string {
-  const [loader, main] = ['../build/run-sources.mjs', 'main.ts'].map((file) =>
-    fileURLToPath(new URL(file, import.meta.url)),
-  );
-  const args = ['--conditions=@rsl/source', '--import', `${loader}`, `${main}`];
-  const stdio = ['ignore', 'pipe', 'inherit'] as const;
-  return execFileSync(process.execPath, args, {
-    cwd: folder,
-    encoding: 'utf8',
-    stdio: [...stdio],
-  }).trim();
+/** Uses a child process, because vitest resolves this file's imports to the built packages. */
+async function build(folder: string): Promise<string> {
+  const loader = join(root, 'tools/repo/build/run-sources.mjs');
+  const args = [
+    '--conditions=@rsl/source',
+    '--import',
+    loader,
+    join(import.meta.dirname, 'main.ts'),
+  ];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: join(root, folder) });
+  return stdout.trim();
 }

@@ -1,12 +1,11 @@
-/**
- * Skips what needs an addon where none could be built, with the reason: in a package with C++ the
- * tests in its folder `test`, in others those in `test/native`.
- */
+/** Skips the tests of a file, with the reason, if an addon that they need could not be built. */
+import { relative } from 'node:path';
 import { beforeEach, expect, inject } from 'vitest';
-import { isNative } from './folders.ts';
+import { root } from '../conventions/all-files.ts';
+import { addonsNeededBy } from './needed-addons.ts';
 
-const whyNoAddon = inject('whyNoAddon');
-const [, folder, below] = /^(.*?)\/test\/(.*)$/.exec(expect.getState().testPath ?? '') ?? [];
-const needsAddon = folder !== undefined && (isNative(folder) || below?.startsWith('native/'));
+const reason = addonsNeededBy(relative(root, expect.getState().testPath ?? ''))
+  .map((folder) => inject('whyNoAddon')[folder])
+  .find((each) => each !== '');
 
-if (whyNoAddon !== '' && needsAddon) beforeEach((context) => context.skip(whyNoAddon));
+if (reason !== undefined) beforeEach((context) => context.skip(reason));

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { List } from './list.ts';
 
 test('it is an array, and a copy stays what it was', () => {
@@ -23,13 +24,13 @@ test('it is an array, and a copy stays what it was', () => {
           if (name === 'push' || name === 'unshift') {
             list[name](String(next));
             array[name](String(next++));
-          } else if (array.length > 0) expect(list[name]()).toBe(array[name]());
+          } else if (array.length > 0) assert.equal(list[name](), array[name]());
         }
-        expect(list.length).toBe(array.length);
+        assert.equal(list.length, array.length);
       }
       copies.push([list, array]);
       for (const [copied, expected] of copies) {
-        expect([...copied].join()).toBe(expected.join());
+        assert.equal([...copied].join(), expected.join());
       }
     }),
     { seed: 5, numRuns: 60 },

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Reply } from '../../src/resp/reply.ts';
@@ -69,8 +70,8 @@ class Pair {
     const isOpen = length > bytesMax - numberBytesMax && length <= bytesMax;
     this.#tooLong ||= isOpen ? this.writer.overflowed : length > bytesMax;
     if (!this.#tooLong) this.#text += text;
-    expect(this.writer.overflowed).toBe(this.#tooLong);
-    if (!this.#tooLong) expect(this.writer.length).toBe(this.#text.length);
+    assert.equal(this.writer.overflowed, this.#tooLong);
+    if (!this.#tooLong) assert.equal(this.writer.length, this.#text.length);
     expect(this.writer.length).toBeLessThanOrEqual(bytesMax);
   }
 
@@ -78,11 +79,11 @@ class Pair {
   take(): void {
     if (this.#tooLong) {
       this.writer.clear();
-      expect(this.writer.overflowed).toBe(false);
+      assert.equal(this.writer.overflowed, false);
     } else {
       this.taken.push({ bytes: this.writer.take(), text: this.#text });
     }
-    expect(this.writer.length).toBe(0);
+    assert.equal(this.writer.length, 0);
     this.#text = '';
     this.#tooLong = false;
   }
@@ -110,7 +111,7 @@ test(
           pair.take();
           for (const { bytes, text } of pair.taken) {
             outcomes.whole += 1;
-            expect(bytes.toString('latin1')).toBe(text);
+            assert.equal(bytes.toString('latin1'), text);
           }
         }
       }),
@@ -155,8 +156,8 @@ test(
           for (const one of all) write(writer, one);
           const reader = new RespReader();
           reader.push(writer.take());
-          for (const one of all) expect(reader.next()).toEqual(one);
-          expect(reader.hasRest).toBe(false);
+          for (const one of all) assert.deepEqual(reader.next(), one);
+          assert.equal(reader.hasRest, false);
         },
       ),
       runs(612, 800),

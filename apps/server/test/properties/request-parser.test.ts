@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProtocolError } from '../../src/resp/protocol-error.ts';
@@ -99,11 +100,11 @@ test(
         const expected = parse(text, limits);
         const found = parsed(text, chunks);
         ends[expected.end] += 1;
-        expect(found.commands.slice(0, expected.commands.length)).toEqual(expected.commands);
+        assert.deepEqual(found.commands.slice(0, expected.commands.length), expected.commands);
         if (expected.end !== 'open to choice') {
-          expect(found).toEqual(expected);
+          assert.deepEqual(found, expected);
         }
-        expect(parsed(text, [])).toEqual(found);
+        assert.deepEqual(parsed(text, []), found);
       }),
       runs(601, 4_000),
     );
@@ -121,7 +122,7 @@ test(
     const digits = fc.string({ unit: fc.constantFrom('*', '$', '1', '\r', '\n', '-', '0') });
     fc.assert(
       fc.property(fc.oneof(bytes, digits), sizes, (text, chunks) => {
-        expect(parsed(text, [])).toEqual(parsed(text, chunks));
+        assert.deepEqual(parsed(text, []), parsed(text, chunks));
       }),
       runs(602, 1_500),
     );

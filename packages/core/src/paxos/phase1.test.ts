@@ -32,14 +32,20 @@ test('a promise to itself comes in one part, however much it tells (S3)', () => 
 test('what is told of many slots is judged in one go: a candidate must not stand still', () => {
   // A member with one slot that it cannot read tells of all that was decided behind it (S3).
   const many = 100_000;
-  const reported = Array.from({ length: many }, (_, i) => decided(i + 1, 'x'));
+  let reads = 0;
+  const reported = Array.from({ length: many }, (_, i) => ({
+    ...decided(i + 1, 'x'),
+    get slot() {
+      reads += 1;
+      if (reads > 50 * many) throw new Error('the work is not linear in the number of slots');
+      return i + 1;
+    },
+  }));
   const p = phase1();
   p.on1b(1, phase1b(of, { reported }));
   p.on1b(2, phase1b(of, { reported: [lost(many + 1, b(1))] }));
-  const fromMs = performance.now();
   // Not all of it: to print so many values takes a minute.
   expect(p.adoption(0)?.base).toBeUndefined();
-  expect(performance.now() - fromMs).toBeLessThan(5_000);
 });
 
 test('whoever is no voter makes no quorum', () => {

@@ -34,6 +34,7 @@ export {
 export type { SnapshotCounts } from './shelf-watch.ts';
 export type { SimulationReport } from './sim-report.ts';
 export * from './sim-world.ts';
+export { SimulatedClock } from './simulated-clock.ts';
 export type { SimulationOptions } from './simulation-options.ts';
 export type { Clocks } from './sim-draws.ts';
 export { Simulation } from './simulator.ts';

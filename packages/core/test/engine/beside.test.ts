@@ -2,7 +2,8 @@ import type { Port, Replica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog, startReplicaBeside } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, until } from '../cluster.ts';
+import { until } from '../real-time.ts';
+import { bytesOf } from '../cluster.ts';
 import { lonelyTransport } from './lonely-ports.ts';
 
 let replica: Replica | undefined;

@@ -26,4 +26,4 @@ test('two threads that write and read as fast as they can lose and change nothin
   }
   await once(worker, 'exit');
   expect(reader.read(check)).toBe(false);
-}, 60_000);
+});

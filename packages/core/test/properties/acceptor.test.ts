@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Acceptor } from '../../src/paxos/acceptor.ts';
@@ -106,8 +107,8 @@ class Pair {
       model.firstSlot = Math.max(model.firstSlot, before);
     }
     if (action.kind === 'restart') this.#restart(action.back);
-    expect(this.#acceptor.promised).toEqual(model.promised);
-    expect(this.#acceptor.firstSlot).toBe(model.firstSlot);
+    assert.deepEqual(this.#acceptor.promised, model.promised);
+    assert.equal(this.#acceptor.firstSlot, model.firstSlot);
   }
 
   #on1a(of: Ballot, fromSlot: Slot): void {
@@ -115,29 +116,32 @@ class Pair {
     const given = this.#acceptor.on1a(of.proposer, fixture.phase1a(of, fromSlot), this.#out);
     const effects = this.#out.take();
     const order = of.round - promised.round || of.proposer - promised.proposer;
-    expect(given).toBe(order >= 0);
+    assert.equal(given, order >= 0);
     if (order < 0) {
       const nack = { kind: 'nack', ballot: of, promised };
-      expect(effects).toEqual([{ kind: 'send', to: of.proposer, message: nack }]);
+      assert.deepEqual(effects, [{ kind: 'send', to: of.proposer, message: nack }]);
       return;
     }
-    expect(fixture.recordsOf(effects)).toEqual(order > 0 ? [{ kind: 'promise', ballot: of }] : []);
+    assert.deepEqual(
+      fixture.recordsOf(effects),
+      order > 0 ? [{ kind: 'promise', ballot: of }] : [],
+    );
     this.model.records.push(...fixture.recordsOf(effects));
     this.#expect1b(effects, of, fromSlot);
-    expect(fixture.sentOf(effects)).toEqual([]);
+    assert.deepEqual(fixture.sentOf(effects), []);
   }
 
   #expect1b(effects: readonly Effect[], of: Ballot, fromSlot: Slot): void {
     const { released, firstSlot } = this.model;
     const [told, ...more] = fixture.only(fixture.heldOf(effects, of.proposer), '1b');
     if (told === undefined) throw new Error('a promise without a 1b');
-    expect(more).toEqual([]);
+    assert.deepEqual(more, []);
     expect(told).toMatchObject({ ballot: of, fromSlot, firstSlot, decidedThrough: released });
     const known = this.model.reported(fromSlot);
-    expect(told.reported).toEqual(known.slice(0, told.reported.length));
-    expect(told.nextSlot).toBe(known[told.reported.length]?.slot);
+    assert.deepEqual(told.reported, known.slice(0, told.reported.length));
+    assert.equal(told.nextSlot, known[told.reported.length]?.slot);
     // As much as fits, and at least one slot.
-    expect(bytesOf(told.reported) <= partBytesMax || told.reported.length === 1).toBe(true);
+    assert.equal(bytesOf(told.reported) <= partBytesMax || told.reported.length === 1, true);
     if (told.nextSlot === undefined) return;
     expect(bytesOf(known.slice(0, told.reported.length + 1))).toBeGreaterThan(partBytesMax);
   }
@@ -152,18 +156,18 @@ class Pair {
     if (answer === 'vote and 2b') {
       const { value } = message;
       const record = { kind: 'vote', slot, vote: { ballot: of, value } } as const;
-      expect(fixture.recordsOf(effects)).toEqual([record]);
+      assert.deepEqual(fixture.recordsOf(effects), [record]);
       this.model.records.push(record);
     } else {
-      expect(fixture.recordsOf(effects)).toEqual([]);
+      assert.deepEqual(fixture.recordsOf(effects), []);
     }
-    expect(answerOf(effects)).toBe(answer === 'vote and 2b' ? '2b' : answer);
+    assert.equal(answerOf(effects), answer === 'vote and 2b' ? '2b' : answer);
     if (answer.endsWith('2b')) this.#expect2b(effects, of);
   }
 
   #expect2b(effects: readonly Effect[], of: Ballot): void {
     const through = this.model.watermark(of, baseOf(of));
-    expect(fixture.heldOf(effects)).toEqual([fixture.phase2b(of, through)]);
+    assert.deepEqual(fixture.heldOf(effects), [fixture.phase2b(of, through)]);
     expect(fixture.heldOf(effects, of.proposer)).toHaveLength(1);
   }
 
@@ -173,9 +177,9 @@ class Pair {
     const asked = fixture.phase1a(of, this.model.released + 1);
     this.#acceptor.stand(asked, [1, 3], this.#out);
     const effects = this.#out.take();
-    expect(fixture.recordsOf(effects)).toEqual([{ kind: 'promise', ballot: of }]);
+    assert.deepEqual(fixture.recordsOf(effects), [{ kind: 'promise', ballot: of }]);
     this.model.records.push(...fixture.recordsOf(effects));
-    for (const id of [1, 3]) expect(fixture.heldOf(effects, id)).toEqual([asked]);
+    for (const id of [1, 3]) assert.deepEqual(fixture.heldOf(effects, id), [asked]);
     const reported = this.model.reported(asked.fromSlot);
     expect(fixture.only(fixture.heldOf(effects, self), '1b')).toMatchObject([
       { ballot: of, fromSlot: asked.fromSlot, nextSlot: undefined, reported },

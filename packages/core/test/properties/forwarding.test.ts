@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSegment } from '../../src/codec/segment.ts';
@@ -54,7 +55,7 @@ class Stage {
   #nowMs = 0;
   proposed = 0;
   readonly #forwarder = new Forwarder(limits, this.proposals, (to, message) => {
-    expect(to).toBe(leader);
+    assert.equal(to, leader);
     this.#frames.push(message as Forward);
   });
 
@@ -66,7 +67,7 @@ class Stage {
     if (action.kind === 'propose') {
       const commands = Array.from({ length: action.commands }, () => new Uint8Array(8));
       const sink = { result() {}, error() {} };
-      expect(this.proposals.add(commands, sink, Infinity)).toBe(this.proposed + 1);
+      assert.equal(this.proposals.add(commands, sink, Infinity), this.proposed + 1);
       this.proposed += action.commands;
     }
     if (action.kind === 'pump') this.pump(action.ms);
@@ -82,7 +83,7 @@ class Stage {
     if (action.kind === 'elect') {
       this.#round += 1;
       this.intake.begin(ballot(this.#round, leader));
-      expect(this.intake.isEmpty).toBe(true);
+      assert.equal(this.intake.isEmpty, true);
     }
     expect(this.intake.bytes).toBeLessThanOrEqual(limits.forwardedBytesMax);
   }
@@ -94,7 +95,7 @@ class Stage {
 
   acknowledge(): void {
     this.intake.acknowledge((to, message) => {
-      expect(to).toBe(self);
+      assert.equal(to, self);
       this.#frames.push(message as ForwardAck);
     });
   }
@@ -105,9 +106,9 @@ class Stage {
     this.taken.set(of, sequences);
     const segments = this.intake.take(commandsMax, 1e6).map((bytes) => checkSegment(bytes));
     const total = segments.reduce((sum, s) => sum + s.count, 0);
-    expect(total <= commandsMax || segments.length === 1).toBe(true);
+    assert.equal(total <= commandsMax || segments.length === 1, true);
     for (const { origin, firstSequence, count: n, ...header } of segments) {
-      expect([origin, header.epoch]).toEqual([self, epoch]);
+      assert.deepEqual([origin, header.epoch], [self, epoch]);
       for (let i = 0; i < n; i += 1) sequences.push(firstSequence + i);
     }
   }
@@ -138,14 +139,20 @@ test(
         stage.settle();
         const handed = [...stage.taken.values()].flat();
         // No ballot was executed, so nothing may be sent a second time: each at most once at all.
-        expect(new Set(handed).size).toBe(handed.length);
+        assert.equal(new Set(handed).size, handed.length);
         for (const sequences of stage.taken.values()) {
-          expect(sequences).toEqual(sequences.toSorted((a, b) => a - b));
+          assert.deepEqual(
+            sequences,
+            sequences.toSorted((a, b) => a - b),
+          );
         }
         // What has not left for an earlier ballot is there in the end.
-        expect(stage.proposals.queuedCount).toBe(0);
+        assert.equal(stage.proposals.queuedCount, 0);
         if (stage.taken.size === 1 && !all.some((a) => a.kind === 'elect')) {
-          expect(handed).toEqual(Array.from({ length: stage.proposed }, (_, i) => i + 1));
+          assert.deepEqual(
+            handed,
+            Array.from({ length: stage.proposed }, (_, i) => i + 1),
+          );
         }
       }),
       runs(701, 400),

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CatchUp } from '../../src/paxos/catch-up.ts';
@@ -39,11 +40,11 @@ test(
             next += 1;
             while (kept.length > 1 && bytesOf() > bytesMax) kept.shift();
           }
-          expect(cache.bytes).toBe(bytesOf());
-          expect(cache.firstSlot).toBe(kept[0]?.slot ?? next);
+          assert.equal(cache.bytes, bytesOf());
+          assert.equal(cache.firstSlot, kept[0]?.slot ?? next);
           for (let slot = Math.max(1, next - 40); slot < next + 2; slot += 1) {
             const own = kept.find((k) => k.slot === slot);
-            expect(cache.at(slot)).toEqual(own && batch(own.text));
+            assert.deepEqual(cache.at(slot), own && batch(own.text));
           }
         }
       }),
@@ -76,7 +77,7 @@ test(
           const slot = executor.releasedThrough;
           const isDue =
             slot > written && (slot - written >= slotsInFlightMax || nowMs - atMs >= 500);
-          expect(recordsOf(out.take())).toEqual(isDue ? [{ kind: 'decided-through', slot }] : []);
+          assert.deepEqual(recordsOf(out.take()), isDue ? [{ kind: 'decided-through', slot }] : []);
           if (isDue) [written, atMs] = [slot, nowMs];
         }
       }),
@@ -126,7 +127,7 @@ test(
           const fits = asked?.of === reply.from && asked.need === need && reply.off === 0;
           const texts = Array.from({ length: reply.values }, () => 'x');
           const answers = catchUp.onReply(reply.from, learnReply(need + reply.off, texts));
-          expect(answers).toBe(fits && reply.values > 0);
+          assert.equal(answers, fits && reply.values > 0);
           if (fits) asked = undefined;
           if (answers) {
             need += reply.values;
@@ -155,7 +156,7 @@ test(
       fc.property(ids, id, id, (all, asked, store) => {
         const members = all.map((each) => member(each));
         const found = memberOf(group(0, { members }), asked, member(store).store);
-        expect(found).toEqual(asked === store && all.includes(asked) ? member(asked) : undefined);
+        assert.deepEqual(found, asked === store && all.includes(asked) ? member(asked) : undefined);
       }),
       runs(164, 300),
     );

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../../src/paxos/ballot.ts';
 import { Executor } from '../../src/paxos/executor.ts';
 import { Learner } from '../../src/paxos/learner.ts';
@@ -79,10 +80,16 @@ test(
           model.release();
           const released = out.take().flatMap((e) => (e.kind === 'execute' ? [e] : []));
           const before = model.released.length - released.length;
-          expect(released.map((e) => e.slot)).toEqual(model.released.slice(before));
-          for (const { slot: at, value } of released) expect(value).toEqual(decidedIn(at));
-          expect(learner.releasedThrough).toBe(model.released.length);
-          expect(executor.stoppedAt).toBe(model.released.includes(stopSlot) ? stopSlot : undefined);
+          assert.deepEqual(
+            released.map((e) => e.slot),
+            model.released.slice(before),
+          );
+          for (const { slot: at, value } of released) assert.deepEqual(value, decidedIn(at));
+          assert.equal(learner.releasedThrough, model.released.length);
+          assert.equal(
+            executor.stoppedAt,
+            model.released.includes(stopSlot) ? stopSlot : undefined,
+          );
           expectKnowledge(learner, model);
         }
       }),
@@ -121,12 +128,12 @@ function take(action: Action, learner: Learner, model: Model): void {
 
 function expectKnowledge(learner: Learner, model: Model): void {
   const isVoid = (at: Slot): boolean => model.released.includes(stopSlot) && at > stopSlot;
-  expect(learner.knownThrough).toBe(model.known);
+  assert.equal(learner.knownThrough, model.known);
   for (let at = 1; at <= slots; at += 1) {
     if (isVoid(at)) continue;
     const isReleased = at <= model.released.length;
-    expect(learner.isDecided(at), `slot ${at}`).toBe(isReleased || model.learned.has(at));
-    if (learner.isDecided(at)) expect(learner.valueOf(at)).toEqual(decidedIn(at));
-    expect(learner.unreleased.has(at)).toBe(!isReleased && model.learned.has(at));
+    assert.equal(learner.isDecided(at), isReleased || model.learned.has(at), `slot ${at}`);
+    if (learner.isDecided(at)) assert.deepEqual(learner.valueOf(at), decidedIn(at));
+    assert.equal(learner.unreleased.has(at), !isReleased && model.learned.has(at));
   }
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Ballot, compareBallots } from '../../src/paxos/ballot.ts';
@@ -135,12 +136,12 @@ test(
           const member = heard[arrival.from - 1] as Member;
           const message = member.say(arrival);
           const isNew = member.hear(message);
-          expect(phase1.on1b(arrival.from, message)).toBe(isNew);
-          expect(phase1.nextSlotOf(arrival.from)).toBe(member.next);
+          assert.equal(phase1.on1b(arrival.from, message), isNew);
+          assert.equal(phase1.nextSlotOf(arrival.from), member.next);
           if (isNew) floor = Math.max(floor, message.firstSlot, message.decidedThrough + 1);
           const whole = heard.filter(({ next }) => next === undefined).map(({ told }) => told);
           const expected = allowed(whole, Math.max(floor, released + 1));
-          expect(phase1.adoption(released)).toEqual(expected);
+          assert.deepEqual(phase1.adoption(released), expected);
           adopted.all += 1;
           if ((expected?.values.length ?? 0) > 0) adopted.some += 1;
         }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ManyResults } from '../../src/api.ts';
@@ -134,7 +135,7 @@ class Pair {
       expect(adding).toThrowError(expect.objectContaining({ code }) as Error);
       return;
     }
-    expect(adding()).toBe(first);
+    assert.equal(adding(), first);
     for (const [i, n] of bytes.entries()) {
       const open = { state: 'queued', round: 0, outcome: undefined, told: undefined } as const;
       this.#commands.push({ ...open, sequence: first + i, bytes: n, deadlineMs });
@@ -143,7 +144,7 @@ class Pair {
 
   #hear(sequence: number, told: string): void {
     const command = this.#commands[sequence - 1] as Command;
-    expect(command.told, `${sequence} hears once`).toBeUndefined();
+    assert.equal(command.told, undefined, `${sequence} hears once`);
     command.told = told;
   }
 
@@ -153,7 +154,7 @@ class Pair {
     const segment = this.#proposals.takeSegment(ballot(this.#highest, 1), most, bytesMax);
     const queued = this.#commands.filter((c) => c.state === 'queued');
     if (segment === undefined) {
-      expect(queued).toEqual([]);
+      assert.deepEqual(queued, []);
       return;
     }
     const header = checkSegment(segment);
@@ -163,7 +164,7 @@ class Pair {
     if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(bytesMax + 64);
     for (let i = 0; i < header.count; i += 1) {
       const command = this.#commands[header.firstSequence - 1 + i] as Command;
-      expect(command.state, `${command.sequence}`).toBe('queued');
+      assert.equal(command.state, 'queued', `${command.sequence}`);
       command.state = 'sent';
       command.round = this.#highest;
     }
@@ -174,7 +175,7 @@ class Pair {
     const sent = this.#commands.filter((c) => c.round > 0);
     const command = sent[at % Math.max(1, sent.length)];
     if (command === undefined || command.state === 'queued') return;
-    expect(this.#proposals.wants(command.sequence)).toBe(command.state !== 'done');
+    assert.equal(this.#proposals.wants(command.sequence), command.state !== 'done');
     this.#proposals.resolve(command.sequence, new Uint8Array(0));
     this.#end(command, 'result');
   }
@@ -187,11 +188,14 @@ class Pair {
 
   #compare(): void {
     const wrong = this.#commands.find((c) => c.told !== c.outcome);
-    expect(wrong, 'every caller hears the outcome').toBeUndefined();
+    assert.equal(wrong, undefined, 'every caller hears the outcome');
     const open = this.#commands.filter((c) => c.state !== 'done');
-    expect(this.#proposals.pendingCount).toBe(open.length);
-    expect(this.#proposals.queuedCount).toBe(open.filter((c) => c.state === 'queued').length);
-    expect(this.#proposals.pendingBytes).toBe(open.reduce((sum, c) => sum + c.bytes, 0));
+    assert.equal(this.#proposals.pendingCount, open.length);
+    assert.equal(this.#proposals.queuedCount, open.filter((c) => c.state === 'queued').length);
+    assert.equal(
+      this.#proposals.pendingBytes,
+      open.reduce((sum, c) => sum + c.bytes, 0),
+    );
   }
 }
 

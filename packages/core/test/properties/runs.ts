@@ -4,4 +4,4 @@ const times = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 export const runs = (seed: number, count: number) => ({ seed, numRuns: count * times });
 
 /** For a test that runs a property: more runs may take longer. */
-export const patienceMs = 60_000 * times;
+export const patienceMs = 120_000 * times;

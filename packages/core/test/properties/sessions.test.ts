@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import type { Session } from '../../src/sessions/session.ts';
@@ -88,7 +89,7 @@ class Pair {
     if (action.kind === 'close') {
       const id = this.#named(action.which);
       if (id === undefined) return;
-      expect(this.#sessions.close(nameOf(id))).toBe(this.#model.close(id));
+      assert.equal(this.#sessions.close(nameOf(id)), this.#model.close(id));
     }
     if (action.kind === 'time') this.#time(action.ms);
     if (action.kind === 'save') this.#save();
@@ -99,7 +100,7 @@ class Pair {
     const name = { slot: 1 + this.#names.length, offset: ttlMs % 3 };
     const isOpen = this.#model.add(name.slot, name.offset, ttlMs);
     const session = this.#sessions.open(name, ttlMs);
-    expect(session !== undefined).toBe(isOpen);
+    assert.equal(session !== undefined, isOpen);
     if (isOpen) this.#names.push(`${name.slot}.${name.offset}`);
     else met.tooMany += 1;
   }
@@ -114,7 +115,7 @@ class Pair {
     const id = this.#named(at);
     if (id === undefined) return;
     const session = this.#sessions.use(nameOf(id));
-    expect(session !== undefined).toBe(this.#model.use(id));
+    assert.equal(session !== undefined, this.#model.use(id));
     if (session === undefined) return;
     const through = this.#model.at(id).acknowledged + more;
     this.#sessions.acknowledge(session, through);
@@ -160,7 +161,7 @@ class Pair {
   #save(): void {
     const bytes = encodeSessions(this.#sessions);
     this.#sessions = decodeSessions(bytes);
-    expect(Buffer.from(encodeSessions(this.#sessions)).equals(bytes)).toBe(true);
+    assert.equal(Buffer.from(encodeSessions(this.#sessions)).equals(bytes), true);
   }
 
   #compare(): void {
@@ -202,7 +203,7 @@ const idsOf = (sessions: Iterable<Session>): string => [...sessions].map(({ id }
 
 /** One `expect` for each of so many would take most of the time. */
 function same(found: unknown, wanted: unknown, what: string): void {
-  if (found !== wanted) expect(found, what).toEqual(wanted);
+  if (found !== wanted) assert.deepEqual(found, wanted, what);
 }
 
 const nameOf = (id: string): SessionName => sessionNameOf(id) as SessionName;

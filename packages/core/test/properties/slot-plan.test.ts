@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { sealBatch } from '../../src/codec/batch.ts';
@@ -175,16 +176,17 @@ class History {
   #compare(said: readonly (string | undefined)[]): void {
     met.told += said.length;
     met.repeated += said.filter((s) => s === 'RSL_RESULT_GONE').length;
-    expect(this.#told, 'what the callers hear').toEqual(said);
-    expect(this.here.machine.executed).toEqual(this.model.executed);
-    expect(this.here.machine.ended).toEqual(this.model.ended);
-    expect(this.there.machine).toEqual(this.here.machine);
-    expect(hex(this.there)).toBe(hex(this.here));
-    expect([...this.here.execution.sessions.all()].map(({ id }) => id)).toEqual([
-      ...this.model.sessions.open.keys(),
-    ]);
-    expect(this.here.execution.timeMs).toBe(this.model.timeMs);
-    expect(this.here.execution.sessions.bytes).toBe(this.model.sessions.bytes);
+    assert.deepEqual(this.#told, said, 'what the callers hear');
+    assert.deepEqual(this.here.machine.executed, this.model.executed);
+    assert.deepEqual(this.here.machine.ended, this.model.ended);
+    assert.deepEqual(this.there.machine, this.here.machine);
+    assert.equal(hex(this.there), hex(this.here));
+    assert.deepEqual(
+      [...this.here.execution.sessions.all()].map(({ id }) => id),
+      [...this.model.sessions.open.keys()],
+    );
+    assert.equal(this.here.execution.timeMs, this.model.timeMs);
+    assert.equal(this.here.execution.sessions.bytes, this.model.sessions.bytes);
   }
 
   #piece(each: Part): Piece {
@@ -230,7 +232,7 @@ class History {
     const from = told.length;
     for (let i = 0; i < commands.length; i += 1) told.push(undefined);
     const tell = (i: number, text: string): void => {
-      expect(told[from + i], 'each caller hears once').toBeUndefined();
+      assert.equal(told[from + i], undefined, 'each caller hears once');
       told[from + i] = text;
     };
     const isOpen = piece.kind === 'words' && piece.words[0]?.kind === 'open';
@@ -286,9 +288,9 @@ test(
         const { executed, under } = history.here.machine;
         const underSessions = executed.filter((_, i) => under[i] !== undefined);
         const sequences = underSessions.map((text) => text.split('/')[0]);
-        expect(new Set(sequences).size, 'at most once').toBe(sequences.length);
+        assert.equal(new Set(sequences).size, sequences.length, 'at most once');
         for (const [i, text] of executed.entries()) {
-          expect(under[i]).toBe(text.startsWith('plain') ? undefined : text.split(':')[0]);
+          assert.equal(under[i], text.startsWith('plain') ? undefined : text.split(':')[0]);
         }
         met.ended += history.here.machine.ended.length;
       }),
@@ -309,8 +311,8 @@ test(
         const history = new History();
         for (const each of all) history.run(each);
         const again = replayed(history.values);
-        expect(again.machine).toEqual(history.here.machine);
-        expect(hex(again)).toBe(hex(history.here));
+        assert.deepEqual(again.machine, history.here.machine);
+        assert.equal(hex(again), hex(history.here));
       }),
       runs(922, 120),
     );
@@ -330,12 +332,15 @@ test(
         const before = replayed(values.slice(0, reflected)).machine;
         const again = replayed(values, Math.min(reflected, values.length));
         for (const slot of again.machine.slots) expect(slot).toBeGreaterThan(reflected);
-        expect(again.machine.executed).toEqual(here.machine.executed.slice(before.executed.length));
-        expect(again.machine.ended).toEqual(here.machine.ended.slice(before.ended.length));
+        assert.deepEqual(
+          again.machine.executed,
+          here.machine.executed.slice(before.executed.length),
+        );
+        assert.deepEqual(again.machine.ended, here.machine.ended.slice(before.ended.length));
         for (const one of again.execution.sessions.all()) {
           for (const [sequence, result] of one.executed()) {
             const standing = result === undefined ? 'gone' : 'executed';
-            expect(one.standingOf(sequence), `${one.id} ${sequence}`).toBe(standing);
+            assert.equal(one.standingOf(sequence), standing, `${one.id} ${sequence}`);
           }
         }
         const standings = ({ execution }: Stage) =>
@@ -345,7 +350,7 @@ test(
             s.acknowledged,
             [...s.executed()].map(([sequence]) => sequence),
           ]);
-        expect(standings(again)).toEqual(standings(here));
+        assert.deepEqual(standings(again), standings(here));
       }),
       runs(923, 250),
     );
@@ -374,9 +379,9 @@ test(
         const history = new History();
         for (const each of all) history.run(each);
         const { here, model, values } = history;
-        expect(await streamed(here)).toEqual(model.executed);
+        assert.deepEqual(await streamed(here), model.executed);
         const again = replayed(values, Math.min(reflected, values.length));
-        expect(await streamed(again)).toEqual(model.executed);
+        assert.deepEqual(await streamed(again), model.executed);
       }),
       runs(924, 120),
     );

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Election } from '../../src/paxos/election.ts';
@@ -72,12 +73,12 @@ test(
           }
           const bounds = waits[what];
           if (bounds !== undefined) {
-            expect(election.isDue(nowMs + bounds[0] - 1), what).toBe(false);
-            expect(election.isDue(nowMs + bounds[1]), what).toBe(true);
+            assert.equal(election.isDue(nowMs + bounds[0] - 1), false, what);
+            assert.equal(election.isDue(nowMs + bounds[1]), true, what);
           }
-          expect(election.wouldGrant(nowMs)).toBe(nowMs - heardAtMs >= 300);
+          assert.equal(election.wouldGrant(nowMs), nowMs - heardAtMs >= 300);
           const voters = [...grants].filter((id) => id <= 5).length;
-          if (what === 'ask' || what === 'granted') expect(election.isGranted()).toBe(voters >= 3);
+          if (what === 'ask' || what === 'granted') assert.equal(election.isGranted(), voters >= 3);
         }
       }),
       runs(151, 500),
@@ -133,14 +134,14 @@ test(
           if (step.kind === 'look') {
             const isOwed = progress.next > through + 1;
             const resends = progress.shouldResend(nowMs);
-            if (nowMs - changedAtMs < resendMsMin || !isOwed) expect(resends).toBe(false);
-            if (isOwed && nowMs - changedAtMs >= resendMsMax) expect(resends).toBe(true);
+            if (nowMs - changedAtMs < resendMsMin || !isOwed) assert.equal(resends, false);
+            if (isOwed && nowMs - changedAtMs >= resendMsMax) assert.equal(resends, true);
             if (resends) {
-              expect(progress.next, 'from the first that is missing').toBe(through + 1);
+              assert.equal(progress.next, through + 1, 'from the first that is missing');
               changedAtMs = nowMs;
             }
           }
-          expect(progress.through).toBe(through);
+          assert.equal(progress.through, through);
           expect(progress.next).toBeGreaterThan(through);
         }
       }),

@@ -12,7 +12,7 @@ const scriptsIn = (folder: URL): readonly (readonly [string, string])[] =>
 const lesson = (script: string): string => /^# (.+)/.exec(script)?.[1] ?? '';
 
 for (const [name, script] of scriptsIn(here)) {
-  test(`${name}: ${lesson(script)}`, { timeout: 60_000 }, () => play(script));
+  test(`${name}: ${lesson(script)}`, () => play(script));
 }
 
 test('every script says in its first line what it teaches', () => {

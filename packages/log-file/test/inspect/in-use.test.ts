@@ -122,5 +122,5 @@ describe('a log that is in use', () => {
     }
     expect(seen).toEqual(seen.toSorted((a, b) => a - b));
     expect(seen.length).toBeGreaterThan(10);
-  }, 60_000);
+  });
 });

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { inspectLog } from '../../src/inspect/index.ts';
-import { readOnly } from '../mounts.ts';
+import { cannotMount, readOnly } from '../mounts.ts';
 import { append, decided, KiB, openAndRecover, range, temporaryDirectory, vote } from '../stage.ts';
 import { change, closedLog, look, segment } from './stage.ts';
 
@@ -129,7 +129,7 @@ describe('a log that is sound', () => {
     fs.chmodSync(directory, 0o500);
     expect((await look(directory)).report).toEqual(wanted);
     const at = readOnly(directory);
-    if (at === undefined) return context.skip('nothing can be mounted here');
+    if (at === undefined) return context.skip(cannotMount);
     const { report } = await look(at);
     expect(report.stores).toEqual(wanted.stores);
     expect(report.damage).toEqual([]);

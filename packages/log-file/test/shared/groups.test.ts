@@ -309,4 +309,4 @@ test('a shared log of a thread serves many groups at once', async () => {
   const { log, records } = await recoverGroup(sharedFileLog(directory), 'group 7');
   expect(shapesOf(records)).toEqual(shapesOf(range(1, 50).map((slot) => vote(slot))));
   await log.close();
-}, 30_000);
+});

@@ -37,4 +37,4 @@ test('replicas of many groups share a log, and find their own states in it again
     }
     await Promise.all(replicas.map((replica) => replica.close()));
   }
-}, 30_000);
+});

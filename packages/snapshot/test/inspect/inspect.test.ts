@@ -5,7 +5,6 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { systemFiles } from '../../src/files.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';
 import { aboutOf, bytesOf, metaFor } from '../content.ts';
-import { until } from '../group.ts';
 import { openOn, temporaryDirectory } from '../stage.ts';
 
 const options = { chunkBytes: 512 };
@@ -103,7 +102,7 @@ describe('what is sound', () => {
     await writer.write(bytesOf(3_000));
     // Four whole chunks are written together, while the writer takes more.
     const draft = path.join(directory, 'draft-1');
-    await until('they are there', () => fs.statSync(draft).size === 4_096 + 4 * 520);
+    await expect.poll(() => fs.statSync(draft).size).toBe(4_096 + 4 * 520);
     const report = await inspectSnapshots(untouched(directory), { verify: true });
     expect(report).toMatchObject({ drafts: [{}], damage: [] });
     expect(report.snapshots).toHaveLength(2);
@@ -147,7 +146,7 @@ describe('damage', () => {
       expect(fingerprint(directory)).toEqual(looked.pop()?.before);
       fs.writeFileSync(file, before);
     }
-  }, 60_000);
+  });
 
   test('is a file that is cut off, of another group or under another name', async () => {
     const directory = await someSnapshots();

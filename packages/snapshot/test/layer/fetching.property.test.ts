@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SnapshotMeta } from '@rsl/core/protocol';
@@ -80,7 +81,7 @@ class Watch {
     // (d) While it installs the protocol hears nothing, and then of the install first.
     const heard = this.#standing.get(layer);
     if (heard !== undefined && heard < inner.inputs.length) {
-      expect(inner.inputs[heard]?.kind).toBe('snapshot-installed');
+      assert.equal(inner.inputs[heard]?.kind, 'snapshot-installed');
       this.#standing.delete(layer);
     }
     if (layer.fetching === 'installing') this.#standing.set(layer, inner.inputs.length);
@@ -201,10 +202,10 @@ test(
 
       // (a) What was committed has the bytes of its digest, and none was refused.
       for (const { bytes, meta } of far.keeper.committed) {
-        expect(bytes).toEqual(wholeOf(meta.slot, size, world.membership).bytes);
+        assert.deepEqual(bytes, wholeOf(meta.slot, size, world.membership).bytes);
       }
       const commits = far.keeper.orders.filter(({ kind }) => kind === 'commit');
-      expect(far.keeper.committed.length).toBe(commits.length);
+      assert.equal(far.keeper.committed.length, commits.length);
     });
     fc.assert(property, runs(20261, 60));
   },

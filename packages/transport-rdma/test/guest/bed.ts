@@ -4,8 +4,8 @@ import { promisify } from 'node:util';
 import type { Device } from './device.ts';
 
 const messages = 20;
-const triesMax = 50;
-const timeout = 60_000;
+/** Only detects a hang. */
+const timeout = 300_000;
 const run = promisify(execFile);
 
 /** Programs of others talk over the device: if they cannot, no failure of ours means anything. */
@@ -28,12 +28,13 @@ async function talk(
 
 /** Nothing says when a server listens, so its client tries until it is let in. */
 async function enter(program: string, clientArguments: readonly string[]): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
+  const giveUpMs = performance.now() + timeout;
+  for (;;) {
     try {
       await run(program, clientArguments, { timeout });
       return;
     } catch (error) {
-      if (tries === triesMax) throw error;
+      if (performance.now() > giveUpMs) throw error;
       await delay(100);
     }
   }

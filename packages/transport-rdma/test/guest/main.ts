@@ -1,4 +1,4 @@
-// In a machine with an RDMA device (`npm run rdma-guest`): parts that each show one thing, all of
+// In a machine with an RDMA device (`npm run e2e -- rdma`): parts that each show one thing, all of
 // them or those that are named. A line for each says `passed` or `FAILED`, and what was seen.
 import type { RdmaOptions } from '../../src/index.ts';
 import { playBed } from './bed.ts';

@@ -5,7 +5,7 @@ import { defineConfig } from 'tsup';
 export default defineConfig({
   entry: {
     guest: 'test/guest/main.ts',
-    servers: '../../tools/rdma-guest/servers.ts',
+    servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
     // Where the log looks for it.
     'writer-thread': '../log-file/src/writer-thread.ts',

@@ -1,0 +1,107 @@
+/** A clock for tests that skips ahead whenever nothing is left to do, so that no test waits. */
+import type { Clock } from '../ports/clock.ts';
+import { EventQueue } from './event-queue.ts';
+
+const epochMs = 1_700_000_000_000;
+/** Each callback takes a little time, so that timers still fire while replicas are busy. */
+const callbackMs = 0.01;
+
+/**
+ * Simulated time for ordinary async tests. Give one instance to every replica and client of a test.
+ * Callbacks from `soon` run on the real event loop. When none is pending, the clock jumps to its
+ * next timer, so an election timeout costs no real time and a slow machine cannot cause one.
+ *
+ * The clock does not know about real I/O and would run ahead of it. Use it with the in-memory ports
+ * only.
+ */
+export class SimulatedClock implements Clock {
+  #timers = new EventQueue();
+  readonly #conditions = new Set<() => void>();
+  #nowMs = 0;
+  #pendingCallbacks = 0;
+  #wasBusy = false;
+  #isRunning = false;
+
+  nowMs(): number {
+    return this.#nowMs;
+  }
+
+  wallMs(): number {
+    return epochMs + Math.floor(this.#nowMs);
+  }
+
+  everyMs(periodMs: number, tick: () => void): () => void {
+    let isActive = true;
+    const fire = (): void => {
+      if (!isActive) return;
+      this.later(periodMs, fire);
+      tick();
+    };
+    this.later(periodMs, fire);
+    return () => void (isActive = false);
+  }
+
+  soon(run: () => void): void {
+    this.#pendingCallbacks += 1;
+    setImmediate(() => {
+      this.#pendingCallbacks -= 1;
+      this.#nowMs += callbackMs;
+      this.#wasBusy = true;
+      run();
+    });
+  }
+
+  /** Calls `run` once, after `delayMs` of simulated time. */
+  later(delayMs: number, run: () => void): void {
+    this.#timers.push(this.#nowMs + delayMs, run);
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    setImmediate(this.#step);
+  }
+
+  /** Moves time forward without running anything, as if the caller had blocked the event loop. */
+  block(forMs: number): void {
+    this.#nowMs += forMs;
+  }
+
+  /**
+   * Resolves once `holds` returns true; it is called after every turn of the event loop. Rejects if
+   * `holds` throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
+   */
+  until(what: string, holds: () => boolean, timeoutMs = 20_000): Promise<void> {
+    const deadlineMs = this.#nowMs + timeoutMs;
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        try {
+          if (holds()) resolve();
+          else if (this.#nowMs < deadlineMs) return;
+          else throw new Error(`waited ${timeoutMs} ms of simulated time for: ${what}`);
+        } catch (error) {
+          reject(error);
+        }
+        this.#conditions.delete(check);
+        this.#wasBusy = true;
+      };
+      this.#conditions.add(check);
+      check();
+      if (this.#conditions.has(check)) this.later(timeoutMs, () => {});
+    });
+  }
+
+  /** Drops every timer. A replica that was never closed would otherwise keep a core busy. */
+  cancelTimers(): void {
+    this.#timers = new EventQueue();
+  }
+
+  /** Runs at most one timer per turn, so that promises settle between timers as they do in Node. */
+  readonly #step = (): void => {
+    for (const check of this.#conditions) check();
+    const isIdle = this.#pendingCallbacks === 0 && !this.#wasBusy;
+    this.#wasBusy = false;
+    this.#isRunning = this.#timers.size > 0;
+    if (!this.#isRunning) return;
+    setImmediate(this.#step);
+    if (isIdle) this.#nowMs = Math.max(this.#nowMs, this.#timers.firstAtMs);
+    if (this.#timers.firstAtMs <= this.#nowMs) this.#timers.pop()();
+  };
+}

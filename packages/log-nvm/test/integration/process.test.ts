@@ -1,0 +1,33 @@
+import { fork } from 'node:child_process';
+import { expect, test, vi } from 'vitest';
+import { openLog, recordsOf, temporaryFile, vote } from '../stage.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+test.each([true, false])(
+  'kill -9 in the middle: all that was acknowledged is there (assumePmem: %s)',
+  async (assumePmem) => {
+    const file = temporaryFile();
+    let acknowledged = 0;
+    for (let round = 1; round <= 6; round += 1) {
+      const script = new URL('../child.ts', import.meta.url);
+      const child = fork(script, [file, String(assumePmem)], { execArgv: process.execArgv });
+      const gone = new Promise((resolve) => child.once('exit', resolve));
+      const goal = acknowledged + 200;
+      child.on('message', (slot: number) => {
+        acknowledged = Math.max(acknowledged, slot);
+        if (slot >= goal + round) child.kill('SIGKILL');
+      });
+      await gone;
+      expect(acknowledged).toBeGreaterThanOrEqual(goal);
+
+      const log = await openLog(file, { bytes: 1024 * 1024, assumePmem });
+      const votes = (await recordsOf(log)).filter(({ kind }) => kind === 'vote');
+      const { firstSlot, lastSlot } = log.info();
+      expect(lastSlot).toBeGreaterThanOrEqual(acknowledged);
+      const slots = Array.from({ length: lastSlot - firstSlot + 1 }, (_, i) => firstSlot + i);
+      expect(votes).toEqual(slots.map((n) => vote(n, 1, (n * 97) % 9_000)));
+      await log.close();
+    }
+  },
+);

@@ -1,0 +1,23 @@
+/** Chooses the mutants that recent changes are most likely to have affected. */
+import { execFileSync } from 'node:child_process';
+import type { Mutant } from './mutant.ts';
+
+/** Changed paths, newest first: uncommitted changes, then each commit's. Paths may repeat. */
+export function changedFiles(root: string): string[] {
+  const git = (...args: string[]): string[] =>
+    execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 }).split('\n');
+  const uncommitted = git('diff', '--name-only', 'HEAD');
+  return [...uncommitted, ...git('log', '--name-only', '--format=')].filter((path) => path !== '');
+}
+
+/** The `count` mutants whose source files come first in `changed`. */
+export function mostRecent(
+  mutants: readonly Mutant[],
+  changed: readonly string[],
+  count: number,
+): Mutant[] {
+  const age = new Map([...new Set(changed)].map((path, i) => [path, i]));
+  // A file that git does not know yet is the newest of all.
+  const ageOf = ({ file }: Mutant): number => age.get(file) ?? -1;
+  return mutants.toSorted((a, b) => ageOf(a) - ageOf(b)).slice(0, count);
+}

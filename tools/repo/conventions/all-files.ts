@@ -1,0 +1,26 @@
+/** Lists the files of the repository. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+const generated = new Set([
+  'node_modules',
+  'dist',
+  'prebuilds',
+  'coverage',
+  'data',
+  '.git',
+  '.turbo',
+]);
+
+/** Every file of the project, as paths from its root. */
+export function allFiles(folder = ''): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
+    if (generated.has(entry.name)) return [];
+    if (entry.isDirectory()) return allFiles(path);
+    return entry.isFile() ? [path] : [];
+  });
+}
