@@ -42,12 +42,12 @@ test.each([1, 2, 3])(
   },
 );
 
-test('the same seed is the same history', { timeout: 60_000 }, async () => {
+test('the same seed is the same history', async () => {
   const [one, other] = [await simulated(7), await simulated(7)];
   expect(other).toEqual(one);
 });
 
-test('a state machine that is not deterministic is found out', { timeout: 60_000 }, async () => {
+test('a state machine that is not deterministic is found out', async () => {
   let starts = 0;
   const broken = (): ReturnType<typeof bank> => {
     // Each replica adds a number of its own: what a clock, chance or a file would do.

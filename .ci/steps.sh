@@ -1,0 +1,71 @@
+# Shared by .ci/run and .ci/full: runs steps, and ends with a table and a line of totals.
+#
+# Every step runs exactly once, even if an earlier one failed. A step that prints
+# "N passed, N failed, N skipped" adds those counts; any other step counts as one test.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+# A test that lacks a prerequisite fails instead of skipping.
+export RSL_REQUIRE_ALL=1 NO_COLOR=1 TURBO_TELEMETRY_DISABLED=1
+
+passed=0 failed=0 skipped=0
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+touch "$work/failures"
+
+# Puts the pinned pnpm on the PATH once, so that each `npm run` need not look for it.
+use_pinned_pnpm() {
+  local pin
+  pin=$(node -p 'require("./package.json").packageManager')
+  PATH="$PWD/node_modules/.bin:$(npm exec --yes --package="$pin" -- node -p process.env.PATH)"
+}
+
+# step <name> <command...>
+step() {
+  local name=$1 start=$SECONDS code=0 result=ok p=0 f=0 s=0
+  shift
+  printf '\n=== %s: %s\n' "$name" "$*"
+  "$@" 2>&1 </dev/null | tee "$work/output" || code=$?
+  if [ "$code" = 3 ] && [ -n "${is_benchmark-}" ]; then code=0 result='ok, missed a speed target'; fi
+
+  local counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
+  if [[ "$(grep -aE "$counts" "$work/output" | tail -n 1)" =~ $counts ]]; then
+    p=${BASH_REMATCH[1]} f=${BASH_REMATCH[2]} s=${BASH_REMATCH[3]}
+  elif [ "$code" = 0 ]; then
+    p=1
+  fi
+  if [ "$code" != 0 ] && [ "$f" = 0 ]; then f=1; fi
+  if [ "$f" != 0 ]; then
+    result="FAILED (exit code $code)"
+    remember_failure "$name"
+  fi
+  passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+  row "$name" $((SECONDS - start)) "$p" "$f" "$s" "$result" >>"$work/table"
+  printf '=== %s: %s after %s s\n' "$name" "$result" $((SECONDS - start))
+}
+
+# A benchmark exits with 3 if its results were correct but slower than its target. That depends on
+# the machine, so the table reports it and the run does not fail.
+benchmark() { is_benchmark=1 step "$@"; }
+
+row() { printf '%-44s %7s %7s %7s %7s  %s\n' "$@"; }
+
+# Failures are repeated at the end, because CI services often keep only the end of a long log.
+remember_failure() {
+  {
+    printf '\n!!! %s\n' "$1"
+    grep -aE -A 14 '^ *FAIL ' "$work/output" | head -n 60 || true
+    tail -n 15 "$work/output"
+  } | cut -c 1-300 >>"$work/failures"
+}
+
+finish() {
+  cat "$work/failures"
+  echo
+  row step seconds passed failed skipped result
+  cat "$work/table"
+  row total "$SECONDS" "$passed" "$failed" "$skipped" ''
+  echo
+  echo "$passed passed, $failed failed, $skipped skipped"
+  [ "$failed" = 0 ] && [ "$passed" != 0 ]
+}
