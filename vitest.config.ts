@@ -70,6 +70,7 @@ export default defineConfig({
     // A built server starts several times faster than one that compiles its sources.
     env: isIntegration && build.name === 'source' ? { RSL_PROGRAMS: 'development' } : {},
     unstubEnvs: true,
+    restoreMocks: true,
     setupFiles,
     reporters: ['default', new Totals()],
     projects: [

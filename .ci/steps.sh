@@ -34,7 +34,8 @@ step() {
   elif [ "$code" = 0 ]; then
     p=1
   fi
-  if [ "$code" != 0 ] && [ "$f" = 0 ]; then f=1; fi
+  # A step also fails if it ran no test at all.
+  if [ "$f" = 0 ] && { [ "$code" != 0 ] || [ $((p + s)) = 0 ]; }; then f=1; fi
   if [ "$f" != 0 ]; then
     result="FAILED (exit code $code)"
     remember_failure "$name"

@@ -7,11 +7,12 @@ const edit = (name: string) => ({ name, rule: '', find: 'a', replace: 'b' });
 const mutants = [
   ...inFile('old.ts', [], [edit('old')]),
   ...inFile('recent.ts', [], [edit('recent 1'), edit('recent 2')]),
+  ...inFile('old.ts', ['recent.test.ts'], [edit('recent killer')]),
   ...inFile('untracked.ts', [], [edit('untracked')]),
 ];
 
-test('mutants are chosen by the latest change to their file', () => {
-  const changed = ['README.md', 'recent.ts', 'old.ts', 'recent.ts'];
-  const names = mostRecent(mutants, changed, 3).map(({ name }) => name);
-  expect(names).toEqual(['untracked', 'recent 1', 'recent 2']);
+test('mutants are chosen by the latest change to their file or their killers', () => {
+  const changed = ['README.md', 'recent.ts', 'recent.test.ts', 'old.ts', 'recent.ts'];
+  const names = mostRecent(mutants, changed, 4).map(({ name }) => name);
+  expect(names).toEqual(['untracked', 'recent 1', 'recent 2', 'recent killer']);
 });

@@ -10,7 +10,7 @@ export function changedFiles(root: string): string[] {
   return [...uncommitted, ...git('log', '--name-only', '--format=')].filter((path) => path !== '');
 }
 
-/** The `count` mutants whose source files come first in `changed`. */
+/** The `count` mutants whose source file or killer tests come first in `changed`. */
 export function mostRecent(
   mutants: readonly Mutant[],
   changed: readonly string[],
@@ -18,6 +18,7 @@ export function mostRecent(
 ): Mutant[] {
   const age = new Map([...new Set(changed)].map((path, i) => [path, i]));
   // A file that git does not know yet is the newest of all.
-  const ageOf = ({ file }: Mutant): number => age.get(file) ?? -1;
+  const ageOf = ({ file, killers }: Mutant): number =>
+    Math.min(...[file, ...killers].map((path) => age.get(path) ?? -1));
   return mutants.toSorted((a, b) => ageOf(a) - ageOf(b)).slice(0, count);
 }

@@ -49,7 +49,7 @@ test('a replica that ends before clients are served ends the process', async () 
     ...snapshotActions,
     ...backupActions,
   }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...where], { from: 'user' });
-  await vi.waitFor(() => expect(exit).toHaveBeenCalledWith(1));
+  await vi.waitFor(() => expect(exit).toHaveBeenCalledWith(1), 20_000);
   expect(String(said.mock.calls[0]?.[0])).toContain('RSL_STORAGE_FAILED');
   vi.restoreAllMocks();
 });

@@ -6,7 +6,7 @@ import { errorsDocument } from './errors-document.ts';
 const document = (name: string): string =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
 
-test('docs/errors.md is what tools/errors-document gives', () => {
+test('docs/errors.md is what tools/repo/write-error-docs.ts writes', () => {
   // A code without a documented way out is a dead end for whoever meets it at night.
   expect(document('errors.md')).toBe(errorsDocument());
 });

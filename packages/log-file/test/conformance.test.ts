@@ -6,7 +6,6 @@ import { contextOf, KiB, openFiles, smallOptions, temporaryDirectory } from './s
 import { systemFiles } from '../src/files.ts';
 
 const kinds: Record<string, FileLogOptions> = {
-  'written by a thread': { sync: 'thread', segmentBytes: 64 * KiB },
   'written inline': { sync: 'inline', segmentBytes: 4096 * KiB },
   'written inline, small segments': smallOptions,
   'not synced': { sync: 'none', segmentBytes: 1024 * KiB },

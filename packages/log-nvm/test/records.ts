@@ -41,7 +41,8 @@ export const append = (log: LogStore, records: readonly LogRecord[]): Promise<vo
   });
 
 export function vote(slot: number, round = 1, length = 20): LogRecord {
-  const bytes = new Uint8Array(length).map((_, i) => (slot * 7 + round * 3 + i) & 255);
+  const bytes = new Uint8Array(length);
+  for (let i = 0; i < length; i += 1) bytes[i] = slot * 7 + round * 3 + i;
   const ballot = { configuration: 1, round, proposer: 2 };
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }

@@ -5,7 +5,7 @@
  *
  * Saves are numbered per thread. A map records the latest number whenever it changes, so it can
  * tell whether it has changed since the save that is reading it began. Only synchronous code can be
- * attributed to a save: a freeze that follows an `await` in an async generator is not detected.
+ * attributed to a save, so a late freeze in an async generator or a stream may go undetected.
  */
 
 let latestSave = 0;

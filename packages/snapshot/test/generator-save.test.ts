@@ -1,5 +1,5 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
-import { type ConformanceCase, stateMachineCases } from '@rsl/core/conformance';
+import { stateMachineCases } from '@rsl/core/conformance';
 import type { Batch, Results, StateMachine } from '@rsl/core/protocol';
 import { LoneMachine } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
@@ -61,8 +61,18 @@ describe.each([
   test.each(stateMachineCases)('passes the conformance case: $name', (each) => {
     const commands = ['a', 'b', 'a', 'c', 'a', 'b'].map((name) => Buffer.from(name));
     const open = () => ({ machine: counter(save), commands });
-    return (each as ConformanceCase<typeof open>).run(open);
+    return each.run(open);
   });
+});
+
+test('the conformance suite finds a freeze that follows an await', async () => {
+  async function* late(counts: Counts): AsyncGenerator<Uint8Array> {
+    await Promise.resolve();
+    yield* lines(counts);
+  }
+  const open = () => ({ machine: counter(late), commands: [Buffer.from('a'), Buffer.from('b')] });
+  const frozenView = stateMachineCases.find(({ name }) => name.includes('frozen view'));
+  await expect(frozenView?.run(open)).rejects.toThrow(/deep-equal/);
 });
 
 describe('a map that is frozen after the first chunk', () => {

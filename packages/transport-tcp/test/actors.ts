@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import type { Limits } from '@rsl/core';
+import type { Clock, Limits } from '@rsl/core';
 import type { Endpoint, LocalIdentity, PeerIdentity } from '@rsl/core/protocol';
 import { vi } from 'vitest';
 import {
@@ -15,11 +15,11 @@ import {
   writeEnvelope,
 } from '@rsl/peering';
 import { type TcpOptions, type TcpTransport, tcp } from '../src/index.ts';
-import { context, type LogLine } from './context.ts';
+import { context, type LogLine, realClock } from './context.ts';
 
 /** The deadline only detects a hang. */
-export const until = (holds: () => boolean, what: string): Promise<void> =>
-  vi.waitFor(() => assert.ok(holds(), what), { interval: 1, timeout: 20_000 });
+export const until = (holds: () => boolean, what: string, timeout = 20_000): Promise<void> =>
+  vi.waitFor(() => assert.ok(holds(), what), { interval: 1, timeout });
 
 /** A process of a group, as seen from a test. Frames are kept as copies. */
 export class Actor {
@@ -89,6 +89,7 @@ export interface ActorOptions extends Partial<Omit<TcpOptions, 'listen'>> {
   readonly instance?: number;
   readonly limits?: Partial<Limits>;
   readonly seed?: number;
+  readonly clock?: Clock;
 }
 
 export const storeOf = (id: number): string => id.toString(16).padStart(16, '0');
@@ -96,9 +97,10 @@ export const storeOf = (id: number): string => id.toString(16).padStart(16, '0')
 export async function actor(id: number, given: ActorOptions = {}): Promise<Actor> {
   const { listen = '127.0.0.1:0', group = 'stage', store, instance, limits, seed, ...rest } = given;
   const lines: LogLine[] = [];
-  const port = tcp({ listen, ...rest });
+  const { clock = realClock, ...options } = rest;
+  const port = tcp({ listen, ...options });
   const transport = await port.open(
-    context({ lines, seed: seed ?? id, ...(limits === undefined ? {} : { limits }) }),
+    context({ lines, clock, seed: seed ?? id, ...(limits === undefined ? {} : { limits }) }),
   );
   opened.push(transport);
   instances += 1;

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { connectClient } from '@rsl/core/client';
 import { afterEach, expect, test } from 'vitest';
+import { HandClock } from './client-actors.ts';
 import { tcpConnector } from '../src/index.ts';
 
 // Whatever a connection comes to, callers hear errors with a code, and the connection's as a cause.
@@ -41,15 +43,26 @@ test.each([
   ['says what is no hello', () => listening((socket) => socket.end('HTTP/1.1 400\r\n')), /./],
   ['is no address', () => Promise.resolve('nowhere'), /must be host:port/],
 ])('of a place that %s callers hear RSL_NOT_LEADER, and why', async (_, place, why) => {
+  const clock = new HandClock();
   const client = connectClient({
+    clock,
     group: 'nobody',
     addresses: [await place()],
-    connector: tcpConnector({ handshakeTimeoutMs: 50 }),
+    connector: tcpConnector({ clock, handshakeTimeoutMs: 50 }),
     timings: { connectTimeoutMs: 100, retryMsMin: 5, retryMsMax: 10 },
   });
   const options = { timeoutMs: 400 };
+  const errors: unknown[] = [];
   for (const call of [client.propose(new Uint8Array(1), options), client.status(options)]) {
-    const error: unknown = await call.catch((thrown: unknown) => thrown);
+    call.catch((error: unknown) => errors.push(error));
+  }
+  // Time advances by turns of the event loop, so loopback traffic always arrives before a timeout.
+  while (errors.length < 2 && clock.nowMs() < 10_000) {
+    await setImmediate();
+    clock.pass(1);
+  }
+  expect(errors).toHaveLength(2);
+  for (const error of errors) {
     expect(error).toBeInstanceOf(RslError);
     expect(error).toMatchObject({
       code: 'RSL_NOT_LEADER',

@@ -1,6 +1,7 @@
 import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { encodeGreeting, envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
+import { needsAddress } from './loopback.ts';
 import { encodeClientHello } from '../src/client-handshake.ts';
 import { clear, strangeHello, Stranger, until } from './actors.ts';
 import {
@@ -132,7 +133,8 @@ test('what was queued in one turn leaves in one write', async () => {
   }
 });
 
-test('names are resolved, and IPv6 and port 0 listened on', async () => {
+test('names are resolved, and IPv6 and port 0 listened on', async (running) => {
+  await needsAddress('::1', running);
   const clients = dialer();
   const six = await service({ address: '[::1]:0' });
   expect(six.address).toMatch(/^\[::1\]:[1-9]\d*$/);

@@ -1,6 +1,7 @@
 import dns from 'node:dns';
 import { createServer } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
+import { needsAddress } from './loopback.ts';
 import { type Actor, actor, clear, connected, Stranger, storeOf, until, Wire } from './actors.ts';
 import { seededRandom } from './context.ts';
 
@@ -226,7 +227,8 @@ test('a replica killed and started again at the same address is connected again'
   expect(one.changes.length).toBe(7);
 });
 
-test('a name is resolved at each dial, so that who is behind it may move', async () => {
+test('a name is resolved at each dial, so that who is behind it may move', async (running) => {
+  await needsAddress('127.0.0.2', running);
   let where = '127.0.0.1';
   const asked: string[] = [];
   type Found = (error: null, address: unknown, family: number) => void;

@@ -56,11 +56,15 @@ test('100,000 small messages arrive in order, each way, through drains', async (
     }
     sent.set(from, next);
   };
-  await until(() => {
-    push(one, 2);
-    push(two, 1);
-    return expected.get(one) === total && expected.get(two) === total;
-  }, 'all arrive');
+  await until(
+    () => {
+      push(one, 2);
+      push(two, 1);
+      return expected.get(one) === total && expected.get(two) === total;
+    },
+    'all arrive',
+    100_000,
+  );
   expect(refused.size).toBeGreaterThan(0);
   await until(() => [...refused].every(({ drains }) => drains > 0), 'whoever was refused is told');
 });

@@ -1,6 +1,7 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { Backoff, formatAddress, isLoopback, parseAddress } from '@rsl/peering';
+import { needsAddress } from './loopback.ts';
 import { type TcpOptions, tcp } from '../src/index.ts';
 import { context, seededRandom } from './context.ts';
 
@@ -62,7 +63,8 @@ test('a port can be opened on another thread from its description', async () => 
   expect(tcp(options as TcpOptions).remote).toEqual(port.remote);
 });
 
-test('port 0 takes a free port, and the address says which', async () => {
+test('port 0 takes a free port, and the address says which', async (running) => {
+  await needsAddress('::1', running);
   for (const [listen, pattern] of [
     ['127.0.0.1:0', /^127\.0\.0\.1:[1-9]\d*$/],
     ['[::1]:0', /^\[::1\]:[1-9]\d*$/],

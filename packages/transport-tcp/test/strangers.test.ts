@@ -1,6 +1,7 @@
 import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { encodeGreeting, envelopeBytes, refusals, writeEnvelope } from '@rsl/peering';
+import { HandClock } from './client-actors.ts';
 import {
   actor,
   clear,
@@ -257,10 +258,14 @@ test('a join that is not opened in time is taken back', async () => {
 
 test('a link that no group uses is closed after the handshake timeout', async () => {
   const quiet = { pingIntervalMs: 60_000, deadAfterMs: 60_000 };
-  const one = await actor(1, { ...quiet, handshakeTimeoutMs: 100 });
+  const clock = new HandClock();
+  const one = await actor(1, { ...quiet, clock, handshakeTimeoutMs: 100 });
   const { votes, bulk } = await strangeLink(one.address);
   votes.join({ group: 'none' });
-  await until(() => votes.closed && bulk.closed, 'it is closed');
+  await until(() => {
+    clock.pass(1);
+    return votes.closed && bulk.closed;
+  }, 'it is closed');
   const used = await intruder(one);
   await until(() => used.votes.told.some(({ type }) => type === 5), 'it is joined');
   expect(used.votes.closed).toBe(false);

@@ -1,8 +1,8 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const crash = 'packages/log-file/test/crash.test.ts';
-const damage = 'packages/log-file/test/damage.test.ts';
-const direct = 'packages/log-file/test/direct.test.ts';
+const damage = 'packages/log-file/test/integration/damage.test.ts';
+const direct = 'packages/log-file/test/integration/direct.test.ts';
 const directory = 'packages/log-file/test/directory.test.ts';
 const format = 'packages/log-file/test/format.test.ts';
 const lost = 'packages/log-file/test/lost-values.test.ts';

@@ -1,7 +1,7 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const crash = 'packages/log-file/test/crash.test.ts';
-const damage = 'packages/log-file/test/damage.test.ts';
+const damage = 'packages/log-file/test/integration/damage.test.ts';
 const lost = 'packages/log-file/test/lost-values.test.ts';
 const marks = 'packages/log-file/test/marks.test.ts';
 const model = 'packages/log-file/test/model.test.ts';

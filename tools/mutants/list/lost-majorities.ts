@@ -4,7 +4,7 @@ const forming = 'packages/core/test/host/forming.test.ts';
 const hold = 'packages/log-file/test/hold-log.test.ts';
 const replay = 'packages/snapshot/test/offline/replay.test.ts';
 const surviving = 'packages/log-file/test/inspect/surviving-log.test.ts';
-const recovered = 'apps/server/test/recovered-group.test.ts';
+const recovered = 'apps/server/test/integration/recovered-group.test.ts';
 
 /** A majority is gone for good: what a survivor has goes on, in one place only. */
 export const lostMajorityMutants: readonly Mutant[] = [

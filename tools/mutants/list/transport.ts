@@ -3,7 +3,7 @@ import { inFile, type Mutant } from '../mutant.ts';
 const strangers = 'packages/transport-tcp/test/strangers.test.ts';
 const handshake = 'packages/peering/test/handshake.test.ts';
 const links = 'packages/transport-tcp/test/links.test.ts';
-const flood = 'packages/transport-tcp/test/flood.test.ts';
+const flood = 'packages/transport-tcp/test/integration/flood.test.ts';
 const groups = 'packages/transport-tcp/test/groups.test.ts';
 const runtime = 'packages/core/test/runtime.test.ts';
 const clientKit = 'packages/transport-tcp/test/client-conformance.test.ts';

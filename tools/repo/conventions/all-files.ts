@@ -5,21 +5,13 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-const generated = new Set([
-  'node_modules',
-  'dist',
-  'prebuilds',
-  'coverage',
-  'data',
-  '.git',
-  '.turbo',
-]);
+const generated = /(^|\/)(node_modules|dist|prebuilds|\.turbo)$|^(coverage|data|docs\/api|\.git)$/;
 
 /** Every file of the project, as paths from its root. */
 export function allFiles(folder = ''): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
-    if (generated.has(entry.name)) return [];
+    if (generated.test(path)) return [];
     if (entry.isDirectory()) return allFiles(path);
     return entry.isFile() ? [path] : [];
   });

@@ -64,8 +64,8 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
     commandsPerSecond[window] = await slotsPerSecond(window, 1_000 * seconds);
   }
   const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
-  // A failed command throws, so a run that gets here was correct.
-  const verdict = { isRight: true, isFast: ratio >= ratioMin };
+  const isRight = Object.values(commandsPerSecond).every((rate) => rate > 0);
+  const verdict = { isRight, isFast: ratio >= ratioMin };
   console.log(
     JSON.stringify({
       frameDelayMs,

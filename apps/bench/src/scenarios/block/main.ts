@@ -149,7 +149,9 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
   ]) as [string, Measured][];
   console.table(Object.fromEntries(rows.map(([name, group]) => [name, shown(group)])));
   const verdict = {
-    isRight: thread.blocked.errors + thread.bystander.errors === 0,
+    isRight: [thread.blocked, thread.bystander].every(
+      (group) => group.errors === 0 && group.acknowledged > 0 && group.writesOfVotes > 0,
+    ),
     isFast: wentOn(thread.blocked, seconds) && wentOn(thread.bystander, seconds),
   };
   const throughput = Number((thread.commandsPerSecond / inline.commandsPerSecond).toFixed(2));

@@ -1,4 +1,4 @@
 import { mode } from '../../group.ts';
 
 mode.isApart = true;
-await import('../../restored-group.test.ts');
+await import('../restored-group.test.ts');

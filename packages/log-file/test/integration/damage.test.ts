@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrashFiles, type Survives } from './crash-files.ts';
+import { CrashFiles, type Survives } from '../crash-files.ts';
 import {
   append,
   KiB,
@@ -14,7 +14,7 @@ import {
   smallOptions,
   temporaryDirectory,
   vote,
-} from './stage.ts';
+} from '../stage.ts';
 
 const allLost: Survives = () => false;
 const allThere: Survives = () => true;

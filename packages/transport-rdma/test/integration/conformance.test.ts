@@ -1,8 +1,8 @@
 import { transportCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
-import { rdma } from '../src/index.ts';
-import { context } from './context.ts';
-import { fakeVerbs } from './fake-verbs.ts';
+import { rdma } from '../../src/index.ts';
+import { context } from '../context.ts';
+import { fakeVerbs } from '../fake-verbs.ts';
 
 const sharedKey = 'known to all members';
 

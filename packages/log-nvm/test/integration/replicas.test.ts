@@ -1,8 +1,8 @@
 import { defaultLimits, type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
-import { nvmLog, type NvmLogOptions } from '../src/index.ts';
-import { contextOf, flip, MiB, openLog, placeOfValue, temporaryFile } from './stage.ts';
+import { nvmLog, type NvmLogOptions } from '../../src/index.ts';
+import { contextOf, flip, MiB, openLog, placeOfValue, temporaryFile } from '../stage.ts';
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 

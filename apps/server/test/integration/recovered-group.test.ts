@@ -7,9 +7,9 @@ import { type ConfigChange, configChange } from '@rsl/config-change';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { type Reply, textCodec } from '../src/codec/index.ts';
-import { KeyValue } from '../src/key-value.ts';
-import { recover } from '../src/recover/recover.ts';
+import { type Reply, textCodec } from '../../src/codec/index.ts';
+import { KeyValue } from '../../src/key-value.ts';
+import { recover } from '../../src/recover/recover.ts';
 
 // Replicas of the old group that come back all the same: on a network in memory, with real stores.
 

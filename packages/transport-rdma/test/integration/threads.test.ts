@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
-import { until } from './until.ts';
-import { rdma } from '../src/index.ts';
-import { context } from './context.ts';
-import { fakeVerbs } from './fake-verbs.ts';
-import type { Order, Report } from './fixtures/peer-thread.ts';
+import { until } from '../until.ts';
+import { rdma } from '../../src/index.ts';
+import { context } from '../context.ts';
+import { fakeVerbs } from '../fake-verbs.ts';
+import type { Order, Report } from '../fixtures/peer-thread.ts';
 
 const credits = 16;
 const opened: { close(): Promise<unknown> }[] = [];
@@ -23,7 +23,7 @@ async function stage() {
     libraryFolder: fakeVerbs(),
     credits,
   };
-  const thread = new Worker(new URL('./fixtures/peer-thread.ts', import.meta.url), {
+  const thread = new Worker(new URL('../fixtures/peer-thread.ts', import.meta.url), {
     workerData: options,
   });
   opened.push({ close: () => thread.terminate() });

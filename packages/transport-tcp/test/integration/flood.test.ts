@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { encodeJoin } from '@rsl/peering';
-import { actor, clear, envelopeOf, storeOf, strangeLink } from './actors.ts';
+import { actor, clear, envelopeOf, storeOf, strangeLink } from '../actors.ts';
 
 afterEach(clear);
 

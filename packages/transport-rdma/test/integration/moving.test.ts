@@ -1,7 +1,7 @@
 import type { Replica } from '@rsl/core';
 import { expect, test } from 'vitest';
-import { fakeVerbs } from './fake-verbs.ts';
-import { ThreeReplicas } from './three-replicas.ts';
+import { fakeVerbs } from '../fake-verbs.ts';
+import { ThreeReplicas } from '../three-replicas.ts';
 
 const callers = 20;
 

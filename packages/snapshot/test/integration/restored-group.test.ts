@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { fileSnapshots } from '../src/index.ts';
-import { restoreBackup } from '../src/offline/index.ts';
-import { Group } from './group.ts';
-import { KeyValues } from './key-values.ts';
-import { temporaryDirectory } from './stage.ts';
+import { fileSnapshots } from '../../src/index.ts';
+import { restoreBackup } from '../../src/offline/index.ts';
+import { Group } from '../group.ts';
+import { KeyValues } from '../key-values.ts';
+import { temporaryDirectory } from '../stage.ts';
 
 const often = { everySlots: 1_000, everyBytes: 0, retainSlots: 0, spareSnapshots: 0, keep: 1 };
 

@@ -5,9 +5,9 @@ import { silentLogger } from '@rsl/core';
 import { logStoreCases } from '@rsl/core/conformance';
 import { directFlag } from '@rsl/direct-io';
 import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
-import { fileLog, type FileLogOptions } from '../src/index.ts';
-import { type Files, systemFiles } from '../src/files.ts';
-import { cannotMount, ramfs } from './mounts.ts';
+import { fileLog, type FileLogOptions } from '../../src/index.ts';
+import { type Files, systemFiles } from '../../src/files.ts';
+import { cannotMount, ramfs } from '../mounts.ts';
 import {
   append,
   contextOf,
@@ -18,8 +18,8 @@ import {
   range,
   shapesOf,
   vote,
-} from './stage.ts';
-import { openGroup, sharedOf } from './shared/stage.ts';
+} from '../stage.ts';
+import { openGroup, sharedOf } from '../shared/stage.ts';
 
 const direct = { direct: true, segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB } as const;
 

@@ -1,0 +1,15 @@
+/** The LogStore conformance suite with a writer thread, which every open has to start. */
+import { logStoreCases } from '@rsl/core/conformance';
+import { describe, test } from 'vitest';
+import { fileLog } from '../../src/index.ts';
+import { contextOf, KiB, temporaryDirectory } from '../stage.ts';
+
+describe('written by a thread', () => {
+  for (const { name, run } of logStoreCases) {
+    test(name, () => {
+      const directory = temporaryDirectory();
+      const options = { sync: 'thread', segmentBytes: 64 * KiB } as const;
+      return run(() => fileLog(directory, options).open(contextOf()));
+    });
+  }
+});
