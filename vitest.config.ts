@@ -26,15 +26,16 @@ const mocking = tests.filter((file) => /^vi\.mock\(/m.test(readFileSync(pathOf(f
 const native = tests.filter((file) => addonsNeededBy(file).length > 0);
 const others = tests.filter((file) => !mocking.includes(file) && !native.includes(file));
 
+/** Built code is included: if Vite loaded it too, a test would see two copies of each class. */
+const packageCode = /\/(packages|apps)\/[^/]+\/(src|dist)\/(?!.*\.test\.ts)/;
+
 /**
  * Files share a worker process, and Node loads the packages' sources itself, once per worker.
  * Starting a process and passing every module through Vite would take longer than most files run.
  */
 const shared = {
   isolate: false,
-  server: {
-    deps: { external: isCoverage ? [] : [/\/(packages|apps)\/[^/]+\/src\/(?!.*\.test\.ts)/] },
-  },
+  server: { deps: { external: isCoverage ? [] : [packageCode] } },
 };
 
 const setupFiles = [pathOf('tools/repo/test/each-file.ts')];
