@@ -65,14 +65,17 @@ async function play(round: number): Promise<void> {
   const enough = acknowledgedMin + random.below(acknowledgedMax - acknowledgedMin);
   let atStake = 0;
   const name = `round ${round}`;
+  console.log(`${name}: starting the servers`);
   const report = await torture(group, { ...options, name }, history, async () => {
     // Without syncs the group itself would be lost, and with it the question.
     if (noSync !== '') group.sync();
+    console.log(`${name}: waiting for ${enough} acknowledged commands`);
     await delay(loadMsMin);
     const waiting = waitingFor(`${enough} acknowledged commands`, 1);
     await pWaitFor(() => history.acknowledged >= before + enough, waiting);
     atStake = history.acknowledged - before;
     await group.cutPower();
+    console.log(`${name}: the power was cut; restarting the servers and checking their data`);
   });
   servedAfterMs.push(report.servedAfterMs);
   console.log(
