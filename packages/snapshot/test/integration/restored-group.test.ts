@@ -24,7 +24,17 @@ const groupIn = (of: string): Group =>
 
 const entriesOf = (id: number): string[] => (group.machines.get(id) as KeyValues).entries;
 
-const put = (id: number, pair: string) => group.at(id).propose(Buffer.from(pair));
+/**
+ * Writes through the leader, and waits until every replica has the write. These replicas retain no
+ * log, so a follower may install a snapshot that covers its own pending command, and would then
+ * report an unknown outcome.
+ */
+async function put(pair: string): Promise<void> {
+  const leader = await group.leader();
+  await leader.barrier('linearizable');
+  await leader.propose(Buffer.from(pair));
+  await settled();
+}
 
 const settled = (): Promise<void> =>
   group.until(
@@ -35,7 +45,7 @@ const settled = (): Promise<void> =>
 /** Of a group of its own, which has ended; returns the file of a backup. */
 async function backedUp(): Promise<string> {
   group = await groupIn('old').formed();
-  for (const pair of ['a=1', 'b=2', 'a=3']) await put(1, pair);
+  for (const pair of ['a=1', 'b=2', 'a=3']) await put(pair);
   const { where } = await group.layer(1).saveNow();
   await group.close();
   return where;
@@ -63,8 +73,7 @@ test('all members of a new group begin with the backup, and go on behind it', as
   expect(await group.at(1).bootstrap(members())).toBe('formed');
   await group.leader();
   expect(entriesOf(2)).toEqual(['a=3', 'b=2']);
-  await put(2, 'c=4');
-  await settled();
+  await put('c=4');
   expect(entriesOf(3)).toEqual(['a=3', 'b=2', 'c=4']);
   const first = { number: 1, firstSlot: founding.slot + 1, founding };
   for (const id of group.ids) {
@@ -83,8 +92,7 @@ test('it starts from the backup until it has saved something, and later from tha
   for (const id of group.ids) group.layer(id).stopSaving();
   await group.at(1).bootstrap(members());
   await group.leader();
-  await put(1, 'c=4');
-  await settled();
+  await put('c=4');
   for (const round of ['from the backup', 'from a snapshot of its own']) {
     for (const id of group.ids) await group.stop(id);
     for (const id of group.ids) await group.start(id);
@@ -92,8 +100,7 @@ test('it starts from the backup until it has saved something, and later from tha
       for (const id of group.ids) expect(group.layer(id).list[0]?.membership.number).toBe(0);
     }
     await group.leader();
-    await put(3, `${round}=1`);
-    await settled();
+    await put(`${round}=1`);
     for (const id of group.ids) await group.layer(id).saveNow();
   }
   expect(entriesOf(1)).toEqual(
@@ -108,8 +115,7 @@ test('whoever loses the backup and has saved nothing yet takes a peer’s state'
   for (const id of group.ids) await group.start(id);
   await group.at(1).bootstrap(members());
   await group.leader();
-  await put(1, 'c=4');
-  await settled();
+  await put('c=4');
   const { id } = await group.follower();
   await group.stop(id);
   fs.rmSync(directoryOf(id), { recursive: true });
@@ -131,8 +137,7 @@ test('members that begin differently form no group', async () => {
 test('a backup is not put beside a log that is of a group without it', async () => {
   const backup = await backedUp();
   group = await groupIn('new').formed();
-  await put(1, 'x=1');
-  await settled();
+  await put('x=1');
   await group.stop(3);
   await expect(restore(3, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   const elsewhere = path.join(directory, 'elsewhere');
