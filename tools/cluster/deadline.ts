@@ -1,10 +1,6 @@
 // The deadline for anything that a test waits for. It only detects a hang: it is far longer than
 // a slow or emulated machine needs, so no result depends on speed.
-import { setMaxListeners } from 'node:events';
 import type { Options } from 'p-wait-for';
-
-// p-wait-for adds an abort listener for every poll, and Node 20 warns after the tenth.
-setMaxListeners(0);
 
 export const hangMs = 300_000;
 

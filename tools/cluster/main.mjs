@@ -1,16 +1,12 @@
 // `npm start`: runs three rsl-server processes on this machine, with their data in ./data.
 // Ctrl-C stops them, and the next start continues with the same data.
 import { spawn } from 'node:child_process';
-import { setMaxListeners } from 'node:events';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
-
-// p-wait-for adds an abort listener for every poll, and Node 20 warns after the tenth.
-setMaxListeners(0);
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const main = join(root, 'apps/server/dist/production/main.js');

@@ -135,8 +135,8 @@ const command: fc.Arbitrary<Words> = fc.oneof(
 );
 
 for (const version of [2, 3]) {
-  test(`RESP${version}: random commands get the replies that Redis gives`, async (story) => {
-    if (typeof redis === 'string') return story.skip(`${redis} (apt-get install redis-server)`);
+  test(`RESP${version}: random commands get the replies that Redis gives`, async (context) => {
+    if (typeof redis === 'string') return context.skip(`${redis} (apt-get install redis-server)`);
     const { port } = redis;
     await fc.assert(
       fc.asyncProperty(

@@ -2,7 +2,6 @@
 // as a line of JSON. A load generator prints {"event":"start"} once it is warm, and at its end
 // {"event":"end", "ops_per_s", "p50_us", "p99_us", ...}.
 import { spawn } from 'node:child_process';
-import { setMaxListeners } from 'node:events';
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -61,8 +60,6 @@ export async function waitPort(port, ms = 20_000) {
       socket.once('error', () => resolve(false));
       socket.once('connect', () => socket.destroy());
     });
-  // p-wait-for adds an abort listener per poll, and Node 20 warns about more than ten.
-  setMaxListeners(0, signal);
   await pWaitFor(isOpen, { interval: 100, timeout: ms }).catch((cause) => {
     throw new Error(`no server listened on port ${port} within ${ms} ms`, { cause });
   });

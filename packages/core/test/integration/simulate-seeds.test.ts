@@ -7,7 +7,7 @@ const short = { durationMs: 10_000, stormMs: 4_000 };
 
 test('seeds 1 to 20 hold, and give the traces they always gave', async () => {
   // The same on every machine and in every build: contracts must not change what happens. A change
-  // of the protocol changes the number, and whoever makes it says so here.
+  // of the protocol changes the hash; update it in the same commit.
   let hash = 0;
   for (let seed = 1; seed <= 20; seed += 1) {
     const report = await new Simulation({ seed, ...short }).run();
