@@ -267,14 +267,6 @@ importers:
         specifier: 'catalog:'
         version: 2.1.3
 
-  packages/direct-io: {}
-
-  packages/directory-lock:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:^
-        version: link:../core
-
   packages/log-file:
     dependencies:
       '@rsl/core':
@@ -284,15 +276,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/direct-io':
+      '@rsl/storage':
         specifier: workspace:*
-        version: link:../direct-io
-      '@rsl/directory-lock':
-        specifier: workspace:*
-        version: link:../directory-lock
-      '@rsl/log-parts':
-        specifier: workspace:*
-        version: link:../log-parts
+        version: link:../storage
 
   packages/log-nvm:
     dependencies:
@@ -312,15 +298,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/log-parts':
+      '@rsl/storage':
         specifier: workspace:*
-        version: link:../log-parts
-
-  packages/log-parts:
-    dependencies:
-      '@rsl/core':
-        specifier: workspace:^
-        version: link:../core
+        version: link:../storage
 
   packages/peering:
     dependencies:
@@ -341,12 +321,15 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../contracts
-      '@rsl/direct-io':
+      '@rsl/storage':
         specifier: workspace:*
-        version: link:../direct-io
-      '@rsl/directory-lock':
-        specifier: workspace:*
-        version: link:../directory-lock
+        version: link:../storage
+
+  packages/storage:
+    dependencies:
+      '@rsl/core':
+        specifier: workspace:^
+        version: link:../core
 
   packages/transport-rdma:
     dependencies:

@@ -2,7 +2,7 @@
  * The vitest configuration for every package. `npm test -- packages/core` filters by path.
  *
  * Tests in a folder named `integration` run only with `npm test -- --integration`, which sets
- * RSL_TIER. See docs/testing.md.
+ * RSL_TIER. See docs/internals/testing.md.
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -12,7 +12,7 @@ import { allFiles } from './tools/repo/conventions/all-files.ts';
 import { withoutContracts } from './tools/repo/coverage/without-contracts.ts';
 import { addonsNeededBy } from './tools/repo/native/needed-addons.ts';
 import { build } from './tools/repo/test/build-under-test.ts';
-import { Totals } from './tools/repo/test/totals.ts';
+import { TotalsReporter } from './tools/repo/test/totals-reporter.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
@@ -40,7 +40,7 @@ const shared = {
 
 const setupFiles = [pathOf('tools/repo/test/each-file.ts')];
 if (process.env['RSL_CONTRACT_REPORTS'] !== undefined) {
-  setupFiles.push(pathOf('tools/repo/test/hear-contracts.ts'));
+  setupFiles.push(pathOf('tools/repo/test/record-contracts.ts'));
 }
 
 /** For coverage: removes contracts from the protocol's sources, so that none counts as a branch. */
@@ -48,7 +48,7 @@ const takeContractsOut = {
   name: 'without-contracts',
   enforce: 'pre' as const,
   transform(text: string, path: string): string | undefined {
-    if (!/packages\/core\/src\/paxos\/[^/]+\.ts$/.test(path)) return undefined;
+    if (!/packages\/core\/src\/paxos\/(?!contracts\/).+\.ts$/.test(path)) return undefined;
     return path.endsWith('.test.ts') ? undefined : withoutContracts(path, text);
   },
 };
@@ -73,7 +73,7 @@ export default defineConfig({
     unstubEnvs: true,
     restoreMocks: true,
     setupFiles,
-    reporters: ['default', new Totals()],
+    reporters: ['default', new TotalsReporter()],
     projects: [
       { extends: true, test: { name: 'default', include: others, ...shared } },
       // vi.mock works only on modules that pass through Vite, and lasts as long as the process.
@@ -84,7 +84,7 @@ export default defineConfig({
           name: 'native',
           include: native,
           ...shared,
-          globalSetup: [pathOf('tools/repo/native/set-up.ts')],
+          globalSetup: [pathOf('tools/repo/native/global-setup.ts')],
           setupFiles: [pathOf('tools/repo/native/skip.ts')],
         },
       },

@@ -1,6 +1,6 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
-  buildsOf({ entry: { main: 'src/main.ts', 'codec/index': 'src/codec/index.ts' } }),
+  createBuildConfig({ entry: { main: 'src/main.ts', 'codec/index': 'src/codec/index.ts' } }),
 );

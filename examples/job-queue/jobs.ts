@@ -2,7 +2,7 @@ import { ApplicationError, type SlotMoment, typed } from '@rsl/core';
 
 export type Command =
   | { readonly kind: 'put'; readonly payload: string }
-  | { readonly kind: 'claim'; readonly forMs: number }
+  | { readonly kind: 'claim'; readonly durationMs: number }
   | { readonly kind: 'acknowledge'; readonly id: number; readonly attempt: number };
 
 /** `attempt` is the fence: what an earlier attempt does is refused once there is a later one. */
@@ -11,20 +11,22 @@ export interface Job {
   readonly payload: string;
   attempt: number;
   /** Group time at which it goes to somebody else; undefined: nobody has it. */
-  untilMs: number | undefined;
+  claimedUntilMs: number | undefined;
 }
 
 /** Each job is done at least once, by one worker at a time, the oldest first. */
-export function jobQueue() {
+export function createJobQueue() {
   let jobs: Job[] = [];
   let lastId = 0;
-  const dueMs = (): number => Math.min(...jobs.map(({ untilMs }) => untilMs ?? Infinity));
+  const dueMs = (): number =>
+    Math.min(...jobs.map(({ claimedUntilMs }) => claimedUntilMs ?? Infinity));
 
   const machine = typed<Command, Job | number | undefined, { jobs: Job[]; lastId: number }>({
     // Only group time counts: every replica takes a job back in the same slot.
     beginSlot({ timeMs }: SlotMoment) {
       for (const job of jobs) {
-        if (job.untilMs !== undefined && job.untilMs <= timeMs) job.untilMs = undefined;
+        if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs)
+          job.claimedUntilMs = undefined;
       }
     },
 
@@ -32,19 +34,24 @@ export function jobQueue() {
       switch (command.kind) {
         case 'put':
           lastId += 1;
-          jobs.push({ id: lastId, payload: command.payload, attempt: 0, untilMs: undefined });
+          jobs.push({
+            id: lastId,
+            payload: command.payload,
+            attempt: 0,
+            claimedUntilMs: undefined,
+          });
           return lastId;
         case 'claim': {
-          const job = jobs.find(({ untilMs }) => untilMs === undefined);
+          const job = jobs.find(({ claimedUntilMs }) => claimedUntilMs === undefined);
           if (job === undefined) return undefined;
           job.attempt += 1;
-          job.untilMs = timeMs + command.forMs;
+          job.claimedUntilMs = timeMs + command.forMs;
           return job;
         }
         case 'acknowledge': {
           const { attempt, id } = command;
           const job = jobs.find((each) => each.id === id);
-          if (job?.attempt !== attempt || job.untilMs === undefined) {
+          if (job?.attempt !== attempt || job.claimedUntilMs === undefined) {
             throw new ApplicationError('not-yours', `attempt ${attempt} at job ${id} is over`);
           }
           jobs = jobs.filter((each) => each !== job);
@@ -61,5 +68,8 @@ export function jobQueue() {
     },
   });
   // Read beside the machine, on the replica's own thread: costs no command.
-  return { ...machine, hasFree: () => jobs.some(({ untilMs }) => untilMs === undefined) };
+  return {
+    ...machine,
+    hasUnclaimedJob: () => jobs.some(({ claimedUntilMs }) => claimedUntilMs === undefined),
+  };
 }

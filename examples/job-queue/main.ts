@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { type Replica, startReplica } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
-import { type Command, type Job, jobQueue } from './jobs.ts';
+import { type Command, type Job, createJobQueue } from './jobs.ts';
 
 interface Worker {
   readonly replica: Replica<Command, Job | number | undefined>;
-  readonly queue: ReturnType<typeof jobQueue>;
+  readonly queue: ReturnType<typeof createJobQueue>;
 }
 
 const network = new MemoryNetwork();
@@ -14,7 +14,7 @@ const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `replica-${id}
 const workers: Worker[] = await Promise.all(
   members.map(async ({ id, addresses }) => {
     const [log, transport] = [memoryLog(), memoryTransport(network, addresses.memory)];
-    const queue = jobQueue();
+    const queue = createJobQueue();
     const options = { group: 'jobs', self: id, stateMachine: queue, log, transport };
     return { replica: await startReplica(options), queue };
   }),

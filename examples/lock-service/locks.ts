@@ -9,7 +9,7 @@ interface Lock {
 }
 
 /** Locks that their holders lose with their sessions. A token, or undefined: somebody has it. */
-export function lockService() {
+export function createLockService() {
   let locks = new Map<string, Lock>();
   let lastToken = 0;
 

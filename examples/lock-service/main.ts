@@ -9,7 +9,7 @@ import { startReplica } from '@rsl/core';
 import { type Client, connectClient, serveClients } from '@rsl/core/client';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { tcpConnector, tcpListener } from '@rsl/transport-tcp';
-import { type Command, lockService } from './locks.ts';
+import { type Command, createLockService } from './locks.ts';
 
 const network = new MemoryNetwork();
 const members = [1, 2, 3].map((id) => {
@@ -18,7 +18,13 @@ const members = [1, 2, 3].map((id) => {
 const replicas = await Promise.all(
   members.map(({ id, addresses }) => {
     const [log, transport] = [memoryLog(), memoryTransport(network, addresses.memory)];
-    return startReplica({ group: 'locks', self: id, stateMachine: lockService(), log, transport });
+    return startReplica({
+      group: 'locks',
+      self: id,
+      stateMachine: createLockService(),
+      log,
+      transport,
+    });
   }),
 );
 await replicas[0]?.bootstrap(members);
@@ -42,7 +48,7 @@ const connect = (): Client<Command, number | undefined> =>
     group: 'locks',
     addresses,
     connector: tcpConnector(),
-    codec: lockService().codec,
+    codec: createLockService().codec,
   });
 
 /** Asks again and again; a real service would have the state machine keep a queue. */

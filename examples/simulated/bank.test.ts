@@ -1,16 +1,17 @@
 // The bank under crashes, cuts, lost frames and bad disks, on simulated time.
 import { msgpack, typed } from '@rsl/core';
 import { stateMachineCases } from '@rsl/core/conformance';
-import { CheckFailed, Simulation, type SimulationReport } from '@rsl/core/testing';
+import { Simulation, type SimulationReport } from '@rsl/core/simulator';
+import { CheckFailed } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
-import { accounts, bank, total, type Transfer } from './bank.ts';
+import { accounts, createBank, total, type Transfer } from './bank.ts';
 
-const { codec } = bank();
+const { codec } = createBank();
 const transfer = (from: string, to: string, amount: number): Uint8Array =>
   codec.encodeCommand({ from, to, amount });
 
 /** Clients move money between accounts; the same seed gives the same world, to the last frame. */
-async function simulated(seed: number, stateMachine = bank): Promise<SimulationReport> {
+async function simulated(seed: number, stateMachine = createBank): Promise<SimulationReport> {
   const simulation = new Simulation({
     seed,
     stateMachine,
@@ -49,7 +50,7 @@ test('the same seed is the same history', async () => {
 
 test('a state machine that is not deterministic is found out', async () => {
   let starts = 0;
-  const broken = (): ReturnType<typeof bank> => {
+  const broken = (): ReturnType<typeof createBank> => {
     // Each replica adds a number of its own: what a clock, chance or a file would do.
     starts += 1;
     const own = starts;
@@ -74,6 +75,6 @@ describe('the kit for state machines', () => {
     transfer(accounts[i % 3] ?? '', accounts[(i + 1) % 3] ?? '', 10 * (i % 13)),
   );
   for (const { name, run } of stateMachineCases) {
-    test(name, () => run(() => ({ machine: bank(), commands })));
+    test(name, () => run(() => ({ machine: createBank(), commands })));
   }
 });

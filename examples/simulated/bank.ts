@@ -10,7 +10,7 @@ export const accounts = ['anna', 'ben', 'cora'];
 export const total = 300;
 
 /** Accounts, and transfers between them; gives what is left on the first one. */
-export function bank() {
+export function createBank() {
   let balances = new Map(accounts.map((name) => [name, total / accounts.length]));
   return typed<Transfer, number, [string, number][]>({
     execute({ amount, from, to }) {

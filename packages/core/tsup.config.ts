@@ -1,15 +1,16 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
-  buildsOf({
+  createBuildConfig({
     entry: {
       index: 'src/index.ts',
-      'engine-thread': 'src/engine/engine-thread.ts',
+      'engine-thread': 'src/worker/engine-thread.ts',
       'remote-lanes': 'src/lanes/remote-lanes.ts',
       protocol: 'src/protocol.ts',
       'client/index': 'src/client/index.ts',
       'conformance/index': 'src/conformance/index.ts',
+      'simulator/index': 'src/simulator/index.ts',
       'testing/index': 'src/testing/index.ts',
     },
     // Bundled, because its optional dependency has an install script that our users would

@@ -1,12 +1,12 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
-  buildsOf({
+  createBuildConfig({
     entry: {
       index: 'src/index.ts',
       'inspect/index': 'src/inspect/index.ts',
-      'writer-thread': 'src/writer-thread.ts',
+      'writer-thread': 'src/write/writer-thread.ts',
     },
   }),
 );

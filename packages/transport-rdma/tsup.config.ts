@@ -1,5 +1,5 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 const entry = {
   index: 'src/index.ts',
@@ -7,4 +7,4 @@ const entry = {
   'probe-command': 'src/probe-command.ts',
 };
 
-export default defineConfig(buildsOf({ entry }));
+export default defineConfig(createBuildConfig({ entry }));

@@ -1,4 +1,4 @@
 import { defineConfig } from 'tsup';
-import { buildsOf } from '../../tools/repo/build/tsup-preset.ts';
+import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
-export default defineConfig(buildsOf({ entry: { index: 'src/index.ts' } }));
+export default defineConfig(createBuildConfig({ entry: { index: 'src/index.ts' } }));

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { connect, ErrorReply, NotSent, OutcomeUnknown, send } from './connection.ts';
-import { hangMs } from './deadline.ts';
+import { connect, ErrorReply, NotSentError, ReplyLostError, send } from './connection.ts';
+import { hangTimeoutMs } from './deadline.ts';
 
 async function connectTo(onCommand: (socket: Socket) => void) {
   const received: string[] = [];
@@ -16,7 +16,7 @@ async function connectTo(onCommand: (socket: Socket) => void) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  const redis = await connect({ host: '127.0.0.1', port }, hangMs);
+  const redis = await connect({ host: '127.0.0.1', port }, hangTimeoutMs);
   onTestFinished(() => {
     redis.disconnect();
     server.close();
@@ -26,7 +26,7 @@ async function connectTo(onCommand: (socket: Socket) => void) {
 
 test('an error reply is returned with its code, and no handshake is sent', async () => {
   const { redis, received } = await connectTo((socket) => socket.write('-RSL_NOT_LEADER no\r\n'));
-  const reply = await send(redis, ['GET', 'k'], hangMs);
+  const reply = await send(redis, ['GET', 'k'], hangTimeoutMs);
   expect(reply).toBeInstanceOf(ErrorReply);
   expect(reply).toMatchObject({ code: 'RSL_NOT_LEADER' });
   expect(received).toEqual(['*2\r\n$3\r\nGET\r\n$1\r\nk\r\n']);
@@ -34,13 +34,13 @@ test('an error reply is returned with its code, and no handshake is sent', async
 
 test('a lost connection leaves the outcome unknown, and later commands are not sent', async () => {
   const { redis, received } = await connectTo((socket) => socket.resetAndDestroy());
-  await expect(send(redis, ['INCR', 'k'], hangMs)).rejects.toThrow(OutcomeUnknown);
-  await expect(send(redis, ['INCR', 'k'], hangMs)).rejects.toThrow(NotSent);
+  await expect(send(redis, ['INCR', 'k'], hangTimeoutMs)).rejects.toThrow(ReplyLostError);
+  await expect(send(redis, ['INCR', 'k'], hangTimeoutMs)).rejects.toThrow(NotSentError);
   expect(received).toHaveLength(1);
   expect(redis.status).toBe('end');
 });
 
 test('a command that times out has an unknown outcome', async () => {
   const { redis } = await connectTo(() => {});
-  await expect(send(redis, ['INCR', 'k'], 1)).rejects.toThrow(OutcomeUnknown);
+  await expect(send(redis, ['INCR', 'k'], 1)).rejects.toThrow(ReplyLostError);
 });

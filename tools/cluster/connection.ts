@@ -22,16 +22,16 @@ export class ErrorReply {
 }
 
 /** The connection was already closed, so the command was certainly not executed. */
-export class NotSent extends Error {
-  override readonly name = 'NotSent';
+export class NotSentError extends Error {
+  override readonly name = 'NotSentError';
 }
 
 /** The connection closed before the reply arrived, so the command may have been executed. */
-export class OutcomeUnknown extends Error {
-  override readonly name = 'OutcomeUnknown';
+export class ReplyLostError extends Error {
+  override readonly name = 'ReplyLostError';
 }
 
-export const atMostOnce = {
+export const atMostOnceOptions = {
   enableOfflineQueue: false,
   autoResendUnfulfilledCommands: false,
   maxRetriesPerRequest: 0,
@@ -45,13 +45,13 @@ export const atMostOnce = {
 
 /** Opens a connection that stays closed once it is lost. */
 export async function connect({ host, port }: Endpoint, timeoutMs: number): Promise<Redis> {
-  const once = { ...atMostOnce, retryStrategy: null, lazyConnect: true };
+  const once = { ...atMostOnceOptions, retryStrategy: null, lazyConnect: true };
   const redis = new Redis({ ...once, host, port, connectTimeout: timeoutMs });
   // connect() rejects with a generic message; the reason arrives only as an event.
   let reason = 'the connection was closed';
   redis.on('error', (error: Error) => (reason = error.message));
   await redis.connect().catch(() => {
-    throw new NotSent(`Cannot connect to ${host}:${port}: ${reason}`);
+    throw new NotSentError(`Cannot connect to ${host}:${port}: ${reason}`);
   });
   return redis;
 }
@@ -60,14 +60,14 @@ export const isOpen = (redis: Redis): boolean => redis.status === 'ready' && red
 
 /**
  * Sends one command, and closes the connection if there is no reply after `timeoutMs`. Rejects with
- * NotSent or OutcomeUnknown; any other rejection means that the server's reply was not valid RESP.
+ * NotSentError or ReplyLostError; any other rejection means that the server's reply was not valid RESP.
  */
 export async function send(
   redis: Redis,
   [command = '', ...args]: readonly string[],
   timeoutMs: number,
 ): Promise<Reply> {
-  if (!isOpen(redis)) throw new NotSent(`${command} was not sent: the connection is closed`);
+  if (!isOpen(redis)) throw new NotSentError(`${command} was not sent: the connection is closed`);
   const timer = setTimeout(() => redis.disconnect(), timeoutMs);
   try {
     return (await redis.call(command, args)) as Reply;
@@ -75,14 +75,14 @@ export async function send(
     const { name, message } = error as Error;
     if (name === 'ReplyError') return new ErrorReply(message);
     if (message !== 'Connection is closed.') throw error;
-    throw new OutcomeUnknown(`The connection closed before the reply to ${command} arrived`);
+    throw new ReplyLostError(`The connection closed before the reply to ${command} arrived`);
   } finally {
     clearTimeout(timer);
   }
 }
 
 /** Sends one command on a connection of its own. */
-export async function ask(
+export async function connectAndSend(
   endpoint: Endpoint,
   words: readonly string[],
   timeoutMs: number,

@@ -2,10 +2,10 @@
 // a slow or emulated machine needs, so no result depends on speed.
 import type { Options } from 'p-wait-for';
 
-export const hangMs = 300_000;
+export const hangTimeoutMs = 300_000;
 
 /** Options for `pWaitFor` that name what did not happen. */
-export function waitingFor(what: string, intervalMs = 20): Options<never> {
-  const message = `Timed out after ${hangMs / 1_000} s waiting for ${what}.`;
-  return { interval: intervalMs, timeout: { milliseconds: hangMs, message } };
+export function waitOptions(what: string, intervalMs = 20): Options<never> {
+  const message = `Timed out after ${hangTimeoutMs / 1_000} s waiting for ${what}.`;
+  return { interval: intervalMs, timeout: { milliseconds: hangTimeoutMs, message } };
 }

@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 /** A place to run a server: an address, and what to put before the command. */
 export interface Host {
   readonly address: string;
-  readonly prefix: readonly string[];
+  readonly commandPrefix: readonly string[];
 }
 
 /** Servers on one machine, told apart by their ports; no network to cut. */
 export const localHosts = (count: number): Host[] =>
-  Array.from({ length: count }, () => ({ address: '127.0.0.1', prefix: [] }));
+  Array.from({ length: count }, () => ({ address: '127.0.0.1', commandPrefix: [] }));
 
 /**
  * Hosts of their own: a network namespace for each, joined by a bridge. Only such a host can be
@@ -33,16 +33,16 @@ export class NamespaceHosts {
       ip('-n', name, 'address', 'add', `${address}/24`, 'dev', 'eth0');
       ip('-n', name, 'link', 'set', 'eth0', 'up');
       ip('-n', name, 'link', 'set', 'lo', 'up');
-      return { address, prefix: ['ip', 'netns', 'exec', name] };
+      return { address, commandPrefix: ['ip', 'netns', 'exec', name] };
     });
   }
 
   /** Nothing gets through from now on, and nobody is told: no reset, no refusal. */
-  cut(i: number): void {
+  isolate(i: number): void {
     ip('link', 'set', this.#link(i), 'nomaster');
   }
 
-  join(i: number): void {
+  reconnect(i: number): void {
     ip('link', 'set', this.#link(i), 'master', this.#name);
   }
 
@@ -50,13 +50,13 @@ export class NamespaceHosts {
    * What `from` sends to `to` goes nowhere from now on; what `to` sends still arrives. The sender
    * has a wrong hardware address for it, so nothing refuses and nobody is told.
    */
-  drop(from: number, to: number): void {
+  blockTraffic(from: number, to: number): void {
     const nobody = '02:00:00:00:00:01';
     const entry = [this.#address(to), 'lladdr', nobody, 'dev', 'eth0', 'nud', 'permanent'];
     ip('-n', this.#namespace(from), 'neighbour', 'replace', ...entry);
   }
 
-  pass(from: number, to: number): void {
+  unblockTraffic(from: number, to: number): void {
     ip('-n', this.#namespace(from), 'neighbour', 'delete', this.#address(to), 'dev', 'eth0');
   }
 
@@ -79,7 +79,7 @@ export class NamespaceHosts {
 }
 
 /** Why there can be no namespaces here; undefined if there can. */
-export function whyNoNamespaces(): string | undefined {
+export function namespacesUnavailableReason(): string | undefined {
   if (process.getuid?.() !== 0) return 'network namespaces need root';
   try {
     ip('netns', 'add', `rsl-try${process.pid}`);

@@ -11,10 +11,10 @@ const main = fileURLToPath(new URL('./main.mjs', import.meta.url));
 const firstPort = await freePortRange(9);
 
 /** The client ports of replicas 1 to 3. */
-export const ports = [firstPort, firstPort + 1, firstPort + 2] as const;
+export const clientPorts = [firstPort, firstPort + 1, firstPort + 2] as const;
 
 /** Runs the cluster, and waits until it says that it is up. */
-export function started(data: string): Promise<ChildProcess> {
+export function startCluster(data: string): Promise<ChildProcess> {
   const args = ['--data', data, '--client-port', `${firstPort}`];
   args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -30,7 +30,7 @@ export function started(data: string): Promise<ChildProcess> {
 }
 
 /** As Ctrl-C does it; throws unless it has ended well. */
-export async function stopped(child: ChildProcess): Promise<void> {
+export async function stopCluster(child: ChildProcess): Promise<void> {
   const isRunning = child.exitCode === null && child.signalCode === null;
   if (isRunning) {
     await new Promise((resolve) => {
@@ -41,17 +41,17 @@ export async function stopped(child: ChildProcess): Promise<void> {
   if (child.exitCode !== 0) throw new Error(`it ended with ${child.exitCode ?? child.signalCode}`);
 }
 
-export function redis(port: number, ...args: string[]): string {
+export function redisCli(port: number, ...args: string[]): string {
   return execFileSync('redis-cli', ['-p', String(port), ...args], { encoding: 'utf8' }).trim();
 }
 
 export function leaderPort(): number {
-  const { leader } = JSON.parse(redis(ports[0], 'rsl.status')) as ReplicaStatus;
-  return ports[(leader ?? 1) - 1] as number;
+  const { leader } = JSON.parse(redisCli(clientPorts[0], 'rsl.status')) as ReplicaStatus;
+  return clientPorts[(leader ?? 1) - 1] as number;
 }
 
 /** Requests a second, by the name of each of `tests`; throws if one has failed. */
-export async function benchmark(
+export async function redisBenchmark(
   port: number,
   tests: readonly string[],
   more: readonly string[],

@@ -104,9 +104,9 @@ function startReplica(id) {
   }).join(',');
   const args = ['start', '--id', String(id), '--members', members, '--data', data];
   args.push('--client', `127.0.0.1:${clientPort}`, ...(id === 1 ? ['--bootstrap'] : []));
-  args.push('--clients', `127.0.0.1:${sessionPort}`);
+  args.push('--session-listen', `127.0.0.1:${sessionPort}`);
   // In a process group of its own, so that Ctrl-C reaches it once, from here.
-  // See docs/operations.md, Memory.
+  // See docs/guide/operations.md, Memory.
   const node = ['--initial-old-space-size=512', main];
   const child = spawn(process.execPath, [...node, ...args, ...settings.rest], {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -5,16 +5,16 @@ import { fileURLToPath } from 'node:url';
 import type { ReplicaStatus } from '@rsl/core';
 import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { atMostOnce, type Endpoint } from './connection.ts';
-import { hangMs, waitingFor } from './deadline.ts';
+import { atMostOnceOptions, type Endpoint } from './connection.ts';
+import { hangTimeoutMs, waitOptions } from './deadline.ts';
 import type { Host } from './hosts.ts';
 
 export type Build = 'production' | 'development';
 
-export const mainOf = (build: Build): string =>
+export const serverProgramPath = (build: Build): string =>
   fileURLToPath(new URL(`../../apps/server/dist/${build}/main.js`, import.meta.url));
 
-export interface ServerOptions {
+export interface ServerProcessOptions {
   readonly id: number;
   readonly host: Host;
   readonly peerPort: number;
@@ -35,20 +35,20 @@ export interface ServerOptions {
   /** A snapshot after so many slots, a tenth of which stay in the log; unless the usual. */
   readonly snapshotEverySlots?: number;
   /** What else `rsl-server start` is told. */
-  readonly more?: readonly string[];
+  readonly extraArgs?: readonly string[];
   /** Of its process, besides ours. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 /** One server process of a test, with whatever happens to it. */
-export class Server {
-  readonly options: ServerOptions;
+export class ServerProcess {
+  readonly options: ServerProcessOptions;
   #process: ChildProcess | undefined;
   #wasSignalled = false;
   /** How it ended when nobody had asked it to. */
-  readonly unexpectedEnds: string[] = [];
+  readonly unexpectedExits: string[] = [];
 
-  constructor(options: ServerOptions) {
+  constructor(options: ServerProcessOptions) {
     this.options = options;
   }
 
@@ -61,8 +61,8 @@ export class Server {
   }
 
   /** The same with its data somewhere else. */
-  withDirectory(directory: string): Server {
-    return new Server({ ...this.options, directory });
+  withDirectory(directory: string): ServerProcess {
+    return new ServerProcess({ ...this.options, directory });
   }
 
   get isRunning(): boolean {
@@ -71,17 +71,17 @@ export class Server {
   }
 
   /** It has been told to end, and has not yet. */
-  get isEnding(): boolean {
+  get isStopping(): boolean {
     return this.isRunning && this.#wasSignalled;
   }
 
   start(): void {
     const { id, host, members, directory, clientPort, lease, peerPort, sessionPort } = this.options;
-    const { build = 'production', more = [], snapshotEverySlots: every } = this.options;
-    const { program = mainOf(build) } = this.options;
+    const { build = 'production', extraArgs = [], snapshotEverySlots: every } = this.options;
+    const { program = serverProgramPath(build) } = this.options;
     const args = ['start', '--id', String(id), '--members', members, '--data', directory];
     args.push('--client', `${host.address}:${clientPort}`, '--allow-plaintext');
-    args.push('--clients', `${host.address}:${sessionPort}`);
+    args.push('--session-listen', `${host.address}:${sessionPort}`);
     args.push('--listen', `${host.address}:${peerPort}`);
     if (members.startsWith(`${id}=`)) args.push('--bootstrap');
     if (lease !== undefined) args.push('--lease', lease);
@@ -93,16 +93,16 @@ export class Server {
         `${Math.floor(every / 10)}`,
       );
     }
-    args.push(...more);
+    args.push(...extraArgs);
     const node = [process.execPath, ...(build === 'development' ? ['-C', 'development'] : [])];
-    const [command = '', ...rest] = [...host.prefix, ...node, program, ...args];
+    const [command = '', ...rest] = [...host.commandPrefix, ...node, program, ...args];
     const env = { ...process.env, ...this.options.environment };
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.#wasSignalled = false;
     child.once('exit', (code, signal) => {
       // By itself and well only one that was removed from its group.
       const isExpected = this.#wasSignalled || code === 0;
-      if (!isExpected) this.unexpectedEnds.push(`replica ${id}: ${signal ?? code}`);
+      if (!isExpected) this.unexpectedExits.push(`replica ${id}: ${signal ?? code}`);
     });
     const log = createWriteStream(this.options.logFile, { flags: 'a' });
     child.stdout.pipe(log);
@@ -125,7 +125,7 @@ export class Server {
   }
 
   /** Ends it and waits until it is gone. */
-  async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const child = this.#process;
     if (child === undefined || !this.isRunning) return;
     const gone = new Promise((resolve) => child.once('exit', resolve));
@@ -135,20 +135,20 @@ export class Server {
   }
 
   /** A client that reconnects after a restart of the server, but never sends a command twice. */
-  client(): Redis {
+  createClient(): Redis {
     const redis = new Redis({
-      ...atMostOnce,
+      ...atMostOnceOptions,
       ...this.endpoint,
       retryStrategy: () => 50,
       connectTimeout: 5_000,
-      commandTimeout: hangMs,
+      commandTimeout: hangTimeoutMs,
     });
     redis.on('error', () => {});
     return redis;
   }
 
   /** As the members of a group name it. */
-  get member(): string {
+  get memberSpec(): string {
     const { host, id, peerPort, sessionPort } = this.options;
     return `${id}=${host.address}:${peerPort}/${host.address}:${sessionPort}`;
   }
@@ -169,42 +169,42 @@ export class Server {
   }
 }
 
-export async function statusOf(client: Redis): Promise<ReplicaStatus> {
+export async function fetchStatus(client: Redis): Promise<ReplicaStatus> {
   return JSON.parse(String(await client.call('RSL.STATUS'))) as ReplicaStatus;
 }
 
 export const portsPerServer = 3;
 
-export interface ServersOptions {
+export interface ClusterOptions {
   /** The ids of those that write past the page cache. */
-  readonly direct?: readonly number[];
+  readonly directIoIds?: readonly number[];
   readonly hosts: readonly Host[];
   /** Ids of the members at first; all of them unless given. */
-  readonly first?: readonly number[];
+  readonly initialMemberIds?: readonly number[];
   readonly directory: string;
   /** The servers use `portsPerServer` consecutive ports each, starting here. */
   readonly firstPort: number;
   /** More arguments for `rsl-server start`. */
-  readonly more?: readonly string[];
+  readonly extraArgs?: readonly string[];
   readonly build?: Build;
   readonly lease?: string;
   readonly snapshotEverySlots?: number;
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-export function serversOn(options: ServersOptions): Server[] {
+export function createServers(options: ClusterOptions): ServerProcess[] {
   const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
-  const { direct = [], more = [], lease, snapshotEverySlots } = options;
+  const { directIoIds = [], extraArgs = [], lease, snapshotEverySlots } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
   const sessionPort = (i: number): number => peerPort(i) + 1;
-  const { first = hosts.map((_, i) => i + 1) } = options;
+  const { initialMemberIds = hosts.map((_, i) => i + 1) } = options;
   const members = hosts
     .map(({ address }, i) => `${i + 1}=${address}:${peerPort(i)}/${address}:${sessionPort(i)}`)
-    .filter((_, i) => first.includes(i + 1))
+    .filter((_, i) => initialMemberIds.includes(i + 1))
     .join(',');
   return hosts.map(
     (host, i) =>
-      new Server({
+      new ServerProcess({
         id: i + 1,
         host,
         peerPort: peerPort(i),
@@ -215,7 +215,7 @@ export function serversOn(options: ServersOptions): Server[] {
         members,
         build,
         environment,
-        more: direct.includes(i + 1) ? [...more, '--direct'] : more,
+        extraArgs: directIoIds.includes(i + 1) ? [...extraArgs, '--direct'] : extraArgs,
         ...(lease === undefined ? {} : { lease }),
         ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
       }),
@@ -223,14 +223,17 @@ export function serversOn(options: ServersOptions): Server[] {
 }
 
 /** Waits until these servers agree on a leader, and returns its id. */
-export async function leaderOf(clients: readonly Redis[], intervalMs?: number): Promise<number> {
+export async function waitForLeader(
+  clients: readonly Redis[],
+  intervalMs?: number,
+): Promise<number> {
   let leader = 0;
   const agree = async (): Promise<boolean> => {
-    const seen = await Promise.all(clients.map((client) => statusOf(client)));
+    const seen = await Promise.all(clients.map((client) => fetchStatus(client)));
     leader = seen[0]?.leader ?? 0;
     return leader !== 0 && seen.every((status) => status.leader === leader);
   };
-  await pWaitFor(() => agree().catch(() => false), waitingFor('a leader', intervalMs));
+  await pWaitFor(() => agree().catch(() => false), waitOptions('a leader', intervalMs));
   return leader;
 }
 

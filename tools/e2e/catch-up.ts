@@ -5,33 +5,33 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
-import { waitingFor } from '../cluster/deadline.ts';
+import { waitOptions } from '../cluster/deadline.ts';
 import { localHosts } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
-import { leaderOf, portsPerServer, serversOn, statusOf } from '../cluster/servers.ts';
-import { integerOption } from './suite.ts';
+import { waitForLeader, portsPerServer, createServers, fetchStatus } from '../cluster/servers.ts';
+import { parseIntegerOption } from './suite.ts';
 
 const { values } = parseArgs({ options: { commands: { type: 'string', default: '200000' } } });
-const commands = integerOption('commands', values.commands, 1_000);
+const commands = parseIntegerOption('commands', values.commands, 1_000);
 
 const MiB = 1024 * 1024;
 // Queues to two peers with two lanes each, values in flight and the cache, and room for V8.
 const senderGrowthMiBMax = 4 * 16 + 16 + 32 + 128;
 const depth = 500;
 const directory = mkdtempSync(join(tmpdir(), 'rsl-catch-up-'));
-const servers = serversOn({
+const servers = createServers({
   hosts: localHosts(3),
   directory,
   firstPort: await freePortRange(3 * portsPerServer),
   // The suite measures one leader, so a busy machine must not cause an election.
-  more: ['--election-timeout-ms', '10000'],
+  extraArgs: ['--election-timeout-ms', '10000'],
 });
 
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
-  const clients = servers.map((server) => server.client());
-  const leaderId = await leaderOf(clients);
+  const clients = servers.map((server) => server.createClient());
+  const leaderId = await waitForLeader(clients);
   const leader = servers[leaderId - 1];
   const client = clients[leaderId - 1];
   const follower = servers.find(({ id }) => id !== leaderId);
@@ -53,28 +53,28 @@ try {
   follower.signal('SIGSTOP');
   const awayFromMs = performance.now();
   await write(commands);
-  const awayMs = performance.now() - awayFromMs;
+  const pausedMs = performance.now() - awayFromMs;
 
-  const behindFrom = (await statusOf(client)).executedThrough;
+  const behindFrom = (await fetchStatus(client)).executedThrough;
   follower.signal('SIGCONT');
   const backAtMs = performance.now();
   let serving = true;
-  let servedMeanwhile = 0;
+  let writesDuringCatchUp = 0;
   const load = (async () => {
     while (serving) {
       await write(depth);
-      servedMeanwhile += depth;
+      writesDuringCatchUp += depth;
     }
   })();
   const their = clients[follower.id - 1] ?? client;
   await pWaitFor(async () => {
-    return (await statusOf(their)).executedThrough >= behindFrom;
-  }, waitingFor('the follower to execute the commands that it missed'));
+    return (await fetchStatus(their)).executedThrough >= behindFrom;
+  }, waitOptions('the follower to execute the commands that it missed'));
   const caughtUpMs = performance.now() - backAtMs;
   await pWaitFor(async () => {
-    const [mine, theirs] = await Promise.all([statusOf(client), statusOf(their)]);
+    const [mine, theirs] = await Promise.all([fetchStatus(client), fetchStatus(their)]);
     return theirs.executedThrough + 200 >= mine.executedThrough;
-  }, waitingFor('the follower to come within 200 slots of the leader'));
+  }, waitOptions('the follower to come within 200 slots of the leader'));
   serving = false;
   await load;
   clearInterval(sample);
@@ -83,9 +83,9 @@ try {
   console.log(
     JSON.stringify({
       commands,
-      awayMs: Math.round(awayMs),
+      pausedMs: Math.round(pausedMs),
       caughtUpMs: Math.round(caughtUpMs),
-      servedMeanwhile,
+      writesDuringCatchUp,
       senderBeforeMiB: Math.round(beforeBytes / MiB),
       senderGrowthMiB,
       senderGrowthMiBMax,
@@ -96,6 +96,6 @@ try {
     process.exitCode = 1;
   }
 } finally {
-  await Promise.all(servers.map((server) => server.end('SIGKILL')));
+  await Promise.all(servers.map((server) => server.stop('SIGKILL')));
   rmSync(directory, { recursive: true, force: true });
 }

@@ -7,33 +7,38 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { waitingFor } from '../cluster/deadline.ts';
-import { localHosts, NamespaceHosts, whyNoNamespaces } from '../cluster/hosts.ts';
+import { waitOptions } from '../cluster/deadline.ts';
+import { localHosts, NamespaceHosts, namespacesUnavailableReason } from '../cluster/hosts.ts';
 import { freePortRange } from '../cluster/ports.ts';
 import {
-  leaderOf,
+  waitForLeader,
   median,
   portsPerServer,
-  type Server,
-  serversOn,
-  statusOf,
+  type ServerProcess,
+  createServers,
+  fetchStatus,
 } from '../cluster/servers.ts';
-import { checkSpeedOption, integerOption, missSpeedTarget, skipPart } from './suite.ts';
+import {
+  checkSpeedOption,
+  parseIntegerOption,
+  reportMissedSpeedTarget,
+  skipPart,
+} from './suite.ts';
 
 const { values } = parseArgs({
   options: { rounds: { type: 'string', default: '20' }, ...checkSpeedOption },
 });
-const rounds = integerOption('rounds', values.rounds, 1);
+const rounds = parseIntegerOption('rounds', values.rounds, 1);
 
 /** Enforced only with --check-speed. */
 const medianMsMax = 1_000;
 const writersPerServer = 8;
 
-type Kind = 'kill' | 'stop' | 'cut';
+type Kind = 'kill' | 'pause' | 'partition';
 
 /** Writes a key of its own, again and again, and remembers which were acknowledged. */
 class Load {
-  readonly server: Server;
+  readonly server: ServerProcess;
   readonly client: Redis;
   readonly acknowledged: string[] = [];
   errors = 0;
@@ -42,9 +47,9 @@ class Load {
   /** Called for every acknowledgement, with the time at which the write was sent. */
   onAcknowledged: (sentAtMs: number) => void = () => {};
 
-  constructor(server: Server) {
+  constructor(server: ServerProcess) {
     this.server = server;
-    this.client = server.client();
+    this.client = server.createClient();
     for (let i = 0; i < writersPerServer; i += 1) void this.#write();
   }
 
@@ -69,35 +74,36 @@ class Load {
   }
 }
 
-const reason = whyNoNamespaces();
-const kinds: readonly Kind[] = reason === undefined ? ['kill', 'stop', 'cut'] : ['kill', 'stop'];
+const reason = namespacesUnavailableReason();
+const kinds: readonly Kind[] =
+  reason === undefined ? ['kill', 'pause', 'partition'] : ['kill', 'pause'];
 if (reason !== undefined) skipPart('network partitions', reason);
 const firstPort = await freePortRange(3 * portsPerServer);
 const namespaces = reason === undefined ? new NamespaceHosts(3) : undefined;
 const directory = mkdtempSync(join(tmpdir(), 'rsl-failover-'));
 const hosts = namespaces?.hosts ?? localHosts(3);
-const servers = serversOn({ hosts, directory, firstPort });
-const downMs: Record<Kind, number[]> = { kill: [], stop: [], cut: [] };
+const servers = createServers({ hosts, directory, firstPort });
+const downMs: Record<Kind, number[]> = { kill: [], pause: [], partition: [] };
 let loads: Load[] = [];
 
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
   loads = servers.map((server) => new Load(server));
-  await leaderOf(loads.map(({ client }) => client));
+  await waitForLeader(loads.map(({ client }) => client));
   for (let round = 0; round < rounds; round += 1)
     await play(round, kinds[round % kinds.length] as Kind);
   for (const load of loads) load.stop();
   await finish();
 } finally {
   for (const load of loads) load.client.disconnect();
-  await Promise.all(servers.map((server) => server.end('SIGKILL')));
+  await Promise.all(servers.map((server) => server.stop('SIGKILL')));
   namespaces?.remove();
   rmSync(directory, { recursive: true, force: true });
 }
 
 async function play(round: number, kind: Kind): Promise<void> {
-  const leader = await leaderOf(loads.map(({ client }) => client));
+  const leader = await waitForLeader(loads.map(({ client }) => client));
   const victim = leader - 1;
   const others = loads.filter((_, i) => i !== victim);
   const faultAtMs = performance.now();
@@ -108,7 +114,7 @@ async function play(round: number, kind: Kind): Promise<void> {
     };
   }
   await harm(victim, kind);
-  await pWaitFor(() => Number.isFinite(resumedAtMs), waitingFor(`a write after the ${kind}`));
+  await pWaitFor(() => Number.isFinite(resumedAtMs), waitOptions(`a write after the ${kind}`));
   const tookMs = Math.round(resumedAtMs - faultAtMs);
   for (const load of others) load.onAcknowledged = () => {};
   downMs[kind].push(tookMs);
@@ -116,26 +122,26 @@ async function play(round: number, kind: Kind): Promise<void> {
   mend(victim, kind);
   const hasCaughtUp = async (): Promise<boolean> => {
     const [mine, others_] = await Promise.all([
-      statusOf((loads[victim] as Load).client),
-      statusOf((others[0] as Load).client),
+      fetchStatus((loads[victim] as Load).client),
+      fetchStatus((others[0] as Load).client),
     ]);
     return mine.leader === others_.leader && mine.executedThrough + 100 >= others_.executedThrough;
   };
   await pWaitFor(
     () => hasCaughtUp().catch(() => false),
-    waitingFor(`replica ${leader} to catch up`),
+    waitOptions(`replica ${leader} to catch up`),
   );
 }
 
 async function harm(victim: number, kind: Kind): Promise<void> {
-  if (kind === 'cut') namespaces?.cut(victim);
-  else if (kind === 'stop') servers[victim]?.signal('SIGSTOP');
+  if (kind === 'partition') namespaces?.isolate(victim);
+  else if (kind === 'pause') servers[victim]?.signal('SIGSTOP');
   else await servers[victim]?.kill();
 }
 
 function mend(victim: number, kind: Kind): void {
-  if (kind === 'cut') namespaces?.join(victim);
-  else if (kind === 'stop') servers[victim]?.signal('SIGCONT');
+  if (kind === 'partition') namespaces?.reconnect(victim);
+  else if (kind === 'pause') servers[victim]?.signal('SIGCONT');
   else servers[victim]?.start();
 }
 
@@ -177,6 +183,8 @@ async function finish(): Promise<void> {
   if (missing > 0) process.exitCode = 1;
   const slow = kinds.filter((kind) => median(downMs[kind]) >= medianMsMax);
   if (values['check-speed'] && slow.length > 0) {
-    missSpeedTarget(`the median failover after ${slow.join(', ')} is ${medianMsMax} ms or more`);
+    reportMissedSpeedTarget(
+      `the median failover after ${slow.join(', ')} is ${medianMsMax} ms or more`,
+    );
   }
 }

@@ -1,5 +1,5 @@
 // `npm run e2e -- <name> [options]`: runs one end-to-end suite against the production build.
-import { refuse } from './suite.ts';
+import { exitWithUsageError } from './suite.ts';
 
 /** Each suite's file and description. A suite runs when it is imported. */
 const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
@@ -17,21 +17,21 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
 const usage = [
   'usage: npm run e2e -- <name> [options]',
   ...Object.entries(suites).map(([each, [, text]]) => `  ${each.padEnd(11)} ${text}`),
-  'The options are described in docs/torture.md.',
+  'The options are described in docs/internals/torture.md.',
 ].join('\n');
 
 // The name is removed from argv so that the suite parses only its own options.
 const [name = ''] = process.argv.splice(2, 1);
 const suite = Object.hasOwn(suites, name) ? suites[name] : undefined;
 if (name === '--help' || process.argv.includes('--help')) console.log(usage);
-else if (name === '') refuse(usage);
-else if (suite === undefined) refuse(`There is no suite named "${name}".\n${usage}`);
+else if (name === '') exitWithUsageError(usage);
+else if (suite === undefined) exitWithUsageError(`There is no suite named "${name}".\n${usage}`);
 else {
   try {
     await import(`./${suite[0]}`);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (String(code).startsWith('ERR_PARSE_ARGS')) refuse(`${message}\n${usage}`);
+    if (String(code).startsWith('ERR_PARSE_ARGS')) exitWithUsageError(`${message}\n${usage}`);
     throw error;
   }
 }

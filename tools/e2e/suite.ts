@@ -2,19 +2,21 @@
 import { spawnSync } from 'node:child_process';
 
 /** Exits because the command line is wrong. */
-export function refuse(message: string): never {
+export function exitWithUsageError(message: string): never {
   console.error(message);
   process.exit(2);
 }
 
-export function integerOption(name: string, given: string, min: number): number {
+export function parseIntegerOption(name: string, given: string, min: number): number {
   const value = Number(given);
   if (Number.isSafeInteger(value) && value >= min) return value;
-  return refuse(`--${name} must be an integer of at least ${min}, but is "${given}".`);
+  return exitWithUsageError(`--${name} must be an integer of at least ${min}, but is "${given}".`);
 }
 
 /** Takes programs with their Debian packages, and says which to install; undefined if none. */
-export function missingPrograms(programs: Readonly<Record<string, string>>): string | undefined {
+export function describeMissingPrograms(
+  programs: Readonly<Record<string, string>>,
+): string | undefined {
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
   const missing = Object.entries(programs).filter(
     ([program]) => spawnSync('sh', ['-c', `command -v ${program}`], { env }).status !== 0,
@@ -60,7 +62,7 @@ export function printCounts({ passed = 0, failed = 0, skipped = 0 }: Counts): vo
 export const checkSpeedOption = { 'check-speed': { type: 'boolean', default: false } } as const;
 
 /** Sets exit code 3, unless the suite has already failed for a more serious reason. */
-export function missSpeedTarget(message: string): void {
+export function reportMissedSpeedTarget(message: string): void {
   console.error(`Speed target missed: ${message}.`);
   process.exitCode ||= 3;
 }

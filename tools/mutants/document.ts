@@ -1,7 +1,7 @@
-/** What docs/mutants.md, and whoever else wants to know, is made from. */
+/** What docs/internals/mutants.md, and whoever else wants to know, is made from. */
 
 /** One line of results.json. */
-export interface Result {
+export interface MutantRecord {
   readonly mutant: string;
   readonly rule: string;
   readonly file: string;
@@ -49,14 +49,14 @@ quotation marks.
 | session table ahead of the state | both are saved by one call: there is no line to change |
 `;
 
-/** docs/mutants.md, from what the last whole run found. */
-export function documentOf(results: readonly Result[]): string {
+/** docs/internals/mutants.md, from what the last whole run found. */
+export function renderMutantsDocument(results: readonly MutantRecord[]): string {
   const files = [...new Set(results.map(({ file }) => file))];
   const tables = files.map((file) => tableOf(file, results));
   return `${head}\n${tables.join('\n')}`;
 }
 
-function tableOf(file: string, results: readonly Result[]): string {
+function tableOf(file: string, results: readonly MutantRecord[]): string {
   const rows = results
     .filter((result) => result.file === file)
     .map(({ mutant, rule, firstReport, plainTest, seeds }) => {

@@ -3,13 +3,13 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { changedFiles, mostRecent } from './recent.ts';
-import { memberSeeds } from './copy.ts';
+import { changedFiles, selectRecentMutants } from './recent.ts';
+import { memberSeedsTestFile } from './sandbox.ts';
 import { mutants } from './list/all.ts';
-import { Lane } from './lane.ts';
+import { MutantRunner } from './mutant-runner.ts';
 import type { Mutant } from './mutant.ts';
-import { described, save, savedResults, summaryOf } from './report.ts';
-import { deadlyTrials, seedsTrial, type Verdict, verdictOf, whyBroken } from './verdict.ts';
+import { formatVerdict, saveResults, loadResults, summarizeVerdicts } from './report.ts';
+import { killingTrials, seedsTrial, type Verdict, testMutant, checkControlRun } from './verdict.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const { values } = parseArgs({
@@ -47,17 +47,21 @@ const ofChanges = [
 const bySimulator = ofChanges.map((name) => {
   const mutant = mutants.find((each) => each.name === name);
   if (mutant === undefined) throw new Error(`no mutant is named '${name}' any more`);
-  return { ...mutant, killers: [memberSeeds] };
+  return { ...mutant, killers: [memberSeedsTestFile] };
 });
 const matching = (simulated ? bySimulator : mutants).filter(
   ({ name, file }) => only === undefined || only.some((part) => `${file} ${name}`.includes(part)),
 );
-const chosen = recent === undefined ? matching : mostRecent(matching, changedFiles(root), recent);
+const chosen =
+  recent === undefined ? matching : selectRecentMutants(matching, changedFiles(root), recent);
 process.exitCode = await main(chosen);
 
 async function main(list: readonly Mutant[]): Promise<number> {
   const startedMs = performance.now();
-  const lanes = Array.from({ length: Number(values.jobs) }, () => new Lane(root, answerMsMax));
+  const lanes = Array.from(
+    { length: Number(values.jobs) },
+    () => new MutantRunner(root, answerMsMax),
+  );
   const close = async (): Promise<void> => {
     await Promise.all(lanes.map((lane) => lane.close()));
   };
@@ -67,15 +71,15 @@ async function main(list: readonly Mutant[]): Promise<number> {
   }
   try {
     // What is written down is who reports first when all the killers run.
-    const saved = values.write ? [] : savedResults(root);
+    const saved = values.write ? [] : loadResults(root);
     const verdicts = await spread(list, lanes, async (mutant, lane) => {
-      const earlier = saved.find((result) => result.mutant === mutant.name);
-      const verdict = await verdictOf(mutant, lane, { isKillersOnly, earlier });
-      if (!values.json) console.log(described(verdict));
+      const previous = saved.find((result) => result.mutant === mutant.name);
+      const verdict = await testMutant(mutant, lane, { isKillersOnly, previous });
+      if (!values.json) console.log(formatVerdict(verdict));
       return verdict;
     });
     const seeds = verdicts.some((verdict) => verdict.seeds === 'found') ? [seedsTrial] : [];
-    const controls = await spread([...seeds, ...deadlyTrials(verdicts)], lanes, whyBroken);
+    const controls = await spread([...seeds, ...killingTrials(verdicts)], lanes, checkControlRun);
     const broken = controls.filter((why) => why !== undefined);
     for (const why of broken) console.error(`FAIL without any mutant: ${why}`);
     const seconds = (performance.now() - startedMs) / 1_000;
@@ -86,12 +90,12 @@ async function main(list: readonly Mutant[]): Promise<number> {
 }
 
 function finish(verdicts: readonly Verdict[], seconds: number, broken: number): number {
-  const summary = summaryOf(verdicts, seconds);
+  const summary = summarizeVerdicts(verdicts, seconds);
   for (const verdict of verdicts) {
-    if (verdict.outcome !== 'killed') console.error(`FAIL ${described(verdict)}`);
+    if (verdict.outcome !== 'killed') console.error(`FAIL ${formatVerdict(verdict)}`);
   }
   if (values.json) console.log(JSON.stringify(verdicts, null, 2));
-  if (values.write) save(verdicts, mutants, root);
+  if (values.write) saveResults(verdicts, mutants, root);
   console.log(JSON.stringify(summary));
   return verdicts.length > 0 && summary.killed === summary.mutants && broken === 0 ? 0 : 1;
 }
@@ -99,12 +103,12 @@ function finish(verdicts: readonly Verdict[], seconds: number, broken: number): 
 /** Each lane takes the next one when it is free; the results are in the order of the items. */
 async function spread<T, R>(
   items: readonly T[],
-  lanes: readonly Lane[],
-  run: (item: T, lane: Lane) => Promise<R>,
+  lanes: readonly MutantRunner[],
+  run: (item: T, lane: MutantRunner) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = [];
   const waiting = [...items.entries()];
-  const work = async (lane: Lane): Promise<void> => {
+  const work = async (lane: MutantRunner): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [i, item] = next;
       results[i] = await run(item, lane);

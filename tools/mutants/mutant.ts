@@ -1,7 +1,7 @@
 /** A named way to break one rule: a short piece of one file, and what takes its place. */
 export interface Mutant {
   readonly name: string;
-  /** As in docs/protocol.md: `P1`, or several: `P4, R7`. */
+  /** As in docs/internals/protocol.md: `P1`, or several: `P4, R7`. */
   readonly rule: string;
   readonly file: string;
   /** Stands exactly once in the file. */
@@ -21,7 +21,7 @@ export const inFile = (
 ): readonly Mutant[] => edits.map((edit) => ({ file, killers, ...edit }));
 
 /** The source with the mutant in it; an error if it does not apply, exactly once. */
-export function mutated(source: string, { name, file, find, replace }: Mutant): string {
+export function applyMutant(source: string, { name, file, find, replace }: Mutant): string {
   const count = source.split(find).length - 1;
   if (count !== 1) throw new Error(`“${name}” does not apply: found ${count} times in ${file}`);
   if (find === replace) throw new Error(`“${name}” changes nothing`);

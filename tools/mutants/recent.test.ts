@@ -1,7 +1,7 @@
 /** Tests the choice of mutants for CI. */
 import { expect, test } from 'vitest';
 import { inFile } from './mutant.ts';
-import { mostRecent } from './recent.ts';
+import { selectRecentMutants } from './recent.ts';
 
 const edit = (name: string) => ({ name, rule: '', find: 'a', replace: 'b' });
 const mutants = [
@@ -13,6 +13,6 @@ const mutants = [
 
 test('mutants are chosen by the latest change to their file or their killers', () => {
   const changed = ['README.md', 'recent.ts', 'recent.test.ts', 'old.ts', 'recent.ts'];
-  const names = mostRecent(mutants, changed, 4).map(({ name }) => name);
+  const names = selectRecentMutants(mutants, changed, 4).map(({ name }) => name);
   expect(names).toEqual(['untracked', 'recent 1', 'recent 2', 'recent killer']);
 });

@@ -11,7 +11,7 @@ export function changedFiles(root: string): string[] {
 }
 
 /** The `count` mutants whose source file or killer tests come first in `changed`. */
-export function mostRecent(
+export function selectRecentMutants(
   mutants: readonly Mutant[],
   changed: readonly string[],
   count: number,

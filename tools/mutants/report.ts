@@ -1,23 +1,23 @@
-/** What became of the mutants: for a terminal, for docs/mutants.md and for docs/contracts.md. */
+/** What became of the mutants: for a terminal, for docs/internals/mutants.md and for docs/internals/contracts.md. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { documentOf, type Result } from './document.ts';
+import { renderMutantsDocument, type MutantRecord } from './document.ts';
 import type { Mutant } from './mutant.ts';
-import type { Death, Verdict } from './verdict.ts';
+import type { Kill, Verdict } from './verdict.ts';
 
 export const resultsFile = 'tools/mutants/results.json';
-export const documentFile = 'docs/mutants.md';
+export const documentFile = 'docs/internals/mutants.md';
 
 /** The contract that spoke first, or else the test. */
-export const firstReport = ({ contract, test }: Death): string => contract ?? `“${test}”`;
+export const formatKill = ({ contract, test }: Kill): string => contract ?? `“${test}”`;
 
-export function described(verdict: Verdict): string {
-  const { mutant, outcome, why, contracts, plain, seeds, seconds } = verdict;
+export function formatVerdict(verdict: Verdict): string {
+  const { mutant, outcome, reason, contracts, plain, seeds, seconds } = verdict;
   const took = `${seconds.toFixed(1)} s`;
   const head = `${mutant.name} (${mutant.rule}) → `;
-  if (outcome === 'does not apply') return `${head}DOES NOT APPLY: ${why}`;
-  const by = (death: Death | undefined): string =>
-    death === undefined ? 'nobody' : firstReport(death);
+  if (outcome === 'does not apply') return `${head}DOES NOT APPLY: ${reason}`;
+  const by = (death: Kill | undefined): string =>
+    death === undefined ? 'nobody' : formatKill(death);
   if (outcome === 'killed') {
     const bySeeds = seeds === undefined ? '' : `; seeds: ${seeds}`;
     const others = `without contracts by ${by(plain)}${bySeeds}`;
@@ -27,7 +27,10 @@ export function described(verdict: Verdict): string {
   return `${head}${outcome.toUpperCase()}: ${by(contracts)}; ${by(plain)}; of ${tried}, ${took}`;
 }
 
-export function summaryOf(verdicts: readonly Verdict[], seconds: number): Record<string, number> {
+export function summarizeVerdicts(
+  verdicts: readonly Verdict[],
+  seconds: number,
+): Record<string, number> {
   const count = (outcome: Verdict['outcome']): number =>
     verdicts.filter((verdict) => verdict.outcome === outcome).length;
   const slowest = Math.max(0, ...verdicts.map((verdict) => verdict.seconds));
@@ -43,7 +46,7 @@ export function summaryOf(verdicts: readonly Verdict[], seconds: number): Record
   };
 }
 
-export function resultsOf(verdicts: readonly Verdict[]): Result[] {
+export function toRecords(verdicts: readonly Verdict[]): MutantRecord[] {
   return verdicts.flatMap(({ mutant, contracts, plain, seeds }) => {
     if (contracts === undefined || plain === undefined) return [];
     const { name, rule, file } = mutant;
@@ -51,7 +54,7 @@ export function resultsOf(verdicts: readonly Verdict[]): Result[] {
       mutant: name,
       rule,
       file,
-      firstReport: firstReport(contracts),
+      firstReport: formatKill(contracts),
       contract: contracts.contract ?? null,
       test: contracts.test,
       killer: contracts.trial.file,
@@ -62,17 +65,21 @@ export function resultsOf(verdicts: readonly Verdict[]): Result[] {
   });
 }
 
-export function savedResults(root: string): Result[] {
+export function loadResults(root: string): MutantRecord[] {
   const file = join(root, resultsFile);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Result[]) : [];
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as MutantRecord[]) : [];
 }
 
 /** Puts these results in the place of earlier ones of the same mutants, in the list's order. */
-export function save(verdicts: readonly Verdict[], mutants: readonly Mutant[], root: string): void {
+export function saveResults(
+  verdicts: readonly Verdict[],
+  mutants: readonly Mutant[],
+  root: string,
+): void {
   const anew = new Set(verdicts.map(({ mutant }) => mutant.name));
-  const kept = savedResults(root).filter(({ mutant }) => !anew.has(mutant));
-  const byName = new Map([...kept, ...resultsOf(verdicts)].map((one) => [one.mutant, one]));
+  const kept = loadResults(root).filter(({ mutant }) => !anew.has(mutant));
+  const byName = new Map([...kept, ...toRecords(verdicts)].map((one) => [one.mutant, one]));
   const results = mutants.flatMap(({ name }) => byName.get(name) ?? []);
   writeFileSync(join(root, resultsFile), `${JSON.stringify(results, null, 2)}\n`);
-  writeFileSync(join(root, documentFile), documentOf(results));
+  writeFileSync(join(root, documentFile), renderMutantsDocument(results));
 }

@@ -6,13 +6,13 @@ import { afterEach, beforeEach } from 'vitest';
 configureGlobal({ seed: 1, endOnFailure: true });
 
 interface Broken {
-  rslBroken?: string | undefined;
+  rslViolatedContract?: string | undefined;
 }
 const broken = globalThis as Broken;
 
 beforeEach(() => {
-  broken.rslBroken = undefined;
+  broken.rslViolatedContract = undefined;
 });
 afterEach(({ task }) => {
-  Object.assign(task.meta, { broken: broken.rslBroken });
+  Object.assign(task.meta, { broken: broken.rslViolatedContract });
 });

@@ -48,7 +48,7 @@ const checks = {
     steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
   },
   contracts: {
-    about: 'the tests reach every contract; --write updates docs/contracts.md',
+    about: 'the tests reach every contract; --write updates docs/internals/contracts.md',
     steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
   },
   coverage: {

@@ -1,24 +1,24 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import type { Case } from './seed.ts';
+import type { SeedCase } from './run-seed.ts';
 
 export type BuildName = 'source' | 'production' | 'development';
 
-export interface Arguments {
+export interface SimulateArguments {
   readonly seeds: number;
-  readonly first: number;
+  readonly firstSeed: number;
   readonly jobs: number;
   /** Goes on with fresh seeds until so much time is over. */
   readonly minutes: number | undefined;
   /** Where fresh seeds begin. */
-  readonly fresh: number;
+  readonly firstFreshSeed: number;
   readonly seed: number | undefined;
-  readonly with: Omit<Case, 'seed'>;
+  readonly overrides: Omit<SeedCase, 'seed'>;
   readonly trace: boolean;
   readonly shrink: boolean;
   /** A seed that fails is told at once, and ends nothing. */
-  readonly keepsGoing: boolean;
+  readonly keepGoing: boolean;
   readonly build: BuildName;
 }
 
@@ -29,16 +29,16 @@ const usage = `usage: npm run simulate -- [options]
   --minutes M           these, and then fresh ones until M minutes are over
   --fresh S             where fresh seeds begin; drawn and printed unless given
   --seed S              this one only
-  --long                each group lives for up to an hour and more: see docs/simulation.md
+  --long                each group lives for up to an hour and more: see docs/guide/simulation.md
   --crossing            each has saves, cuts, fetches, installs, crashes and bad snapshots, or fails
-  --with JSON           what is not left to the seed: see docs/simulation.md
+  --with JSON           what is not left to the seed: see docs/guide/simulation.md
   --trace               prints every frame, execution and fault; with --seed
   --shrink              looks for a smaller case that fails the same way; with --seed
   --keep-going          a seed that fails is printed, and the others still run
   --jobs N              processes; as many as there are cores
   --build NAME          source (the default), production or development`;
 
-export function parsedArguments(): Arguments {
+export function parseArguments(): SimulateArguments {
   const { values } = parse();
   const { seed, minutes, build } = values;
   if (build !== 'source' && build !== 'production' && build !== 'development') {
@@ -49,20 +49,20 @@ export function parsedArguments(): Arguments {
   }
   return {
     seeds: integer('seeds', values.seeds, 1),
-    first: integer('first', values.first, 0),
+    firstSeed: integer('first', values.first, 0),
     jobs: integer('jobs', values.jobs, 1),
     minutes: minutes === undefined ? undefined : positive('minutes', minutes),
-    fresh:
+    firstFreshSeed:
       values.fresh === undefined ? randomInt(2 ** 20, 2 ** 32) : integer('fresh', values.fresh, 0),
     seed: seed === undefined ? undefined : integer('seed', seed, 0),
-    with: {
-      ...(values.long ? { dayMsMax: longMs } : {}),
-      ...(values.crossing ? { crossing: true } : {}),
+    overrides: {
+      ...(values.long ? { soakMsMax: longMs } : {}),
+      ...(values.crossing ? { coverSnapshots: true } : {}),
       ...given(values.with),
     },
     trace: values.trace,
     shrink: values.shrink,
-    keepsGoing: values['keep-going'],
+    keepGoing: values['keep-going'],
     build,
   };
 }
@@ -94,9 +94,9 @@ const parseOptions = () =>
     },
   });
 
-function given(json: string): Omit<Case, 'seed'> {
+function given(json: string): Omit<SeedCase, 'seed'> {
   try {
-    return JSON.parse(json) as Omit<Case, 'seed'>;
+    return JSON.parse(json) as Omit<SeedCase, 'seed'>;
   } catch {
     return refuse(`--with: JSON, not ${json}`);
   }

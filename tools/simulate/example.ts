@@ -1,7 +1,7 @@
 // A counter of one's own under crashes, cuts and bad disks: no two callers may get the same number.
 import assert from 'node:assert/strict';
 import { typed } from '@rsl/core';
-import { Simulation } from '@rsl/core/testing';
+import { Simulation } from '@rsl/core/simulator';
 
 const counter = () => {
   let total = 0;
@@ -20,7 +20,7 @@ for (let seed = 1; seed <= 3; seed += 1) {
   const simulation = new Simulation({
     seed,
     stateMachine: counter,
-    client: async (turn) => {
+    workload: async (turn) => {
       totals.push(codec.decodeResult(await turn.propose(codec.encodeCommand(1))));
     },
     durationMs: 10_000,

@@ -1,15 +1,15 @@
 import {
-  CheckFailed,
+  CheckFailedError,
   checkLinearizability,
-  type Client,
+  type Workload,
   type ClientTurn,
   explainViolation,
   type Operation,
-} from '@rsl/core/testing';
+} from '@rsl/core/simulator';
 import { Args } from '../../apps/server/src/args.ts';
 import { BundleWriter } from '../../apps/server/src/bundle/bundle-writer.ts';
 import { Cursor } from '../../apps/server/src/bundle/cursor.ts';
-import { KeyValue } from '../../apps/server/src/key-value.ts';
+import { KeyValueMachine } from '../../apps/server/src/key-value-machine.ts';
 import { ReplyWriter } from '../../apps/server/src/resp/reply-writer.ts';
 import { Slab } from '../../apps/server/src/resp/slab.ts';
 import { type KeyInput, keyModel, type KeyOutput } from './key-value-model.ts';
@@ -21,7 +21,7 @@ const replyBytesMax = 1024 * 1024;
 /** A key is used for so long, so that no history is too long to be checked. */
 const keyAgeMs = 4_000;
 
-export const keyValueMachine = (): KeyValue => new KeyValue(replyBytesMax);
+export const createKeyValueMachine = (): KeyValueMachine => new KeyValueMachine(replyBytesMax);
 
 /** A call that may still be answered. */
 type Call = {
@@ -32,21 +32,27 @@ type Call = {
 export class KeyValueClients {
   readonly #history = new Set<Call>();
   /** Histories that were too tangled to be judged. */
-  unjudged = 0;
+  inconclusive = 0;
 
   get operations(): number {
     return this.#history.size;
   }
 
-  readonly client: Client = async (turn) => {
+  readonly workload: Workload = async (turn) => {
     const input = drawn(turn);
     const client = `${turn.client}@${turn.replica}`;
     // As long as nobody has told its outcome, it is unknown: also at the end of the run.
-    const call: Call = { client, input, output: undefined, startMs: turn.moment, endMs: undefined };
+    const call: Call = {
+      client,
+      input,
+      output: undefined,
+      startMs: turn.logicalTime,
+      endMs: undefined,
+    };
     this.#history.add(call);
     try {
       call.output = input.name === 'GET' ? await read(turn, input) : await write(turn, input);
-      call.endMs = turn.moment;
+      call.endMs = turn.logicalTime;
     } catch (error) {
       const { outcome } = error as { readonly outcome?: string };
       // A read that was not answered, or a command that was not executed, never happened.
@@ -55,13 +61,14 @@ export class KeyValueClients {
     }
   };
 
-  /** CheckFailed unless every key behaved as one key of one server would. */
+  /** CheckFailedError unless every key behaved as one key of one server would. */
   check(): void {
     const judged = checkLinearizability(keyModel, [...this.#history], {
       objectOf: ({ key }) => key,
     });
-    if (judged.verdict === 'violation') throw new CheckFailed('safety', explainViolation(judged));
-    if (judged.verdict === 'unknown') this.unjudged += judged.objects.length;
+    if (judged.verdict === 'violation')
+      throw new CheckFailedError('safety', explainViolation(judged));
+    if (judged.verdict === 'unknown') this.inconclusive += judged.objects.length;
   }
 }
 
@@ -70,7 +77,7 @@ function drawn({ random, nowMs }: ClientTurn): KeyInput {
   const name = key.startsWith('n')
     ? random.pick(['GET', 'INCR', 'INCR', 'DEL'] as const)
     : random.pick(['GET', 'GET', 'SET', 'APPEND', 'GETSET', 'DEL'] as const);
-  const value = random.below(2 ** 20).toString(36);
+  const value = random.nextInt(2 ** 20).toString(36);
   return { name, key, value };
 }
 
@@ -80,10 +87,10 @@ async function write(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
 
 /** As the server does: a barrier, and then from the state. */
 async function read(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
-  const machine = turn.stateMachine as KeyValue;
+  const machine = turn.stateMachine as KeyValueMachine;
   await turn.read('linearizable');
   const bundle = bundleOf(input);
-  const cursor = new Cursor().open(bundle, 1, bundle.length);
+  const cursor = new Cursor().reset(bundle, 1, bundle.length);
   const reply = new ReplyWriter(new Slab(), replyBytesMax);
   machine.read(cursor, reply);
   return Buffer.from(reply.take()).toString('latin1');

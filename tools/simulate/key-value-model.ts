@@ -1,4 +1,4 @@
-import type { SequentialModel } from '@rsl/core/testing';
+import type { SequentialModel } from '@rsl/core/simulator';
 
 /** One Redis command on one key. */
 export interface KeyInput {
@@ -17,7 +17,10 @@ const bulk = (text: KeyState): KeyOutput =>
   text === null ? '$-1\r\n' : `$${text.length}\r\n${text}\r\n`;
 
 /** What one command does to one key, and what it answers. */
-export function applied(state: KeyState, input: KeyInput): { reply: KeyOutput; state: KeyState } {
+export function applyCommand(
+  state: KeyState,
+  input: KeyInput,
+): { reply: KeyOutput; state: KeyState } {
   const { name, value } = input;
   switch (name) {
     case 'GET':
@@ -45,7 +48,7 @@ export function applied(state: KeyState, input: KeyInput): { reply: KeyOutput; s
 export const keyModel: SequentialModel<KeyState, KeyInput, KeyOutput> = {
   initial: null,
   step(state, input, output) {
-    const { reply, state: after } = applied(state, input);
+    const { reply, state: after } = applyCommand(state, input);
     return { ok: output === undefined || output === reply, state: after };
   },
   overwrites: ({ name }) => name === 'SET',

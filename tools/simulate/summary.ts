@@ -1,84 +1,84 @@
 import { crc32 } from 'node:zlib';
-import { frameKinds, type SimulationReport } from '@rsl/core/testing';
-import type { Outcome } from './seed.ts';
+import { frameFaultKinds, type SimulationReport } from '@rsl/core/simulator';
+import type { SeedResult } from './run-seed.ts';
 
-export interface Spread {
+export interface MinAndMedian {
   readonly min: number;
   readonly median: number;
 }
 
-const happenings = ['saves', 'cuts', 'fetches', 'installs', 'loads', 'condemned'] as const;
+const happenings = ['saves', 'truncations', 'fetches', 'installs', 'loads', 'quarantined'] as const;
 type Happening = (typeof happenings)[number];
 
 /** What many seeds were worth together. */
-export interface Summary {
+export interface RunSummary {
   readonly seeds: number;
-  readonly beyond: number;
+  readonly safetyOnly: number;
   readonly simulatedSeconds: number;
   readonly commands: number;
   readonly acknowledged: number;
   readonly unknown: number;
-  readonly denied: number;
+  readonly notExecuted: number;
   readonly reads: number;
   readonly retried: number;
   /** How often a replica was found asleep. */
-  readonly sleepers: number;
+  readonly quiescentSamples: number;
   /** How many configurations there were, by the number of their voters. */
   readonly configurations: Readonly<Record<string, number>>;
   readonly frames: number;
   readonly operations: number;
-  readonly unjudged: number;
+  readonly inconclusive: number;
   /** Of each seed within what a group bears. */
-  readonly secondsPerSeed: Spread;
-  readonly commandsPerSeed: Spread;
-  readonly faultsPerSeed: Spread;
+  readonly secondsPerSeed: MinAndMedian;
+  readonly commandsPerSeed: MinAndMedian;
+  readonly faultsPerSeed: MinAndMedian;
   readonly faults: Readonly<Record<string, number>>;
   /** Of each seed within what a group bears: what became of snapshots, and what they met. */
-  readonly snapshots: Readonly<Record<Happening, Spread & { readonly without: number }>>;
-  readonly met: Readonly<Record<string, number>>;
+  readonly snapshots: Readonly<Record<Happening, MinAndMedian & { readonly seedsWithout: number }>>;
+  readonly snapshotFaultHits: Readonly<Record<string, number>>;
   /** Of the seeds in their order. */
   readonly traceHash: string;
 }
 
 /** All of these have a report. */
-export function summaryOf(outcomes: readonly Outcome[]): Summary {
+export function summarize(outcomes: readonly SeedResult[]): RunSummary {
   const inOrder = [...outcomes].sort((a, b) => a.case.seed - b.case.seed);
   const reports = inOrder.flatMap(({ report }) => (report === undefined ? [] : [report]));
-  const borne = reports.filter(({ beyond }) => !beyond);
+  const borne = reports.filter(({ safetyOnly }) => !safetyOnly);
   let hash = 0;
   for (const report of reports) hash = crc32(report.traceHash, hash);
   return {
     seeds: reports.length,
-    beyond: reports.length - borne.length,
+    safetyOnly: reports.length - borne.length,
     simulatedSeconds: Math.round(sum(reports.map((r) => r.simulatedMs)) / 1_000),
     commands: sum(reports.map((r) => r.executed)),
     acknowledged: sum(reports.map((r) => r.acknowledged)),
     unknown: sum(reports.map((r) => r.unknown)),
-    denied: sum(reports.map((r) => r.denied)),
+    notExecuted: sum(reports.map((r) => r.notExecuted)),
     reads: sum(reports.map((r) => r.reads)),
     retried: sum(reports.map((r) => r.retried)),
-    sleepers: sum(reports.map((r) => r.sleepers)),
-    configurations: added(reports.flatMap((r) => r.voters.map((size) => ({ [size]: 1 })))),
+    quiescentSamples: sum(reports.map((r) => r.quiescentSamples)),
+    configurations: added(reports.flatMap((r) => r.voterCounts.map((size) => ({ [size]: 1 })))),
     frames: sum(reports.map((r) => r.frames)),
     operations: sum(outcomes.map((o) => o.operations)),
-    unjudged: sum(outcomes.map((o) => o.unjudged)),
+    inconclusive: sum(outcomes.map((o) => o.inconclusive)),
     secondsPerSeed: spreadOf(borne.map((r) => Math.floor(r.simulatedMs / 1_000))),
     commandsPerSeed: spreadOf(borne.map((r) => r.executed)),
     faultsPerSeed: spreadOf(borne.map((r) => eventsIn(r.faults))),
     faults: added(reports.map((r) => r.faults)),
     snapshots: snapshotsIn(borne),
-    met: added(reports.map((r) => r.snapshots.met)),
+    snapshotFaultHits: added(reports.map((r) => r.snapshots.faultHits)),
     traceHash: hash.toString(16).padStart(8, '0'),
   };
 }
 
-function snapshotsIn(reports: readonly SimulationReport[]): Summary['snapshots'] {
+function snapshotsIn(reports: readonly SimulationReport[]): RunSummary['snapshots'] {
   const spreads = happenings.map((what) => {
     const counts = reports.map(({ snapshots }) => snapshots[what]);
-    const without = counts.filter((count) => count === 0).length;
-    return [what, { ...spreadOf(counts), without }] as const;
+    const seedsWithout = counts.filter((count) => count === 0).length;
+    return [what, { ...spreadOf(counts), seedsWithout }] as const;
   });
-  return Object.fromEntries(spreads) as Summary['snapshots'];
+  return Object.fromEntries(spreads) as RunSummary['snapshots'];
 }
 
 /** By their names, in order. */
@@ -92,13 +92,15 @@ function added(counts: readonly Readonly<Record<string, number>>[]): Record<stri
 
 /** Faults that are events of their own, not those of single frames. */
 function eventsIn(faults: Readonly<Record<string, number>>): number {
-  const events = Object.entries(faults).filter(([kind]) => !frameKinds.some((f) => f === kind));
+  const events = Object.entries(faults).filter(
+    ([kind]) => !frameFaultKinds.some((f) => f === kind),
+  );
   return sum(events.map(([, count]) => count));
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
-function spreadOf(numbers: readonly number[]): Spread {
+function spreadOf(numbers: readonly number[]): MinAndMedian {
   const inOrder = [...numbers].sort((a, b) => a - b);
   return { min: inOrder[0] ?? 0, median: inOrder[Math.floor(inOrder.length / 2)] ?? 0 };
 }

@@ -1,17 +1,17 @@
 // One process of the pool: runs the cases that it is given, one at a time.
-import { type Case, type Outcome, outcomeOf } from './seed.ts';
+import { type SeedCase, type SeedResult, runSeed } from './run-seed.ts';
 
-process.on('message', (one: Case) => {
+process.on('message', (one: SeedCase) => {
   void judged(one).then((outcome) => process.send?.(outcome));
 });
 
 /** Errors are answers here, and nobody reads their stacks: only what fails runs again with them. */
-async function judged(one: Case): Promise<Outcome> {
+async function judged(one: SeedCase): Promise<SeedResult> {
   Error.stackTraceLimit = 0;
-  const outcome = await outcomeOf(one);
+  const outcome = await runSeed(one);
   if (outcome.failure === undefined) return outcome;
   Error.stackTraceLimit = 20;
-  const again = await outcomeOf(one);
+  const again = await runSeed(one);
   return again.failure === undefined ? outcome : again;
 }
 process.on('disconnect', () => process.exit());

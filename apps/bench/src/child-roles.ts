@@ -1,27 +1,31 @@
 /** What `rsl-bench child <role>` runs. Each child loads only the code of its own role. */
-import { serve } from './child.ts';
+import { serveRpc } from './child.ts';
 
 export async function runChild(role: string | undefined, setupJson = '{}'): Promise<void> {
   const setup = JSON.parse(setupJson) as never;
   switch (role) {
     case 'replica':
-      return serve((await import('./parts/replica.ts')).replicaAnswers);
+      return serveRpc((await import('./processes/replica.ts')).replicaFunctions);
     case 'client':
-      return serve((await import('./parts/client.ts')).clientAnswers);
-    case 'pipe':
-      return serve((await import('./yardstick/pipe.ts')).pipeAnswers);
-    case 'pipe-writer':
-      return serve((await import('./yardstick/writer.ts')).writerAnswers);
+      return serveRpc((await import('./processes/client.ts')).clientFunctions);
+    case 'baseline-replica':
+      return serveRpc((await import('./baseline/replica.ts')).baselineReplicaFunctions);
+    case 'baseline-client':
+      return serveRpc((await import('./baseline/client.ts')).baselineClientFunctions);
     case 'log-thread':
-      return (await import('./yardstick/log-thread.ts')).writeForEver();
+      return (await import('./baseline/log-thread.ts')).runWriteLoop();
     case 'large-state-replica':
-      return serve(new (await import('./scenarios/shared/replica.ts')).LargeStateReplica(setup));
+      return serveRpc(
+        new (await import('./scenarios/shared/large-state-replica.ts')).LargeStateReplica(setup),
+      );
     case 'block-replicas':
-      return serve(new (await import('./scenarios/block/replicas.ts')).Replicas(setup));
-    case 'behind':
-      return serve((await import('./scenarios/behind/main.ts')).childFunctions);
+      return serveRpc(
+        new (await import('./scenarios/block/blocking-replicas.ts')).BlockingReplicas(setup),
+      );
+    case 'snapshot-transfer':
+      return serveRpc((await import('./scenarios/snapshot-transfer/main.ts')).childFunctions);
     case 'groups':
-      return serve((await import('./scenarios/groups/main.ts')).childFunctions);
+      return serveRpc((await import('./scenarios/groups/main.ts')).childFunctions);
     default:
       throw new Error(`there is no child role named ${role}`);
   }

@@ -7,11 +7,11 @@ import { type BirpcReturn, createBirpc } from 'birpc';
 export const childCommand = 'child';
 
 /** The entry point of this program, with the symbolic link in node_modules/.bin resolved. */
-export const programFile = (): string => realpathSync(process.argv[1] ?? '');
+export const programPath = (): string => realpathSync(process.argv[1] ?? '');
 
 /**
  * V8 counts buffers against a heap that is almost empty, and would collect it several times a
- * second without this flag. See "Memory" in docs/operations.md.
+ * second without this flag. See "Memory" in docs/guide/operations.md.
  */
 const largeOldSpace = '--initial-old-space-size=512';
 
@@ -26,7 +26,7 @@ export interface ChildOptions {
 }
 
 /** A child process that serves the functions `F`. The roles are listed in child-roles.ts. */
-export class Child<F extends object> {
+export class ChildRpc<F extends object> {
   /** Calls have no timeout. They reject if the child exits, or has already exited. */
   readonly rpc: BirpcReturn<F, object>;
   readonly #process: ChildProcess;
@@ -34,7 +34,7 @@ export class Child<F extends object> {
   #exitError: Error | undefined;
 
   constructor(role: string, options: ChildOptions = {}) {
-    const { env, nodeFlags = [largeOldSpace], program = programFile(), setup = {} } = options;
+    const { env, nodeFlags = [largeOldSpace], program = programPath(), setup = {} } = options;
     const child = fork(program, [childCommand, role, JSON.stringify(setup)], {
       env,
       execArgv: [...process.execArgv, ...nodeFlags],
@@ -82,7 +82,7 @@ export class Child<F extends object> {
 }
 
 /** Serves `functions` to the parent process, and exits when the parent does. */
-export function serve(functions: object): void {
+export function serveRpc(functions: object): void {
   createBirpc<object, object>(functions, {
     post: (message: object) => void process.send?.(message),
     on: (receive) => void process.on('message', receive),

@@ -3,13 +3,13 @@
 import { writeFileSync } from 'node:fs';
 import { runChild } from './child-roles.ts';
 import { childCommand } from './child.ts';
-import type { CompareSettings } from './compare/compare.ts';
+import type { CompareOptions } from './compare/compare.ts';
 import { printComparison } from './compare/print.ts';
-import { printExplanation } from './microscope/print.ts';
-import { spansOf } from './microscope/spans.ts';
-import { print } from './print.ts';
-import type { ExplainOutput, Output } from './program.ts';
-import type { RunSettings } from './run.ts';
+import { printBreakdown } from './tracing/print.ts';
+import { buildSpans } from './tracing/spans.ts';
+import { printSummary } from './print.ts';
+import type { ExplainOutputOptions, OutputOptions } from './program.ts';
+import type { RunOptions } from './run.ts';
 import { exitCodeOf, type Verdict, workloadVerdict } from './verdict.ts';
 
 /** What was asked for, and this machine does not have. */
@@ -18,8 +18,10 @@ const notThere = new Set(['RSL_DEVICE_UNAVAILABLE', 'RSL_INVALID_OPTION', 'RSL_L
 const [command, role, setup] = process.argv.slice(2);
 if (command === childCommand) await runChild(role, setup);
 else {
-  const { program } = await import('./program.ts');
-  await program({ run: measure, explain, compare: compareWith, scenario }).parseAsync().catch(fail);
+  const { createProgram } = await import('./program.ts');
+  await createProgram({ run: measure, explain, compare: compareWith, scenario })
+    .parseAsync()
+    .catch(fail);
 }
 
 /** What whoever has started it can mend is said without a stack. */
@@ -30,38 +32,38 @@ function fail(error: unknown): void {
   process.exitCode = notThere.has(code) ? 2 : 1;
 }
 
-async function measure(settings: RunSettings, output: Output): Promise<void> {
-  const { curveOf, run } = await import('./run.ts');
-  const summary = await run(settings);
-  print(summary);
+async function measure(settings: RunOptions, output: OutputOptions): Promise<void> {
+  const { measureCurve, runWorkload } = await import('./run.ts');
+  const summary = await runWorkload(settings);
+  printSummary(summary);
   if (output.html !== undefined) {
-    const curve = await curveOf(settings.workload, output.curve, settings.directory);
-    const { reportOf } = await import('./report/report.ts');
-    writeFileSync(output.html, reportOf(summary, curve));
+    const curve = await measureCurve(settings.workload, output.curve, settings.directory);
+    const { renderReport } = await import('./report/report.ts');
+    writeFileSync(output.html, renderReport(summary, curve));
   }
   if (output.json) console.log(JSON.stringify(summary));
   const verdict = workloadVerdict(summary, output.ratioMin);
   process.exitCode = exitCodeOf(verdict);
   if (verdict.isFast) return;
-  const ratio = `${summary.yardstickRatio} of the bare pipeline`;
+  const ratio = `${summary.baselineRatio} of the bare pipeline`;
   console.error(`error: throughput was ${ratio}, below --ratio-min ${output.ratioMin}`);
 }
 
 async function explain(
-  settings: RunSettings,
-  { costPairs, json, trace }: ExplainOutput,
+  settings: RunOptions,
+  { overheadPairs, json, trace }: ExplainOutputOptions,
 ): Promise<void> {
-  const { watch } = await import('./run.ts');
-  const { explanationOf, traceOf } = await import('./microscope/explain.ts');
-  const { cost, watched } = await watch(settings, costPairs);
-  const explanation = explanationOf(watched, cost);
-  printExplanation(explanation);
+  const { traceWorkload } = await import('./run.ts');
+  const { computeBreakdown, formatChromeTrace } = await import('./tracing/explain.ts');
+  const { overhead, trace: watched } = await traceWorkload(settings, overheadPairs);
+  const explanation = computeBreakdown(watched, overhead);
+  printBreakdown(explanation);
   if (trace !== undefined)
-    writeFileSync(trace, traceOf(spansOf(watched.replicas, watched.clients)));
+    writeFileSync(trace, formatChromeTrace(buildSpans(watched.replicas, watched.clients)));
   if (json) console.log(JSON.stringify(explanation));
 }
 
-async function compareWith(settings: CompareSettings, isJson: boolean): Promise<void> {
+async function compareWith(settings: CompareOptions, isJson: boolean): Promise<void> {
   const { compare } = await import('./compare/compare.ts');
   const comparison = await compare(settings);
   printComparison(comparison);

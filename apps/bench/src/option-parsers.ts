@@ -1,7 +1,7 @@
 /** Parsers for numeric command-line options. */
 import { InvalidArgumentError } from 'commander';
 
-export const integer =
+export const integerParser =
   (from: number, through: number) =>
   (text: string): number => {
     const value = Number(text);
@@ -9,7 +9,7 @@ export const integer =
     throw new InvalidArgumentError(`an integer from ${from} to ${through} is needed.`);
   };
 
-export const decimal =
+export const decimalParser =
   (from: number, through: number) =>
   (text: string): number => {
     const value = Number(text);

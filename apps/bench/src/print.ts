@@ -1,27 +1,27 @@
 import type { Distribution, ReplicaMetrics } from '@rsl/core';
-import type { Run, Summary } from './summary.ts';
+import type { RunStats, WorkloadSummary } from './summary.ts';
 
 /** For people: the runs, the yardstick, and what they come to. */
-export function print(summary: Summary): void {
-  const { commandsPerSecond, errors, firstError, leader, runs, yardstick } = summary;
+export function printSummary(summary: WorkloadSummary): void {
+  const { commandsPerSecond, errors, firstError, leader, runs, baseline } = summary;
   const { p50Us, p99Us } = summary;
   console.table({
     ...Object.fromEntries(runs.map((one, i) => [`run ${i + 1}`, withoutTenths(one)])),
     ...Object.fromEntries(
-      yardstick.map((one, i) => [`yardstick ${i === 0 ? 'before' : 'after'}`, one]),
+      baseline.map((one, i) => [`yardstick ${i === 0 ? 'before' : 'after'}`, one]),
     ),
   });
   if (leader !== undefined) console.table(stagesOf(leader));
   const rate = commandsPerSecond.toLocaleString('en');
   console.log(`${rate} commands/s, p50 ${p50Us} µs, p99 ${p99Us} µs; ${errors} errors`);
-  if (summary.yardstickRatio === undefined) console.log('no yardstick: the replicas are elsewhere');
-  else console.log(`${summary.yardstickRatio} of what the bare pipeline does`);
+  if (summary.baselineRatio === undefined) console.log('no yardstick: the replicas are elsewhere');
+  else console.log(`${summary.baselineRatio} of what the bare pipeline does`);
   if (firstError !== undefined) console.log(`the first error: ${firstError}`);
 }
 
 /** They are too many for a table. */
-const withoutTenths = (run: Run): object =>
-  Object.fromEntries(Object.entries(run).filter(([name]) => name !== 'tenths'));
+const withoutTenths = (run: RunStats): object =>
+  Object.fromEntries(Object.entries(run).filter(([name]) => name !== 'completedPer100Ms'));
 
 /** Where time goes at the leader, and how large its batches are. */
 function stagesOf(leader: ReplicaMetrics): Record<string, unknown> {

@@ -2,11 +2,11 @@ import { isIPv4 } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionLimits } from '@rsl/core';
 import { defaultClientLimits } from '@rsl/core/client';
-import type { CompareSettings } from './compare/compare.ts';
-import { decimal, integer } from './option-parsers.ts';
-import type { RunSettings } from './run.ts';
-import { addScenarios, type RunScenario } from './scenarios/commands.ts';
-import { readLevels, type RunningServer, sessionsFor, type Workload } from './workload.ts';
+import type { CompareOptions } from './compare/compare.ts';
+import { decimalParser, integerParser } from './option-parsers.ts';
+import type { RunOptions } from './run.ts';
+import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
+import { readLevels, type ExternalGroupOptions, sessionsFor, type Workload } from './workload.ts';
 
 interface Given {
   readonly replicas: string;
@@ -38,7 +38,7 @@ interface Given {
 }
 
 /** What becomes of the figures. */
-export interface Output {
+export interface OutputOptions {
   readonly json: boolean;
   /** Where a page with charts is put. */
   readonly html: string | undefined;
@@ -48,27 +48,27 @@ export interface Output {
   readonly ratioMin: number;
 }
 
-export interface ExplainOutput {
+export interface ExplainOutputOptions {
   readonly json: boolean;
   readonly trace: string | undefined;
   /** So many turns with and without looking, to see what it costs. */
-  readonly costPairs: number | undefined;
+  readonly overheadPairs: number | undefined;
 }
 
-export interface Actions {
-  run(this: void, settings: RunSettings, output: Output): Promise<void>;
-  explain(this: void, settings: RunSettings, output: ExplainOutput): Promise<void>;
-  compare(this: void, settings: CompareSettings, json: boolean): Promise<void>;
+export interface CliActions {
+  run(this: void, settings: RunOptions, output: OutputOptions): Promise<void>;
+  explain(this: void, settings: RunOptions, output: ExplainOutputOptions): Promise<void>;
+  compare(this: void, settings: CompareOptions, json: boolean): Promise<void>;
   readonly scenario: RunScenario;
 }
 
 /** The command line; parsing it throws a CommanderError. */
-export function program({ compare, explain, run, scenario }: Actions): Command {
+export function createProgram({ compare, explain, run, scenario }: CliActions): Command {
   const bench = new Command('rsl-bench')
     .description('Measures a group of replicas, against what the machine could do at that minute.')
     .enablePositionalOptions();
   withWorkload(bench)
-    .option('--runs <n>', 'the one in the middle speaks for all', integer(1, 101), 5)
+    .option('--runs <n>', 'the one in the middle speaks for all', integerParser(1, 101), 5)
     .option('--profile <path>', 'where a CPU profile of each process is put, after the runs')
     .addOption(new Option('--preset <name>', 'what else it begins with').choices(presetNames))
     .option('--ratio-min <n>', 'exit with code 3 below this ratio to the bare pipeline', fraction)
@@ -85,21 +85,25 @@ export function program({ compare, explain, run, scenario }: Actions): Command {
   withWorkload(bench.command('explain'))
     .description('Says where the time of a command goes.')
     .option('--trace <file>', 'where events are put, for chrome://tracing')
-    .option('--cost <pairs>', 'of short turns with and without looking', integer(2, 10_000))
-    .action((given: Given & { trace?: string; cost?: number }, command: Command) => {
+    .option(
+      '--overhead <pairs>',
+      'of short turns with and without looking',
+      integerParser(2, 10_000),
+    )
+    .action((given: Given & { trace?: string; overhead?: number }, command: Command) => {
       if (given.group !== undefined) command.error('error: --group: only own replicas are seen');
       if (given.isolation === 'thread') command.error('error: --isolation: only inline is seen');
       if (given.reads !== undefined) command.error('error: --reads: only commands are followed');
-      if (given.cost !== undefined && given.rate !== undefined) {
-        command.error('error: --cost: not with --rate, where as many are done either way');
+      if (given.overhead !== undefined && given.rate !== undefined) {
+        command.error('error: --overhead: not with --rate, where as many are done either way');
       }
-      const { cost: costPairs, json = false, trace } = given;
-      return explain(settingsOf(given, command), { costPairs, json, trace });
+      const { overhead: overheadPairs, json = false, trace } = given;
+      return explain(settingsOf(given, command), { overheadPairs, json, trace });
     });
   withWorkload(bench.command('compare'))
     .description('Measures a group and another program in turn.')
     .argument('<program...>', 'ends with a line of JSON: ops_per_s, p50_us, p99_us')
-    .option('--rounds <n>', 'of one after the other', integer(1, 101), 3)
+    .option('--rounds <n>', 'of one after the other', integerParser(1, 101), 3)
     .passThroughOptions()
     .action((words: string[], given: Given & { rounds: number }, command: Command) => {
       const { directory, workload } = settingsOf(given, command);
@@ -123,9 +127,13 @@ function withWorkload(command: Command): Command {
     .addOption(
       new Option('--replicas <n>', 'voting members').choices(['1', '3', '5', '7']).default('3'),
     )
-    .option('--payload <bytes>', 'of one command', integer(8, 1_048_576), 64)
-    .option('--in-flight <n>', 'commands on their way at any time', integer(1, 65_536), 1_024)
-    .option('--rate <n>', 'commands that are due every second, instead', integer(1, 10_000_000))
+    .option('--payload <bytes>', 'of one command', integerParser(8, 1_048_576), 64)
+    .option('--in-flight <n>', 'commands on their way at any time', integerParser(1, 65_536), 1_024)
+    .option(
+      '--rate <n>',
+      'commands that are due every second, instead',
+      integerParser(1, 10_000_000),
+    )
     .addOption(
       new Option('--reads <level>', 'queries in the place of commands').choices([...readLevels]),
     )
@@ -153,15 +161,15 @@ function withWorkload(command: Command): Command {
     )
     .option('--rdma-address <ip>', 'of the RDMA device of this machine', ipAddress)
     .addOption(
-      new Option('--group <addresses>', 'of rsl-server, that runs already: its --clients')
+      new Option('--group <addresses>', 'of rsl-server, that runs already: its --session-listen')
         .argParser(addresses)
         .conflicts(ownGroupOnly),
     )
     .option('--group-name <name>', 'of that group', 'default')
-    .option('--clients <n>', 'processes that share the load', integer(1, 64), 1)
-    .option('--sessions <n>', 'of each of them, each with a connection', integer(1, 256))
-    .option('--warm-up <seconds>', 'before anything counts', integer(0, 3_600), 10)
-    .option('--seconds <n>', 'of one run', decimal(0.1, 86_400), 3)
+    .option('--clients <n>', 'processes that share the load', integerParser(1, 64), 1)
+    .option('--sessions <n>', 'of each of them, each with a connection', integerParser(1, 256))
+    .option('--warm-up <seconds>', 'before anything counts', integerParser(0, 3_600), 10)
+    .option('--seconds <n>', 'of one run', decimalParser(0.1, 86_400), 3)
     .option('--directory <path>', 'where logs are made, and removed again')
     .option('--json', 'the last line is JSON');
 }
@@ -181,7 +189,7 @@ const ownGroupOnly = [
 ];
 
 /** What no client would take is said before anything starts. */
-function settingsOf(given: Given, command: Command): RunSettings {
+function settingsOf(given: Given, command: Command): RunOptions {
   const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = given;
   const { clients, runs = 1 } = given;
   const server = serverOf(given, runs);
@@ -215,10 +223,10 @@ function settingsOf(given: Given, command: Command): RunSettings {
 function serverOf(
   { group, groupName, seconds, warmUp }: Given,
   runs: number,
-): RunningServer | undefined {
+): ExternalGroupOptions | undefined {
   if (group === undefined) return undefined;
-  const lastMs = 60_000 + Math.ceil(2_000 * (warmUp + (runs + 1) * seconds));
-  return { name: groupName, addresses: group, lastMs };
+  const ttlMs = 60_000 + Math.ceil(2_000 * (warmUp + (runs + 1) * seconds));
+  return { name: groupName, addresses: group, ttlMs };
 }
 
 function transportProblemOf({
@@ -279,4 +287,4 @@ const fraction = (text: string): number => {
   throw new InvalidArgumentError('a number above 0, 1 at most, is needed.');
 };
 
-const integers = (text: string): number[] => text.split(',').map(integer(1, 65_536));
+const integers = (text: string): number[] => text.split(',').map(integerParser(1, 65_536));

@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type GroupSeen, MeasuredGroup } from './measured-group.ts';
-import { type Cost, costOf } from './microscope/cost.ts';
-import type { Watched } from './microscope/explain.ts';
-import { RunningGroup } from './running-group.ts';
-import { type CurvePoint, figuresOf, type Summary, summaryOf } from './summary.ts';
+import { type GroupMeasurement, LocalGroup } from './local-group.ts';
+import { type TracingOverhead, measureOverhead } from './tracing/overhead.ts';
+import type { GroupTrace } from './tracing/explain.ts';
+import { ExternalGroup } from './external-group.ts';
+import { type CurvePoint, computeStats, type WorkloadSummary, summarizeRuns } from './summary.ts';
 import { sessionsFor, type Workload } from './workload.ts';
-import { yardstick } from './yardstick/yardstick.ts';
+import { measureBaseline } from './baseline/baseline.ts';
 
-export interface RunSettings {
+export interface RunOptions {
   readonly workload: Workload;
   readonly runs: number;
   /** Where logs are; a new directory in it is removed at the end. */
@@ -23,21 +23,22 @@ export interface RunSettings {
  * Measures one workload, with the yardstick before and after; without one if the replicas are
  * elsewhere, for it says nothing of other machines.
  */
-export async function run(settings: RunSettings): Promise<Summary> {
+export async function runWorkload(settings: RunOptions): Promise<WorkloadSummary> {
   const { directory, workload } = settings;
-  if (workload.server !== undefined) return summaryOf(workload, await measured(settings, ''), []);
+  if (workload.server !== undefined)
+    return summarizeRuns(workload, await measured(settings, ''), []);
   return inFolder(directory, async (folder) => {
     if (workload.transport === 'rdma') await tryOut(workload, join(folder, 'tried'));
-    const before = await yardstick(workload, folder);
+    const before = await measureBaseline(workload, folder);
     const seen = await measured(settings, folder);
-    const after = await yardstick(workload, folder);
-    return summaryOf(workload, seen, [before, after]);
+    const after = await measureBaseline(workload, folder);
+    return summarizeRuns(workload, seen, [before, after]);
   });
 }
 
 /** That a device is not there is said before the yardstick takes its time. */
 async function tryOut(workload: Workload, folder: string): Promise<void> {
-  const group = new MeasuredGroup(workload);
+  const group = new LocalGroup(workload);
   try {
     await group.start(folder);
   } finally {
@@ -47,22 +48,23 @@ async function tryOut(workload: Workload, folder: string): Promise<void> {
 
 /**
  * Where time goes: a group of its own, looked at for as long as a measurement lasts. Then, if
- * `costPairs` are wanted, what looking costs.
+ * `overheadPairs` are wanted, what looking costs.
  */
-export function watch(
-  { directory, workload }: RunSettings,
-  costPairs: number | undefined,
-): Promise<{ readonly watched: Watched; readonly cost: Cost | undefined }> {
+export function traceWorkload(
+  { directory, workload }: RunOptions,
+  overheadPairs: number | undefined,
+): Promise<{ readonly trace: GroupTrace; readonly overhead: TracingOverhead | undefined }> {
   return inFolder(directory, async (folder) => {
-    const group = new MeasuredGroup({ ...workload, isWatched: true });
+    const group = new LocalGroup({ ...workload, isTraced: true });
     try {
       await group.start(folder);
       await sleep(workload.warmUpMs);
-      const watched = await group.watch();
-      const turn = (isWatched: boolean): Promise<number> => group.turn(isWatched);
-      const cost = costPairs === undefined ? undefined : await costOf(costPairs, turn);
-      await group.end();
-      return { watched, cost };
+      const watched = await group.trace();
+      const turn = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
+      const cost =
+        overheadPairs === undefined ? undefined : await measureOverhead(overheadPairs, turn);
+      await group.finish();
+      return { trace: watched, overhead: cost };
     } finally {
       await group.kill();
     }
@@ -70,7 +72,7 @@ export function watch(
 }
 
 /** The same with other numbers of commands in flight, once each. */
-export async function curveOf(
+export async function measureCurve(
   workload: Workload,
   numbers: readonly number[],
   directory: string | undefined,
@@ -83,13 +85,16 @@ export async function curveOf(
       { ...workload, inFlight, clients, sessions, perSecond: undefined },
       directory,
     );
-    points.push({ inFlight, ...figuresOf(seen) });
+    points.push({ inFlight, ...computeStats(seen) });
   }
   return points;
 }
 
 /** A group of its own, measured once, and nothing beside. */
-export function measureOnce(workload: Workload, directory: string | undefined): Promise<GroupSeen> {
+export function measureOnce(
+  workload: Workload,
+  directory: string | undefined,
+): Promise<GroupMeasurement> {
   const settings = { workload, runs: 1, directory, profile: undefined };
   return inFolder(directory, async (folder) => {
     const [seen] = await measured(settings, folder);
@@ -123,19 +128,19 @@ async function inFolder<T>(
 }
 
 async function measured(
-  { profile, runs, workload }: RunSettings,
+  { profile, runs, workload }: RunOptions,
   folder: string,
-): Promise<GroupSeen[]> {
+): Promise<GroupMeasurement[]> {
   const { server } = workload;
   const group =
-    server === undefined ? new MeasuredGroup(workload) : new RunningGroup(workload, server);
+    server === undefined ? new LocalGroup(workload) : new ExternalGroup(workload, server);
   try {
     await group.start(folder);
     await sleep(workload.warmUpMs);
-    const seen: GroupSeen[] = [];
+    const seen: GroupMeasurement[] = [];
     for (let i = 0; i < runs; i += 1) seen.push(await group.measure());
     if (profile !== undefined) await group.profile(profile);
-    await group.end();
+    await group.finish();
     return seen;
   } finally {
     await group.kill();

@@ -1,21 +1,21 @@
 /** The outcome of a benchmark, and the exit code that reports it. */
 export interface Verdict {
   /** No command failed, and no bound on memory or disk space was exceeded. */
-  readonly isRight: boolean;
+  readonly isCorrect: boolean;
   /** Every speed target was met. */
   readonly isFast: boolean;
 }
 
 /** 0 on success, 1 if something was wrong, 3 if the run was correct but missed a speed target. */
-export function exitCodeOf({ isRight, isFast }: Verdict): 0 | 1 | 3 {
-  if (!isRight) return 1;
+export function exitCodeOf({ isCorrect, isFast }: Verdict): 0 | 1 | 3 {
+  if (!isCorrect) return 1;
   return isFast ? 0 : 3;
 }
 
 /** The verdict on one workload. `ratioMin` is the value of `--ratio-min`. */
 export function workloadVerdict(
-  { errors, yardstickRatio = 1 }: { readonly errors: number; readonly yardstickRatio?: number },
+  { errors, baselineRatio = 1 }: { readonly errors: number; readonly baselineRatio?: number },
   ratioMin: number,
 ): Verdict {
-  return { isRight: errors === 0, isFast: yardstickRatio >= ratioMin };
+  return { isCorrect: errors === 0, isFast: baselineRatio >= ratioMin };
 }

@@ -3,12 +3,12 @@ import { sessionLimits } from '@rsl/core';
 /** How new what is read must be; `at-least`: what its client has read before, on any replica. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
 
-/** A group that runs already, of `rsl-server` with `--clients`. */
-export interface RunningServer {
+/** A group that runs already, of `rsl-server` with `--session-listen`. */
+export interface ExternalGroupOptions {
   readonly name: string;
   readonly addresses: readonly string[];
   /** What is written there goes by itself after so long. */
-  readonly lastMs: number;
+  readonly ttlMs: number;
 }
 
 /** What is measured. */
@@ -38,9 +38,9 @@ export interface Workload {
   /** Sessions that each of them has: each has a connection of its own. */
   readonly sessions: number;
   /** What happens to each slot is marked, if somebody wants to see it; not on another thread. */
-  readonly isWatched?: boolean;
+  readonly isTraced?: boolean;
   /** Not a group of our own: what speaks of replicas means nothing then. */
-  readonly server?: RunningServer;
+  readonly server?: ExternalGroupOptions;
   readonly warmUpMs: number;
   readonly measureMs: number;
 }
@@ -53,19 +53,19 @@ export const sessionsFor = (inFlight: number): number =>
 export const shareOf = (all: number, i: number, count: number): number =>
   Math.floor((all + i) / count);
 
-export const group = 'measured';
+export const defaultGroupName = 'measured';
 
 /** What clients saw while a measurement was on. */
-export interface Seen {
+export interface Measurement {
   readonly ms: number;
   /** Answered, each with the result that it must have. */
   readonly done: number;
   readonly errors: number;
   readonly firstError: string | undefined;
   /** The rate at which commands were scheduled, answered or not. Zero without `--rate`. */
-  readonly duePerSecond?: number;
+  readonly offeredPerSecond?: number;
   /** Answered in each tenth of a second. */
-  readonly tenths: readonly number[];
+  readonly completedPer100Ms: readonly number[];
   /** See `Latencies.packed`. */
   readonly latencies: string;
   /** Seconds of processor time for each second that passed. */

@@ -49,11 +49,11 @@ export class Args {
 
   /** Whether argument i is this word (given in capitals), however it is capitalised. */
   is(i: number, word: string): boolean {
-    return i < this.count && isWord(this.bytes, this.start(i), this.end(i), word);
+    return i < this.count && equalsIgnoreCase(this.bytes, this.start(i), this.end(i), word);
   }
 
   /** The same bytes have moved down by so much, to another buffer. */
-  moved(bytes: Buffer, by: number): void {
+  rebase(bytes: Buffer, by: number): void {
     this.bytes = bytes;
     for (let at = 0; at < 2 * this.count; at++) this.#spans[at] = (this.#spans[at] as number) - by;
   }
@@ -66,7 +66,12 @@ export class Args {
 }
 
 /** Whether these bytes are this word (given in capitals), however they are capitalised. */
-export function isWord(bytes: Uint8Array, start: number, end: number, word: string): boolean {
+export function equalsIgnoreCase(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  word: string,
+): boolean {
   if (end - start !== word.length) return false;
   for (let i = 0; i < word.length; i++) {
     const byte = bytes[start + i] as number;

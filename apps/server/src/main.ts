@@ -1,21 +1,21 @@
 #!/usr/bin/env node
 /** The command line of `rsl-server`: see README.md. */
 import { backupActions } from './backup/backup-actions.ts';
-import { inspect } from './inspect/inspect.ts';
+import { inspectActions } from './inspect/inspect-actions.ts';
 import { membersActions } from './members/members-actions.ts';
-import { exitCodeOf, failureLine } from './process/failure.ts';
-import { join } from './process/join.ts';
-import { printStatus } from './process/print-status.ts';
-import { program } from './process/program.ts';
+import { exitCodeOf, formatFailure } from './cli/failure.ts';
+import { joinGroup } from './cli/join.ts';
+import { printStatus } from './cli/print-status.ts';
+import { createProgram } from './cli/program.ts';
 import { snapshotActions } from './snapshots/snapshot-actions.ts';
-import { start } from './process/start.ts';
+import { startServer } from './cli/start.ts';
 
 try {
   const asking = { status: printStatus, ...membersActions, ...snapshotActions, ...backupActions };
-  const actions = { start, join, ...asking, ...inspect };
-  await program(actions).parseAsync();
+  const actions = { start: startServer, join: joinGroup, ...asking, ...inspectActions };
+  await createProgram(actions).parseAsync();
 } catch (error) {
   const exitCode = exitCodeOf(error);
-  if (exitCode !== 0) process.stderr.write(`${failureLine(error)}\n`);
+  if (exitCode !== 0) process.stderr.write(`${formatFailure(error)}\n`);
   process.exit(exitCode);
 }

@@ -14,7 +14,7 @@ beforeEach(async () => {
   await clients[0]?.call('FLUSHALL');
 });
 
-afterAll(() => cluster.remove());
+afterAll(() => cluster.destroy());
 
 test('what one replica has acknowledged, every other one reads', async () => {
   for (const [i, writer] of clients.entries()) {
@@ -61,7 +61,7 @@ test('WATCH sees what was changed through another replica', async () => {
 
 test('a key expires on every replica although nobody writes', async () => {
   await clients[0]?.call('SET', 'a', 1, 'PX', 150);
-  const sizes = (): number[] => cluster.ids.map((id) => cluster.at(id).machine.keyspace.size);
+  const sizes = (): number[] => cluster.ids.map((id) => cluster.node(id).machine.keyspace.size);
   await expect.poll(sizes).toEqual([0, 0, 0]);
 });
 

@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { type PeerAddress, type Replica, silentLogger, startReplica } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
-import { defaultClientLimits } from '../src/client/client-limits.ts';
-import { ClientServer } from '../src/client/client-server.ts';
-import { KeyValue } from '../src/key-value.ts';
+import { defaultClientLimits } from '../src/client-limits.ts';
+import { RespServer } from '../src/connection/resp-server.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { freePort } from './free-port.ts';
 import { RedisClient } from './redis-client.ts';
 
 interface Running {
-  readonly machine: KeyValue;
+  readonly machine: KeyValueMachine;
   readonly replica: Replica;
-  readonly server: ClientServer;
+  readonly server: RespServer;
 }
 
 /** How the replicas of all clusters of a test file run: set by `test/threads`. */
-export const mode: { isolation: 'inline' | 'thread' } = { isolation: 'inline' };
+export const clusterOptions: { isolation: 'inline' | 'thread' } = { isolation: 'inline' };
 
 /** Three replicas in this process with real files and real sockets; ids from 1. */
 export class Cluster {
@@ -34,7 +34,7 @@ export class Cluster {
     }));
     const cluster = new Cluster(folder, members);
     await cluster.startAll();
-    await cluster.at(1).replica.bootstrap(members);
+    await cluster.node(1).replica.bootstrap(members);
     return cluster;
   }
 
@@ -47,7 +47,7 @@ export class Cluster {
     return [...this.#running.keys()];
   }
 
-  at(id: number): Running {
+  node(id: number): Running {
     const running = this.#running.get(id);
     if (running === undefined) throw new Error(`replica ${id} does not run`);
     return running;
@@ -55,7 +55,7 @@ export class Cluster {
 
   /** Undefined while nobody leads. */
   leader(): number | undefined {
-    return this.ids.find((id) => this.at(id).replica.status().state === 'leader');
+    return this.ids.find((id) => this.node(id).replica.status().state === 'leader');
   }
 
   async startAll(): Promise<void> {
@@ -63,7 +63,7 @@ export class Cluster {
   }
 
   async startOne(id: number): Promise<void> {
-    const machine = new KeyValue(defaultClientLimits.outputBytesMax);
+    const machine = new KeyValueMachine(defaultClientLimits.outputBytesMax);
     const address = this.#members.find((member) => member.id === id)?.addresses['tcp'];
     const replica = await startReplica({
       group: 'test',
@@ -71,10 +71,10 @@ export class Cluster {
       stateMachine: machine,
       log: fileLog(join(this.#folder, String(id))),
       transport: tcp({ listen: String(address), reconnectDelayMsMax: 200 }),
-      isolation: mode.isolation,
+      isolation: clusterOptions.isolation,
       peers: this.#members.filter((member) => member.id !== id),
     });
-    const server = await ClientServer.listen({
+    const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
       allowPlaintext: false,
       replica,
@@ -86,7 +86,7 @@ export class Cluster {
   }
 
   async stopOne(id: number): Promise<void> {
-    const { replica, server } = this.at(id);
+    const { replica, server } = this.node(id);
     this.#running.delete(id);
     await server.close(0);
     await replica.close();
@@ -97,10 +97,10 @@ export class Cluster {
   }
 
   client(id: number): Promise<RedisClient> {
-    return RedisClient.connect(Number(this.at(id).server.address.split(':').at(-1)));
+    return RedisClient.connect(Number(this.node(id).server.address.split(':').at(-1)));
   }
 
-  async remove(): Promise<void> {
+  async destroy(): Promise<void> {
     await this.stopAll();
     rmSync(this.#folder, { recursive: true });
   }

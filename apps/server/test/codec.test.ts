@@ -1,16 +1,16 @@
 import { bytesCodec, type Command, textCodec } from '@rsl/server/codec';
 import { expect, test } from 'vitest';
-import { KeyValue } from '../src/key-value.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { FakeReplica } from './fake-replica.ts';
 
 /** What clients elsewhere use, and the state machine, with nothing between them. */
 function stage(replyBytesMax = 1_000_000) {
-  const machine = new KeyValue(replyBytesMax);
+  const machine = new KeyValueMachine(replyBytesMax);
   const replica = new FakeReplica(machine);
   const propose = async (command: Command, codec = textCodec) =>
     codec.decodeResult(await replica.propose(codec.encodeCommand(command)));
   const query = (command: Command) =>
-    textCodec.decodeAnswer?.(machine.query(textCodec.encodeQuestion?.(command) as Uint8Array));
+    textCodec.decodeQueryResult?.(machine.query(textCodec.encodeQuery?.(command) as Uint8Array));
   return { machine, propose, query, replica };
 }
 

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { Database } from './database.ts';
-import { refused } from './resp-reader.ts';
+import { respError } from './resp-reader.ts';
 
 type Step = readonly [command: string, reply: unknown];
 
-const wrongType = refused('WRONGTYPE Operation against a key holding the wrong kind of value');
-const notAnInteger = refused('ERR value is not an integer or out of range');
-const syntaxError = refused('ERR syntax error');
+const wrongType = respError('WRONGTYPE Operation against a key holding the wrong kind of value');
+const notAnInteger = respError('ERR value is not an integer or out of range');
+const syntaxError = respError('ERR syntax error');
 
 /** Runs commands one after the other; words are separated by blanks, '' is an empty word. */
 function story(...steps: readonly Step[]): void {
@@ -63,9 +63,9 @@ test('SET with NX, XX and GET', () => {
     ['SET a 1 KEEPTTL PX 10', syntaxError],
     ['SET a 1 ONCE', syntaxError],
     ['SET a 1 EX ten', notAnInteger],
-    ['SET a 1 EX 0', refused("ERR invalid expire time in 'set' command")],
-    ['SET a 1 PX -5', refused("ERR invalid expire time in 'set' command")],
-    ['SET a 1 EX 9223372036854775807', refused("ERR invalid expire time in 'set' command")],
+    ['SET a 1 EX 0', respError("ERR invalid expire time in 'set' command")],
+    ['SET a 1 PX -5', respError("ERR invalid expire time in 'set' command")],
+    ['SET a 1 EX 9223372036854775807', respError("ERR invalid expire time in 'set' command")],
     ['GET a', '3'],
   );
 });
@@ -98,7 +98,7 @@ test('a string that grows by many small pieces stays whole, and ends at its limi
   for (let i = 0; i < 64; i++) database.run('APPEND', 'b', piece);
   expect(database.run('STRLEN', 'b')).toBe(32 * 1024 * 1024);
   expect(database.run('APPEND', 'b', 'x')).toEqual(
-    refused('ERR string exceeds maximum allowed size (proto-max-bulk-len)'),
+    respError('ERR string exceeds maximum allowed size (proto-max-bulk-len)'),
   );
 });
 
@@ -107,14 +107,14 @@ test('MGET and MSET', () => {
     ['MSET a 1 b 2 a 3', 'OK'],
     ['RPUSH l x', 1],
     ['MGET a b none l', ['3', '2', null, null]],
-    ['MSET a 1 b', refused("ERR wrong number of arguments for 'mset' command")],
+    ['MSET a 1 b', respError("ERR wrong number of arguments for 'mset' command")],
     ['MSET l 1', 'OK'],
     ['GET l', '1'],
   );
 });
 
 test('counters go to the ends of 64 bits and no further', () => {
-  const overflow = refused('ERR increment or decrement would overflow');
+  const overflow = respError('ERR increment or decrement would overflow');
   story(
     ['INCR a', 1],
     ['INCRBY a 41', 42],
@@ -129,7 +129,7 @@ test('counters go to the ends of 64 bits and no further', () => {
     ['DECRBY a 9223372036854775807', -9223372036854775807n],
     ['DECR a', -9223372036854775808n],
     ['DECR a', overflow],
-    ['DECRBY a -9223372036854775808', refused('ERR decrement would overflow')],
+    ['DECRBY a -9223372036854775808', respError('ERR decrement would overflow')],
     ['INCRBY a 9223372036854775808', notAnInteger],
     ['INCRBY a 999999999999999', -9222372036854775809n],
   );
@@ -187,9 +187,9 @@ test('lists', () => {
     ['RPOP l', 'c'],
     ['LPOP l 0', []],
     ['LPOP none 0', null],
-    ['LPOP l -1', refused('ERR value is out of range, must be positive')],
-    ['LPOP l x', refused('ERR value is out of range, must be positive')],
-    ['LPOP l 1 2', refused("ERR wrong number of arguments for 'lpop' command")],
+    ['LPOP l -1', respError('ERR value is out of range, must be positive')],
+    ['LPOP l x', respError('ERR value is out of range, must be positive')],
+    ['LPOP l 1 2', respError("ERR wrong number of arguments for 'lpop' command")],
     ['RPOP l 9', ['b', 'a']],
     ['EXISTS l', 0],
     ['RPOP l', null],
@@ -217,7 +217,7 @@ test('hashes', () => {
     ['HDEL none a', 0],
     ['HDEL h b c', 2],
     ['EXISTS h', 0],
-    ['HSET h a', refused("ERR wrong number of arguments for 'hset' command")],
+    ['HSET h a', respError("ERR wrong number of arguments for 'hset' command")],
     ['SET s 1', 'OK'],
     ['HSET s a 1', wrongType],
     ['HGET s a', wrongType],
@@ -249,8 +249,8 @@ test('RESP3 tells maps, sets and nothing apart', () => {
   const database = new Database();
   database.run('HSET', 'h', 'a', '1');
   database.run('SADD', 's', 'm');
-  expect(database.run3('HGETALL', 'h')).toEqual(new Map([['a', '1']]));
-  expect(database.run3('SMEMBERS', 's')).toEqual(new Set(['m']));
-  expect(database.run3('GET', 'none')).toBeNull();
-  expect(database.run3('LPOP', 'none', 2)).toBeNull();
+  expect(database.runResp3('HGETALL', 'h')).toEqual(new Map([['a', '1']]));
+  expect(database.runResp3('SMEMBERS', 's')).toEqual(new Set(['m']));
+  expect(database.runResp3('GET', 'none')).toBeNull();
+  expect(database.runResp3('LPOP', 'none', 2)).toBeNull();
 });

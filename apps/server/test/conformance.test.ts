@@ -1,8 +1,8 @@
 import { stateMachineCases } from '@rsl/core/conformance';
 import { test } from 'vitest';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
-import { KeyValue } from '../src/key-value.ts';
-import { commandOf } from './database.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
+import { parseStateCommand } from './database.ts';
 
 const lines = `
   SET a 1 | SET b 2 PX 3 | INCR a | APPEND a 0 | MSET c 3 d 4 | GETSET c 5 | SETNX c 6 | DECRBY a 4
@@ -14,10 +14,10 @@ const commands = lines.split(/[|\n]/).flatMap((line) => {
   const words = line.split(' ').filter((word) => word !== '');
   if (words.length === 0) return [];
   const bundle = new BundleWriter(2, 0);
-  bundle.add(...commandOf(words));
+  bundle.add(...parseStateCommand(words));
   return [bundle.bytes];
 });
 
 for (const each of stateMachineCases) {
-  test(each.name, () => each.run(() => ({ machine: new KeyValue(1_000_000), commands })));
+  test(each.name, () => each.run(() => ({ machine: new KeyValueMachine(1_000_000), commands })));
 }

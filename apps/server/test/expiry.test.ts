@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Database } from './database.ts';
-import { refused } from './resp-reader.ts';
+import { respError } from './resp-reader.ts';
 
 test('a key lives as long as group time says, and not by any clock', () => {
   const database = new Database();
@@ -11,9 +11,9 @@ test('a key lives as long as group time says, and not by any clock', () => {
   expect(database.run('PTTL', 'b')).toBe(2_500);
   expect(database.machine.wakeAtMs()).toBe(database.replica.timeMs + 2_500);
 
-  database.passTime(2_499);
+  database.advanceTime(2_499);
   expect(database.run('GET', 'b')).toBe('1');
-  database.passTime(1);
+  database.advanceTime(1);
   expect(database.run('GET', 'b')).toBeNull();
   expect(database.run('PTTL', 'b')).toBe(-2);
   expect(database.run('TTL', 'a')).toBe(8);
@@ -22,7 +22,7 @@ test('a key lives as long as group time says, and not by any clock', () => {
 test('an expired key leaves nothing behind although nobody asks for it', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'PX', 100);
-  database.passTime(100);
+  database.advanceTime(100);
   expect(database.machine.keyspace.size).toBe(0);
   expect(database.machine.wakeAtMs()).toBeUndefined();
 });
@@ -30,8 +30,8 @@ test('an expired key leaves nothing behind although nobody asks for it', () => {
 test('group time that stands still or is behind changes nothing', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'PX', 100);
-  database.passTime(50);
-  database.passTime(-40);
+  database.advanceTime(50);
+  database.advanceTime(-40);
   expect(database.run('PTTL', 'a')).toBe(50);
 });
 
@@ -79,14 +79,14 @@ test('EXPIRE with conditions', () => {
   expect(database.run('TTL', 'a')).toBe(5);
   expect(database.run('EXPIRE', 'none', 5)).toBe(0);
   expect(database.run('EXPIRE', 'a', 5, 'NX', 'GT')).toEqual(
-    refused('ERR NX and XX, GT or LT options at the same time are not compatible'),
+    respError('ERR NX and XX, GT or LT options at the same time are not compatible'),
   );
   expect(database.run('EXPIRE', 'a', 5, 'GT', 'LT')).toEqual(
-    refused('ERR GT and LT options at the same time are not compatible'),
+    respError('ERR GT and LT options at the same time are not compatible'),
   );
-  expect(database.run('EXPIRE', 'a', 5, 'SOON')).toEqual(refused('ERR Unsupported option SOON'));
+  expect(database.run('EXPIRE', 'a', 5, 'SOON')).toEqual(respError('ERR Unsupported option SOON'));
   expect(database.run('EXPIRE', 'a', '9223372036854775807')).toEqual(
-    refused("ERR invalid expire time in 'expire' command"),
+    respError("ERR invalid expire time in 'expire' command"),
   );
 });
 
@@ -100,11 +100,11 @@ test('a time to live that is over deletes at once', () => {
 test('more keys than one batch removes are hidden at once and gone after the next ones', () => {
   const database = new Database();
   for (let i = 0; i < 10_500; i++) database.run('SET', `key-${i}`, i, 'PX', 100);
-  database.passTime(100);
+  database.advanceTime(100);
   expect(database.machine.keyspace.size).toBe(500);
   expect(database.machine.keyspace.find('key-10499')).toBeUndefined();
   expect(database.machine.wakeAtMs()).toBe(database.replica.timeMs + 1);
-  database.passTime(1);
+  database.advanceTime(1);
   expect(database.machine.keyspace.size).toBe(0);
 });
 

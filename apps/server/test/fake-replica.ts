@@ -1,8 +1,8 @@
 import {
   ClosedError,
   defaultLimits,
-  type ManyResults,
-  type Relay,
+  type ResultListener,
+  type SessionRelay,
   type ReadLevel,
   type Replica,
   type ReplicaMetrics,
@@ -11,7 +11,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 
-type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ManyResults };
+type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ResultListener };
 
 /**
  * A group of one that needs neither log nor network: executes what is proposed in the next turn,
@@ -35,11 +35,11 @@ export class FakeReplica implements Replica {
     this.#machine = machine;
   }
 
-  hold(): void {
+  pause(): void {
     this.#isHeld = true;
   }
 
-  release(): void {
+  resume(): void {
     this.#isHeld = false;
     this.#schedule();
   }
@@ -49,7 +49,7 @@ export class FakeReplica implements Replica {
   }
 
   /** A batch without commands at a later time. */
-  passTime(byMs: number): void {
+  advanceTime(byMs: number): void {
     this.timeMs += byMs;
     this.#execute([]);
   }
@@ -63,7 +63,7 @@ export class FakeReplica implements Replica {
     throw new Error('it has no sessions');
   }
 
-  get relay(): Relay {
+  get relay(): SessionRelay {
     throw new Error('it has no sessions');
   }
 
@@ -76,7 +76,7 @@ export class FakeReplica implements Replica {
     });
   }
 
-  proposeMany(commands: readonly Uint8Array[], results: ManyResults): void {
+  proposeMany(commands: readonly Uint8Array[], results: ResultListener): void {
     this.calls.push('propose');
     const failure = this.#failures.shift();
     if (failure?.code === 'RSL_OVERLOADED') throw failure;
@@ -107,8 +107,8 @@ export class FakeReplica implements Replica {
     throw new ClosedError('the fake keeps nothing that it has executed');
   }
 
-  async bootstrap(): Promise<'formed' | 'already'> {
-    return 'already';
+  async bootstrap(): Promise<'bootstrapped' | 'already-bootstrapped'> {
+    return 'already-bootstrapped';
   }
 
   status(): ReplicaStatus {
@@ -120,13 +120,13 @@ export class FakeReplica implements Replica {
       store,
       state: 'leader',
       reason: undefined,
-      asleep: false,
+      isQuiescent: false,
       leader: 1,
       ballot: { configuration: 1, round: 1, proposer: 1 },
       configuration: 1,
       members: [{ id: 1, store, role: 'voter', addresses, connected: true }],
       firstSlot: 1,
-      releasedThrough: this.#slot,
+      dispatchedThrough: this.#slot,
       executedThrough: this.#slot,
       timeMs: this.timeMs,
       pendingCommands: this.#waiting.length,
@@ -139,7 +139,7 @@ export class FakeReplica implements Replica {
   metrics({ reset = false } = {}): ReplicaMetrics {
     const none = { count: 0, min: 0, mean: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
     return {
-      overMs: reset ? 1 : 2,
+      elapsedMs: reset ? 1 : 2,
       counters: {},
       commandUs: none,
       decideUs: none,
@@ -194,7 +194,7 @@ export class FakeReplica implements Replica {
         end: (i) => ends[i] ?? 0,
         session: () => undefined,
       },
-      { wanted: () => true, push: (result) => pushed.push(result) },
+      { isWanted: () => true, push: (result) => pushed.push(result) },
     );
     return pushed;
   }

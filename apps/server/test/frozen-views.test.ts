@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { KeyValue } from '../src/key-value.ts';
+import type { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Database } from './database.ts';
 
 type Words = readonly (string | number)[];
@@ -69,7 +69,7 @@ const bytesOf = (chunks: Iterable<Uint8Array>): Buffer =>
 
 function run(database: Database, given: Words): unknown {
   if (given[0] !== 'time') return database.run(...given);
-  database.passTime(Number(given[1]));
+  database.advanceTime(Number(given[1]));
   return undefined;
 }
 
@@ -79,7 +79,7 @@ class Walk {
   readonly #expected: Buffer;
   readonly #found: Uint8Array[] = [];
 
-  constructor(machine: KeyValue) {
+  constructor(machine: KeyValueMachine) {
     this.#expected = bytesOf(machine.save());
     this.#chunks = machine.save()[Symbol.iterator]();
     this.advance(1);
@@ -171,10 +171,10 @@ test('an expiry that a view has seen still comes', () => {
   database.run('PEXPIRE', 'a', 90);
   database.run('APPEND', 'b', '2');
   second.next();
-  database.passTime(75);
+  database.advanceTime(75);
   expect(database.run('EXISTS', 'a', 'b')).toBe(1);
   expect(database.machine.keyspace.expiries.size).toBe(1);
-  database.passTime(20);
+  database.advanceTime(20);
   expect(database.machine.keyspace.expiries.size).toBe(0);
 });
 

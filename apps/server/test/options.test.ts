@@ -1,15 +1,20 @@
-import { defaultSlow, defaultTimings, startReplica, StateMachineFailedError } from '@rsl/core';
+import {
+  defaultSlowThresholds,
+  defaultTimings,
+  startReplica,
+  StateMachineFailedError,
+} from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
-import { KeyValue } from '../src/key-value.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { membersActions } from '../src/members/members-actions.ts';
-import { exitCodeOf, failureLine } from '../src/process/failure.ts';
-import { numberOptions } from '../src/process/number-options.ts';
-import { program } from '../src/process/program.ts';
-import type { JoinSettings, StartSettings } from '../src/process/start-settings.ts';
+import { exitCodeOf, formatFailure } from '../src/cli/failure.ts';
+import { numberOptions } from '../src/cli/number-options.ts';
+import { createProgram } from '../src/cli/program.ts';
+import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';
 import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
-import { slowFor, timingsFor } from '../src/process/timings.ts';
+import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
 
 const members = '1=127.0.0.1:7401,2=[::1]:7402,3=localhost:7403';
 const enough = ['start', '--id', '1', '--members', members];
@@ -19,7 +24,7 @@ const where = ['--client', '127.0.0.1:6401', '--data', 'data/1'];
 async function parse(...args: readonly string[]): Promise<StartSettings | string> {
   let settings: (StartSettings & Partial<JoinSettings>) | undefined;
   try {
-    await program({
+    await createProgram({
       start: async (given) => {
         settings = given;
       },
@@ -34,7 +39,7 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
       ...backupActions,
     }).parseAsync([...args], { from: 'user' });
   } catch (error) {
-    return `${exitCodeOf(error)} ${failureLine(error)}`;
+    return `${exitCodeOf(error)} ${formatFailure(error)}`;
   }
   return settings ?? 'nothing';
 }
@@ -102,7 +107,10 @@ test.each([
   [['--listen', '10.0.0.1:1'], '--listen: 10.0.0.1:1 can be reached from other machines'],
   [['--skip-slot', '0'], 'It must be a whole number, 1 or more'],
   [['--skip-slot', '9007199254740992'], 'It must be a whole number, 1 or more'],
-  [['--clients', '0.0.0.0:1'], '--clients: 0.0.0.0:1 can be reached from other machines'],
+  [
+    ['--session-listen', '0.0.0.0:1'],
+    '--session-listen: 0.0.0.0:1 can be reached from other machines',
+  ],
   [['--members', '1=127.0.0.1:1/127.0.0.1:0'], 'is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT'],
   [['--members', '1=127.0.0.1:1/127.0.0.1:1'], 'Two members have the same address.'],
   [['--election-timeout-ms', '99'], 'a whole number of 100 … 60000; leave it out for 300.'],
@@ -120,9 +128,9 @@ test.each([
 
 test('members may say where they take clients of @rsl/core/client', async () => {
   const both = '1=127.0.0.1:7401/127.0.0.1:7501,2=[::1]:7402/[::1]:7502,3=localhost:7403';
-  const given = ['--members', both, '--clients', '127.0.0.1:7501'];
+  const given = ['--members', both, '--session-listen', '127.0.0.1:7501'];
   expect(await parse(...enough, ...where, ...given)).toMatchObject({
-    clients: { host: '127.0.0.1', port: 7501 },
+    sessionListen: { host: '127.0.0.1', port: 7501 },
     members: [
       { addresses: { tcp: '127.0.0.1:7401', client: '127.0.0.1:7501' } },
       { addresses: { tcp: '[::1]:7402', client: '[::1]:7502' } },
@@ -132,33 +140,36 @@ test('members may say where they take clients of @rsl/core/client', async () => 
 });
 
 test('a longer election time-out makes everything longer that waits for the network', () => {
-  expect(timingsFor(defaultTimings.electionTimeoutMsMin)).toEqual({
+  expect(scaleTimings(defaultTimings.electionTimeoutMsMin)).toEqual({
     electionTimeoutMsMin: defaultTimings.electionTimeoutMsMin,
     heartbeatMs: defaultTimings.heartbeatMs,
     candidateTimeoutMsMin: defaultTimings.candidateTimeoutMsMin,
     learnRetryMs: defaultTimings.learnRetryMs,
     learnStallMs: defaultTimings.learnStallMs,
   });
-  expect(slowFor(300)).toEqual({ executeMs: defaultSlow.executeMs, turnMs: defaultSlow.turnMs });
-  expect(timingsFor(3_000)).toEqual({
+  expect(scaleSlowThresholds(300)).toEqual({
+    executeMs: defaultSlowThresholds.executeMs,
+    turnMs: defaultSlowThresholds.turnMs,
+  });
+  expect(scaleTimings(3_000)).toEqual({
     electionTimeoutMsMin: 3_000,
     heartbeatMs: 500,
     candidateTimeoutMsMin: 2_000,
     learnRetryMs: 2_000,
     learnStallMs: 20_000,
   });
-  expect(timingsFor(100)).toMatchObject({ heartbeatMs: 16, learnStallMs: 2_000 });
+  expect(scaleTimings(100)).toMatchObject({ heartbeatMs: 16, learnStallMs: 2_000 });
 });
 
 test.each([100, 150, 60_000])('an election time-out of %i ms makes a replica', async (ms) => {
   const replica = await startReplica({
     group: 'timed',
     self: 1,
-    stateMachine: new KeyValue(1_000),
+    stateMachine: new KeyValueMachine(1_000),
     log: memoryLog(),
     transport: memoryTransport(new MemoryNetwork(), 'a'),
-    timings: timingsFor(ms),
-    slow: slowFor(ms),
+    timings: scaleTimings(ms),
+    slow: scaleSlowThresholds(ms),
   });
   await replica.close();
 });
@@ -166,17 +177,17 @@ test.each([100, 150, 60_000])('an election time-out of %i ms makes a replica', a
 const { batchBytes, batchCommands, window } = numberOptions;
 
 test.each([
-  { slotsInFlightMax: window.from },
-  { slotsInFlightMax: window.through },
-  { batchCommandsMax: batchCommands.from },
-  { batchCommandsMax: batchCommands.through },
-  { batchBytesMax: batchBytes.from },
-  { batchBytesMax: batchBytes.through },
+  { slotsInFlightMax: window.min },
+  { slotsInFlightMax: window.max },
+  { batchCommandsMax: batchCommands.min },
+  { batchCommandsMax: batchCommands.max },
+  { batchBytesMax: batchBytes.min },
+  { batchBytesMax: batchBytes.max },
 ])('a number at the end of its range makes a replica: %o', async (limits) => {
   const replica = await startReplica({
     group: 'bounded',
     self: 1,
-    stateMachine: new KeyValue(1_000),
+    stateMachine: new KeyValueMachine(1_000),
     log: memoryLog(),
     transport: memoryTransport(new MemoryNetwork(), 'a'),
     limits,
@@ -186,7 +197,7 @@ test.each([
 
 test('a lease has a duration and a bound on clocks', async () => {
   expect(await parse(...enough, ...where, '--lease', '250:0.001')).toMatchObject({
-    lease: { forMs: 250, drift: 0.001 },
+    lease: { durationMs: 250, drift: 0.001 },
   });
 });
 
@@ -209,7 +220,7 @@ test('open networks may be had for the asking', async () => {
 });
 
 test('the last line of a replica that a command has stopped names its slot and the way out', () => {
-  const line = failureLine(new StateMachineFailedError(17, new Error('it cannot stand that')));
+  const line = formatFailure(new StateMachineFailedError(17, new Error('it cannot stand that')));
   expect(line).toMatch(
     /^rsl-server: RSL_STATE_MACHINE_FAILED: the state machine failed at slot 17: it cannot stand/,
   );

@@ -1,7 +1,7 @@
 import { OutcomeUnknownError, OverloadedError, NotLeaderError } from '@rsl/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RedisClient } from './redis-client.ts';
-import { refused } from './resp-reader.ts';
+import { respError } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 let server: ServerUnderTest;
@@ -34,7 +34,7 @@ test('a pipeline is answered in order; reads see the writes before them only', a
     'PONG',
     2,
     3,
-    refused("ERR unknown command 'NOSUCH', with args beginning with: "),
+    respError("ERR unknown command 'NOSUCH', with args beginning with: "),
     '3',
     '3',
     'OK',
@@ -51,12 +51,12 @@ test('a pipeline is answered in order; reads see the writes before them only', a
 });
 
 test('while one run waits, what comes in gathers and goes together', async () => {
-  server.replica.hold();
+  server.replica.pause();
   client.send('set a 1\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);
   for (let i = 0; i < 20; i++) client.send('incr a\r\n');
   await expect.poll(() => server.server.counters.commands).toBe(21);
-  server.replica.release();
+  server.replica.resume();
   expect(await client.replies(21)).toEqual(['OK', ...Array.from({ length: 20 }, (_, i) => i + 2)]);
   expect(server.replica.calls).toEqual(['propose', 'propose']);
 });
@@ -96,8 +96,8 @@ test('CLIENT RSL-READ chooses what reads have to reflect', async () => {
 
 test('CLIENT RSL-READ refuses what is no level, and changes nothing then', async () => {
   const { calls } = server.replica;
-  const syntax = refused('ERR syntax error');
-  const range = refused('ERR value is not an integer or out of range');
+  const syntax = respError('ERR syntax error');
+  const range = respError('ERR value is not an integer or out of range');
   expect(
     await client.pipeline(
       ['CLIENT', 'RSL-READ', 'EVENTUAL'],
@@ -115,23 +115,23 @@ test('CLIENT RSL-READ refuses what is no level, and changes nothing then', async
     range,
     range,
     range,
-    refused("ERR wrong number of arguments for 'client|rsl-read' command"),
-    refused("ERR wrong number of arguments for 'client|rsl-read' command"),
+    respError("ERR wrong number of arguments for 'client|rsl-read' command"),
+    respError("ERR wrong number of arguments for 'client|rsl-read' command"),
     null,
   ]);
   expect(calls).toEqual(['linearizable']);
 });
 
 test('RSL.SLOT is told in its turn: it reflects the commands before it', async () => {
-  server.replica.hold();
+  server.replica.pause();
   client.send('SET a 1\r\nRSL.SLOT\r\nPING\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);
-  server.replica.release();
+  server.replica.resume();
   expect(await client.replies(3)).toEqual(['OK', 1, 'PONG']);
   expect(await client.pipeline(['SET', 'a', 2], ['RSL.SLOT'])).toEqual(['OK', 2]);
   expect(await client.pipeline(['MULTI'], ['RSL.SLOT'], ['DISCARD'])).toEqual([
     'OK',
-    refused('ERR Command not allowed inside a transaction'),
+    respError('ERR Command not allowed inside a transaction'),
     'OK',
   ]);
 });
@@ -159,7 +159,12 @@ test('MULTI and EXEC', async () => {
     'QUEUED',
     'QUEUED',
     'QUEUED',
-    ['OK', 2, refused('WRONGTYPE Operation against a key holding the wrong kind of value'), 'PONG'],
+    [
+      'OK',
+      2,
+      respError('WRONGTYPE Operation against a key holding the wrong kind of value'),
+      'PONG',
+    ],
     '2',
   ]);
   expect(server.replica.calls).toEqual(['propose', 'linearizable']);
@@ -189,20 +194,20 @@ test('a transaction with a command that cannot be queued is not executed', async
   ).toEqual([
     'OK',
     'QUEUED',
-    refused("ERR unknown command 'NOSUCH', with args beginning with: "),
-    refused('EXECABORT Transaction discarded because of previous errors.'),
+    respError("ERR unknown command 'NOSUCH', with args beginning with: "),
+    respError('EXECABORT Transaction discarded because of previous errors.'),
     'OK',
-    refused("ERR wrong number of arguments for 'get' command"),
-    refused('EXECABORT Transaction discarded because of previous errors.'),
+    respError("ERR wrong number of arguments for 'get' command"),
+    respError('EXECABORT Transaction discarded because of previous errors.'),
     'OK',
-    refused('ERR Command not allowed inside a transaction'),
-    refused('EXECABORT Transaction discarded because of previous errors.'),
+    respError('ERR Command not allowed inside a transaction'),
+    respError('EXECABORT Transaction discarded because of previous errors.'),
     null,
-    refused('ERR EXEC without MULTI'),
-    refused('ERR DISCARD without MULTI'),
+    respError('ERR EXEC without MULTI'),
+    respError('ERR DISCARD without MULTI'),
     'OK',
-    refused('ERR MULTI calls can not be nested'),
-    refused('ERR WATCH inside MULTI is not allowed'),
+    respError('ERR MULTI calls can not be nested'),
+    respError('ERR WATCH inside MULTI is not allowed'),
     [],
   ]);
 });
@@ -233,29 +238,29 @@ test('EXEC does nothing if a watched key was changed by anybody', async () => {
 test('a watched key that expires has changed', async () => {
   await client.call('SET', 'a', 1, 'PX', 100);
   await client.pipeline(['WATCH', 'a'], ['MULTI'], ['SET', 'a', 2]);
-  server.replica.passTime(100);
+  server.replica.advanceTime(100);
   expect(await client.call('EXEC')).toBeNull();
 });
 
 test('WATCH that failed makes EXEC fail, as nobody knows what has changed', async () => {
   server.replica.failNext(new NotLeaderError('nobody leads'));
   expect(await client.pipeline(['WATCH', 'a'], ['MULTI'], ['SET', 'a', 1], ['EXEC'])).toEqual([
-    refused('RSL_NOT_LEADER nobody leads'),
+    respError('RSL_NOT_LEADER nobody leads'),
     'OK',
     'QUEUED',
-    refused('EXECABORT Transaction discarded because a WATCH before it failed'),
+    respError('EXECABORT Transaction discarded because a WATCH before it failed'),
   ]);
 });
 
 test('an error of the library is the reply of each command it concerns', async () => {
   server.replica.failNext(new OutcomeUnknownError('leadership was lost'));
   expect(await client.pipeline(['SET', 'a', 1], ['SET', 'b', 1], ['GET', 'a'])).toEqual([
-    refused('RSL_OUTCOME_UNKNOWN leadership was lost'),
-    refused('RSL_OUTCOME_UNKNOWN leadership was lost'),
+    respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
+    respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
     null,
   ]);
   server.replica.failNext(new OverloadedError('pendingBytesMax', 'too much is waiting'));
-  expect(await client.call('SET', 'a', 1)).toEqual(refused('RSL_OVERLOADED too much is waiting'));
+  expect(await client.call('SET', 'a', 1)).toEqual(respError('RSL_OVERLOADED too much is waiting'));
   expect(await client.call('SET', 'a', 1)).toBe('OK');
 });
 
@@ -274,7 +279,7 @@ test('HELLO 3 changes how replies look from there on', async () => {
   expect(after).toEqual(new Map([['a', '1']]));
   expect(nothing).toBeNull();
   expect(info).toMatch(/ name=me .* resp=3 /);
-  expect(await client.call('HELLO', 4)).toEqual(refused('NOPROTO unsupported protocol version'));
+  expect(await client.call('HELLO', 4)).toEqual(respError('NOPROTO unsupported protocol version'));
 });
 
 test('what clients and benchmarks ask about the server', async () => {
@@ -296,10 +301,10 @@ test('what clients and benchmarks ask about the server', async () => {
   expect(await client.call('COMMAND', 'GETKEYS', 'MSET', 'a', 1, 'b', 2)).toEqual(['a', 'b']);
   expect(await client.call('COMMAND', 'DOCS', 'get')).toEqual(['get', expect.any(Array)]);
   expect(await client.call('CLIENT', 'SETINFO', 'LIB-NAME', 'x y')).toEqual(
-    refused('ERR lib-name cannot contain spaces, newlines or special characters.'),
+    respError('ERR lib-name cannot contain spaces, newlines or special characters.'),
   );
   expect(await client.call('CLIENT', 'ID')).toBe(1);
-  expect(await client.call('SELECT', 1)).toEqual(refused('ERR DB index is out of range'));
+  expect(await client.call('SELECT', 1)).toEqual(respError('ERR DB index is out of range'));
   const status = await client.call('RSL.STATUS');
   expect(typeof status === 'string' && JSON.parse(status)).toMatchObject({
     group: 'fake',
@@ -309,21 +314,21 @@ test('what clients and benchmarks ask about the server', async () => {
 });
 
 test('RSL.METRICS gives what was measured, and begins anew if it is told to', async () => {
-  const overMs = async (...args: string[]): Promise<unknown> => {
+  const elapsedMs = async (...args: string[]): Promise<unknown> => {
     const text = await client.call('RSL.METRICS', ...args);
     const metrics = typeof text === 'string' && JSON.parse(text);
     expect(metrics).toMatchObject({ commandUs: { count: 0 }, counters: {} });
-    return metrics.overMs;
+    return metrics.elapsedMs;
   };
-  expect(await overMs()).toBe(2);
-  expect(await overMs('reset')).toBe(1);
-  const wrong = refused('ERR RSL.METRICS takes nothing but RESET');
+  expect(await elapsedMs()).toBe(2);
+  expect(await elapsedMs('reset')).toBe(1);
+  const wrong = respError('ERR RSL.METRICS takes nothing but RESET');
   expect(await client.call('RSL.METRICS', 'all')).toEqual(wrong);
 });
 
 test('QUIT answers everything before it and closes', async () => {
   expect(await client.pipeline(['SET', 'a', 1], ['QUIT'])).toEqual(['OK', 'OK']);
-  await client.closed();
+  await client.waitForClose();
 });
 
 test('a client that has sent all it wanted to send still gets its replies', async () => {
@@ -331,17 +336,17 @@ test('a client that has sent all it wanted to send still gets its replies', asyn
   client.socket.end(Buffer.from('incr a\r\nget a\r\n'.repeat(count)));
   const replies = await client.replies(2 * count);
   expect(replies.at(-1)).toBe(String(count));
-  await client.closed();
+  await client.waitForClose();
 });
 
 test('closing the server answers what was sent, and takes no new clients', async () => {
-  server.replica.hold();
+  server.replica.pause();
   client.send('set a 1\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);
   const closed = server.server.close(60_000);
-  server.replica.release();
+  server.replica.resume();
   expect(await client.reply()).toBe('OK');
-  await client.closed();
+  await client.waitForClose();
   await closed;
   await expect(server.client()).rejects.toThrow('ECONNREFUSED');
 });

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
 /** RESP as a client sends it; texts are latin1. */
-export function encode(...words: readonly (string | number)[]): Buffer {
+export function encodeRequest(...words: readonly (string | number)[]): Buffer {
   const parts = words.map((word) => {
     const text = String(word);
     return `$${text.length}\r\n${text}\r\n`;
@@ -54,7 +54,7 @@ export class RedisClient {
   }
 
   async call(...words: readonly (string | number)[]): Promise<RespValue | undefined> {
-    this.send(encode(...words));
+    this.send(encodeRequest(...words));
     return await this.reply();
   }
 
@@ -62,12 +62,12 @@ export class RedisClient {
   async pipeline(
     ...commands: readonly (readonly (string | number)[])[]
   ): Promise<(RespValue | undefined)[]> {
-    this.send(Buffer.concat(commands.map((words) => encode(...words))));
+    this.send(Buffer.concat(commands.map((words) => encodeRequest(...words))));
     return await this.replies(commands.length);
   }
 
   /** Resolves when the other side has closed, or at once if it has. */
-  async closed(): Promise<void> {
+  async waitForClose(): Promise<void> {
     if (!this.#isClosed) await once(this.socket, 'close');
   }
 

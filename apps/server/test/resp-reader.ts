@@ -16,7 +16,7 @@ export class RespError {
   }
 }
 
-export const refused = (text: string): RespError => new RespError(text);
+export const respError = (text: string): RespError => new RespError(text);
 
 /** Reads replies one after the other; undefined if the next one is not all there. */
 export class RespReader {
@@ -29,7 +29,7 @@ export class RespReader {
   }
 
   /** True if there are bytes that no reply has used. */
-  get hasRest(): boolean {
+  get hasUnreadBytes(): boolean {
     return this.#at < this.#held.length;
   }
 

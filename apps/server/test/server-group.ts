@@ -7,10 +7,10 @@ import { RedisClient } from './redis-client.ts';
 import { ServerProcess } from './server-process.ts';
 
 /** What a command of `rsl-server` came to. */
-export interface Outcome {
+export interface CliResult {
   readonly exitCode: number | null;
   readonly output: string;
-  readonly said: string;
+  readonly stderr: string;
 }
 
 /** Server processes whose members change; ids from 1. */
@@ -22,7 +22,7 @@ export class ServerGroup {
   readonly #options: readonly string[];
 
   /** `options`: of every start. */
-  static async of(ids: readonly number[], ...options: readonly string[]): Promise<ServerGroup> {
+  static async create(ids: readonly number[], ...options: readonly string[]): Promise<ServerGroup> {
     const group = new ServerGroup(options);
     for (const id of ids) group.#ports.set(id, await freePort());
     return group;
@@ -33,11 +33,11 @@ export class ServerGroup {
   }
 
   /** As `--members` has it. */
-  list(...ids: readonly number[]): string {
+  formatMembers(...ids: readonly number[]): string {
     return ids.map((id) => `${id}=127.0.0.1:${this.#ports.get(id)}`).join(',');
   }
 
-  data(id: number): string {
+  dataDirectory(id: number): string {
     return join(this.folder, String(id));
   }
 
@@ -46,11 +46,11 @@ export class ServerGroup {
   }
 
   async join(id: number, member: number): Promise<ServerProcess> {
-    return this.#run('join', id, '--member', await this.client(member));
+    return this.#run('join', id, '--member', await this.clientAddress(member));
   }
 
   #run(how: string, id: number, ...options: readonly string[]): ServerProcess {
-    const where = ['--client', '127.0.0.1:0', '--data', this.data(id)];
+    const where = ['--client', '127.0.0.1:0', '--data', this.dataDirectory(id)];
     const listen = ['--listen', `127.0.0.1:${this.#ports.get(id)}`];
     const all = [...where, ...listen, ...this.#options, ...options];
     const server = new ServerProcess(how, '--id', String(id), ...all);
@@ -58,38 +58,38 @@ export class ServerGroup {
     return server;
   }
 
-  at(id: number): ServerProcess {
+  server(id: number): ServerProcess {
     return this.#running.get(id) as ServerProcess;
   }
 
-  async client(id: number): Promise<string> {
-    return `127.0.0.1:${await this.at(id).clientPort()}`;
+  async clientAddress(id: number): Promise<string> {
+    return `127.0.0.1:${await this.server(id).clientPort()}`;
   }
 
   async connect(id: number): Promise<RedisClient> {
-    return RedisClient.connect(await this.at(id).clientPort());
+    return RedisClient.connect(await this.server(id).clientPort());
   }
 
   /** `rsl-server … --client` of that server. */
-  async ask(id: number, ...words: readonly string[]): Promise<Outcome> {
-    const command = new ServerProcess(...words, '--client', await this.client(id));
-    const said = await command.lastWords();
-    return { exitCode: await command.exitCode, output: command.output, said };
+  async runCli(id: number, ...words: readonly string[]): Promise<CliResult> {
+    const command = new ServerProcess(...words, '--client', await this.clientAddress(id));
+    const stderr = await command.waitForStderr();
+    return { exitCode: await command.exitCode, output: command.output, stderr };
   }
 
   /** Started, and formed by the first one. */
-  async formed(...ids: readonly number[]): Promise<void> {
+  async bootstrap(...ids: readonly number[]): Promise<void> {
     for (const id of ids) this.start(id);
-    const formed = await this.ask(ids[0] ?? 1, 'init', '--members', this.list(...ids));
-    expect(formed).toMatchObject({ exitCode: 0, said: '' });
+    const formed = await this.runCli(ids[0] ?? 1, 'init', '--members', this.formatMembers(...ids));
+    expect(formed).toMatchObject({ exitCode: 0, stderr: '' });
   }
 
   async stop(id: number): Promise<void> {
-    this.at(id).signal('SIGTERM');
-    expect(await this.at(id).exitCode).toBe(0);
+    this.server(id).signal('SIGTERM');
+    expect(await this.server(id).exitCode).toBe(0);
   }
 
-  async remove(): Promise<void> {
+  async destroy(): Promise<void> {
     for (const server of this.#running.values()) {
       server.signal('SIGKILL');
       await server.exitCode;

@@ -46,13 +46,13 @@ export class ServerProcess {
   }
 
   /** What it said on stderr, when it has ended. */
-  async lastWords(): Promise<string> {
+  async waitForStderr(): Promise<string> {
     await this.exitCode;
     return this.#stderr;
   }
 
   /** The first log line of that event; throws if the process ends without it. */
-  async event(name: string): Promise<LogLine> {
+  async waitForEvent(name: string): Promise<LogLine> {
     while (true) {
       const line = this.lines.find(({ event }) => event === name);
       if (line !== undefined) return line;
@@ -64,7 +64,7 @@ export class ServerProcess {
   }
 
   async clientPort(): Promise<number> {
-    const { clients } = await this.event('ready');
+    const { clients } = await this.waitForEvent('ready');
     return Number(String(clients).split(':').at(-1));
   }
 

@@ -1,25 +1,25 @@
 import { silentLogger } from '@rsl/core';
-import { type ClientLimits, defaultClientLimits } from '../src/client/client-limits.ts';
-import { ClientServer } from '../src/client/client-server.ts';
-import { KeyValue } from '../src/key-value.ts';
-import type { SnapshotDesk } from '../src/snapshots/snapshot-desk.ts';
+import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
+import { RespServer } from '../src/connection/resp-server.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
+import type { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RedisClient } from './redis-client.ts';
 
 /** A server on a real socket over the fake replica. */
 export class ServerUnderTest {
-  readonly machine: KeyValue;
+  readonly machine: KeyValueMachine;
   readonly replica: FakeReplica;
-  readonly server: ClientServer;
+  readonly server: RespServer;
 
   static async start(
     limits: Partial<ClientLimits> = {},
-    snapshots?: SnapshotDesk,
+    snapshots?: SnapshotAdmin,
   ): Promise<ServerUnderTest> {
     const complete = { ...defaultClientLimits, ...limits };
-    const machine = new KeyValue(complete.outputBytesMax);
+    const machine = new KeyValueMachine(complete.outputBytesMax);
     const replica = new FakeReplica(machine);
-    const server = await ClientServer.listen({
+    const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
       allowPlaintext: false,
       replica,
@@ -31,7 +31,7 @@ export class ServerUnderTest {
     return new ServerUnderTest(machine, replica, server);
   }
 
-  private constructor(machine: KeyValue, replica: FakeReplica, server: ClientServer) {
+  private constructor(machine: KeyValueMachine, replica: FakeReplica, server: RespServer) {
     this.machine = machine;
     this.replica = replica;
     this.server = server;

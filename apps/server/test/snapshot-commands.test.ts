@@ -1,8 +1,8 @@
 import { silentLogger, StorageError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
-import type { Saved, Snapshots } from '@rsl/snapshot';
+import type { SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { afterEach, expect, test } from 'vitest';
-import { SnapshotDesk } from '../src/snapshots/snapshot-desk.ts';
+import { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
 import { RespError } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
@@ -18,7 +18,10 @@ const metaOf = (slot: number): SnapshotMeta => ({
   bytes: 1_000,
   digest: `${slot}`.padStart(64, '0'),
 });
-const savedOf = (slot: number): Saved => ({ meta: metaOf(slot), where: `/data/${slot}` });
+const savedOf = (slot: number): SavedSnapshot => ({
+  meta: metaOf(slot),
+  location: `/data/${slot}`,
+});
 
 /** Snapshots of slots 1 to 6 of a thousand bytes each; a save ends when the test says so. */
 class FakeSnapshots {
@@ -27,13 +30,13 @@ class FakeSnapshots {
   readonly readers = new Set<number>();
   isStopped = false;
   /** Of the save that was asked for last. */
-  #waiter: { resolve: (saved: Saved) => void; reject: (error: Error) => void } | undefined;
+  #waiter: { resolve: (saved: SavedSnapshot) => void; reject: (error: Error) => void } | undefined;
   #asked: () => void = () => undefined;
   readonly asked = new Promise<void>((resolve) => {
     this.#asked = resolve;
   });
 
-  saveNow(): Promise<Saved> {
+  saveNow(): Promise<SavedSnapshot> {
     return new Promise((resolve, reject) => {
       this.#waiter = { resolve, reject };
       this.#asked();
@@ -48,11 +51,11 @@ class FakeSnapshots {
     this.#waiter?.reject(error);
   }
 
-  stopSaving(): void {
+  pauseSaving(): void {
     this.isStopped = true;
   }
 
-  allowSaving(): void {
+  resumeSaving(): void {
     this.isStopped = false;
   }
 
@@ -87,8 +90,8 @@ afterEach(async () => {
 
 async function serving() {
   const fake = new FakeSnapshots();
-  const desk = new SnapshotDesk(silentLogger);
-  desk.serve(fake as unknown as Snapshots);
+  const desk = new SnapshotAdmin(silentLogger);
+  desk.attach(fake as unknown as Snapshots);
   server = await ServerUnderTest.start({}, desk);
   return { fake, desk, client: await server.client(), other: await server.client() };
 }
@@ -121,35 +124,35 @@ test('a save that fails says why, in its reply and in INFO', async () => {
   const error = new StorageError('RSL_STORAGE_FULL', 'no room');
   const saving = client.call('SAVE');
   await fake.asked;
-  desk.heard({ kind: 'saving', slot: 8, bytes: 0 });
-  expect(desk.state.underWay).toMatchObject([{ kind: 'saving', slot: 8 }]);
-  desk.heard({ kind: 'save-failed', slot: 8, error });
+  desk.onProgress({ kind: 'saving', slot: 8, bytes: 0 });
+  expect(desk.state.inProgress).toMatchObject([{ kind: 'saving', slot: 8 }]);
+  desk.onProgress({ kind: 'save-failed', slot: 8, error });
   fake.failed(error);
   expect(text(await saving)).toBe('RSL_STORAGE_FULL no room');
   expect(text(await client.call('INFO', 'persistence'))).toContain('rdb_last_bgsave_status:err');
-  expect(desk.state).toMatchObject({ lastError: 'no room', underWay: [] });
+  expect(desk.state).toMatchObject({ lastError: 'no room', inProgress: [] });
 });
 
 test('how far a copy and a load have come is told until they are done', async () => {
   const { desk, client } = await serving();
   const meta = metaOf(9);
-  desk.heard({ kind: 'copying', meta, bytes: 400 });
-  desk.heard({ kind: 'loading', meta: metaOf(8), bytes: 100 });
+  desk.onProgress({ kind: 'copying', meta, bytes: 400 });
+  desk.onProgress({ kind: 'loading', meta: metaOf(8), bytes: 100 });
   const info = text(await client.call('INFO', 'snapshots'));
   expect(info).toContain('rsl_snapshot_copying_bytes:400\r\nrsl_snapshot_copying_bytes_total:1000');
   expect(info).toContain('rsl_snapshot_loading_slot:8\r\n');
-  desk.heard({ kind: 'copied', meta });
-  desk.heard({ kind: 'loaded', meta: metaOf(8) });
+  desk.onProgress({ kind: 'copied', meta });
+  desk.onProgress({ kind: 'loaded', meta: metaOf(8) });
   expect(text(await client.call('INFO', 'snapshots'))).not.toContain('_bytes_total');
   expect(desk.state.counters).toMatchObject({ copied: 1, loaded: 1 });
 });
 
 test('saving is stopped and allowed', async () => {
   const { fake, client } = await serving();
-  expect(await client.call('rsl.snapshot', 'stop')).toBe('OK');
+  expect(await client.call('rsl.snapshot', 'pause')).toBe('OK');
   expect(fake.isStopped).toBe(true);
-  expect(text(await client.call('RSL.STATUS'))).toContain('"savingStopped":true');
-  expect(await client.call('RSL.SNAPSHOT', 'ALLOW')).toBe('OK');
+  expect(text(await client.call('RSL.STATUS'))).toContain('"isSavingPaused":true');
+  expect(await client.call('RSL.SNAPSHOT', 'RESUME')).toBe('OK');
   expect(fake.isStopped).toBe(false);
 });
 

@@ -5,8 +5,8 @@ import { ServerGroup } from './server-group.ts';
 const ids = [1, 2, 3];
 
 test('three servers keep their data when the leader is killed and restarted', async () => {
-  const group = await ServerGroup.of(ids);
-  onTestFinished(() => group.remove());
+  const group = await ServerGroup.create(ids);
+  onTestFinished(() => group.destroy());
   const call = async (id: number, ...words: [string, ...string[]]): Promise<unknown> => {
     const client = await group.connect(id);
     return client.call(...words).finally(() => client.close());
@@ -18,13 +18,13 @@ test('three servers keep their data when the leader is killed and restarted', as
       timeout: 60_000,
     });
 
-  const members = ['--members', group.list(...ids)];
+  const members = ['--members', group.formatMembers(...ids)];
   for (const id of ids) group.start(id, ...members, ...(id === 1 ? ['--bootstrap'] : []));
   const leader = await leaderOtherThan(0, 1);
   expect(await call(1, 'SET', 'before', 'the crash')).toBe('OK');
 
-  group.at(leader).signal('SIGKILL');
-  await group.at(leader).exitCode;
+  group.server(leader).signal('SIGKILL');
+  await group.server(leader).exitCode;
   const survivor = (leader % ids.length) + 1;
   await leaderOtherThan(leader, survivor);
   expect(await call(survivor, 'SET', 'after', 'the crash')).toBe('OK');

@@ -2,17 +2,17 @@ import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { compile } from './compile.ts';
-import { type NativePackage, nativePackage } from './native-package.ts';
+import { type NativePackage, resolveNativePackage } from './native-package.ts';
 
-export { type Compilation, compile } from './compile.ts';
-export { type NativePackage, nativePackageIn } from './native-package.ts';
+export { type CompileOptions, compile } from './compile.ts';
+export { type NativePackage, readNativePackage } from './native-package.ts';
 
 /**
  * The main program of a package's build command: builds the addon on this machine and exits.
  */
-export function buildCommand(name: string, from: string): void {
+export function runBuildCommand(name: string, from: string): void {
   try {
-    const addon = nativePackage(name, from);
+    const addon = resolveNativePackage(name, from);
     buildAddon(addon);
     console.log(`built ${addon.file}`);
   } catch (error) {

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DeviceUnavailableError, RslError } from '@rsl/core';
 
-export interface Compilation {
+export interface CompileOptions {
   readonly sources: readonly string[];
   /** The program or library; it appears whole or not at all, also for whoever has the old one. */
   readonly output: string;
@@ -23,7 +23,7 @@ const always = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
  *
  * @throws DeviceUnavailableError if the compiler or a header of the system is missing.
  */
-export function compile({ sources, output, flags = [], headers = {} }: Compilation): void {
+export function compile({ sources, output, flags = [], headers = {} }: CompileOptions): void {
   const [compiler = 'g++', ...first] = (process.env['CXX'] ?? 'g++').split(' ');
   const draft = `${output}.${process.pid}.new`;
   mkdirSync(path.dirname(output), { recursive: true });

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { DeviceUnavailableError } from '@rsl/core';
-import { type NativePackage, nativePackage, target } from './native-package.ts';
+import { type NativePackage, resolveNativePackage, buildTarget } from './native-package.ts';
 
 /**
  * What the addon of the package `name` exports; `from` is the `import.meta.url` of a file of that
@@ -16,9 +16,11 @@ import { type NativePackage, nativePackage, target } from './native-package.ts';
  * @throws DeviceUnavailableError if it is not there or does not load; says how to build it.
  */
 export function loadAddon<Exports>(name: string, from: string): Exports {
-  const addon = nativePackage(name, from);
+  const addon = resolveNativePackage(name, from);
   if (!existsSync(addon.file)) {
-    throw new DeviceUnavailableError(`${name} has no native addon for ${target}; ${remedy(addon)}`);
+    throw new DeviceUnavailableError(
+      `${name} has no native addon for ${buildTarget}; ${remedy(addon)}`,
+    );
   }
   try {
     return createRequire(from)(addon.file) as Exports;
@@ -31,8 +33,8 @@ export function loadAddon<Exports>(name: string, from: string): Exports {
   }
 }
 
-function remedy({ builder, debianPackages }: NativePackage): string {
+function remedy({ buildCommandLine, debianPackages }: NativePackage): string {
   if (process.platform !== 'linux') return 'it needs Linux';
   const needs = `apt-get install ${debianPackages.join(' ')}`;
-  return `build it with "${builder}", which needs a C++ compiler (Debian: ${needs})`;
+  return `build it with "${buildCommandLine}", which needs a C++ compiler (Debian: ${needs})`;
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { DeviceUnavailableError } from '@rsl/core';
 
 /** What an addon is built for. One file serves every Node from 20 on: Node-API is stable. */
-export const target = `${process.platform}-${process.arch}`;
+export const buildTarget = `${process.platform}-${process.arch}`;
 
 /** A package with C++ in its folder `native`. */
 export interface NativePackage {
@@ -17,7 +17,7 @@ export interface NativePackage {
   /** All that a build needs on Debian. */
   readonly debianPackages: readonly string[];
   /** The command that builds the addon on this machine. */
-  readonly builder: string;
+  readonly buildCommandLine: string;
 }
 
 interface Manifest {
@@ -27,7 +27,7 @@ interface Manifest {
 }
 
 /** The package `name`, as seen from a file of its own. */
-export function nativePackage(name: string, from: string): NativePackage {
+export function resolveNativePackage(name: string, from: string): NativePackage {
   let manifest: string;
   try {
     manifest = createRequire(from).resolve(`${name}/package.json`);
@@ -38,26 +38,26 @@ export function nativePackage(name: string, from: string): NativePackage {
       { cause },
     );
   }
-  return nativePackageIn(path.dirname(manifest));
+  return readNativePackage(path.dirname(manifest));
 }
 
-export function nativePackageIn(folder: string): NativePackage {
+export function readNativePackage(folder: string): NativePackage {
   const text = readFileSync(path.join(folder, 'package.json'), 'utf8');
   const { name, bin = {}, native = {} } = JSON.parse(text) as Manifest;
   const headers = native.headers ?? {};
-  const command = path.join(folder, bin[buildCommandOf(name)] ?? 'missing');
+  const command = path.join(folder, bin[buildBinNameOf(name)] ?? 'missing');
   return {
     name,
     folder,
-    file: path.join(folder, 'prebuilds', `${target}.node`),
+    file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
     // In the repository the command may not be built yet; there every build makes the addon too.
-    builder: existsSync(command) ? `node ${command}` : 'npm run build',
+    buildCommandLine: existsSync(command) ? `node ${command}` : 'npm run build',
   };
 }
 
 /** `rsl-log-nvm-build` for `@rsl/log-nvm`. */
-export function buildCommandOf(name: string): string {
+export function buildBinNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;
 }

@@ -3,9 +3,9 @@ import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { DeviceUnavailableError } from '@rsl/core';
 import { afterEach, expect, test, vi } from 'vitest';
-import { buildAddon, nativePackageIn } from '../src/build.ts';
+import { buildAddon, readNativePackage } from '../src/build.ts';
 import { loadAddon } from '../src/index.ts';
-import { install } from './stage.ts';
+import { installTestPackage } from './fixture.ts';
 
 interface Sum {
   readonly sum: (bytes: Uint8Array) => number;
@@ -21,7 +21,7 @@ test('the addon of a package of this repository is there before its tests', () =
 });
 
 test('each thread can load it', async () => {
-  const { file } = nativePackageIn(path.resolve(import.meta.dirname, '..'));
+  const { file } = readNativePackage(path.resolve(import.meta.dirname, '..'));
   const code = `const { sum } = require(${JSON.stringify(file)});
     require('worker_threads').parentPort.postMessage(sum(Uint8Array.of(40, 2)));`;
   const heard = [1, 2].map(
@@ -32,37 +32,37 @@ test('each thread can load it', async () => {
 
 test('where there is none, loading says which command builds it, and then it loads', () => {
   const bin = { 'rsl-tiny-build': 'build.js' };
-  const { folder, from } = install({ bin });
+  const { folder, moduleUrl } = installTestPackage({ bin });
   const build = path.join(folder, 'build.js');
   fs.writeFileSync(build, '');
-  const load = (): Sum => loadAddon<Sum>('@rsl/tiny', from);
+  const load = (): Sum => loadAddon<Sum>('@rsl/tiny', moduleUrl);
   expect(load).toThrow(DeviceUnavailableError);
   expect(load).toThrow(`build it with "node ${build}", which needs a C++ compiler`);
 
-  buildAddon(nativePackageIn(folder));
+  buildAddon(readNativePackage(folder));
   expect(load().sum(Uint8Array.of(2, 2))).toBe(4);
 });
 
 test('one for another machine is the same error, with the reason of the loader', () => {
-  const { folder, from } = install();
-  const { file } = nativePackageIn(folder);
+  const { folder, moduleUrl } = installTestPackage();
+  const { file } = readNativePackage(folder);
   fs.mkdirSync(path.dirname(file));
   fs.writeFileSync(file, 'for another machine');
-  const load = (): Sum => loadAddon<Sum>('@rsl/tiny', from);
+  const load = (): Sum => loadAddon<Sum>('@rsl/tiny', moduleUrl);
   expect(load).toThrow(DeviceUnavailableError);
   expect(load).toThrow(/does not load here \(.*(too short|invalid ELF header)/);
 });
 
 test('code that was bundled without its package says so', () => {
-  const { from } = install();
-  expect(() => loadAddon('@rsl/other', from)).toThrow(
+  const { moduleUrl } = installTestPackage();
+  expect(() => loadAddon('@rsl/other', moduleUrl)).toThrow(
     /tell your bundler to leave this package out/,
   );
 });
 
 test('a missing compiler or header is named with what to install; other faults are ours', () => {
   const headers = { 'infiniband/none.h': 'libnone-dev' };
-  const addon = nativePackageIn(install({ native: { headers } }).folder);
+  const addon = readNativePackage(installTestPackage({ native: { headers } }).folder);
   vi.stubEnv('CXX', 'no-such-compiler');
   expect(() => buildAddon(addon)).toThrow(/no-such-compiler.*apt-get install g\+\+/);
   vi.unstubAllEnvs();

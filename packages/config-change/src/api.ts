@@ -1,8 +1,8 @@
 import type { Member, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
-import type { Awaited } from './words.ts';
+import type { LaggingMember } from './messages.ts';
 
 /** Of one call of `change`. */
-export interface ChangeCall {
+export interface ChangeCallOptions {
   /**
    * Asks neither for newcomers to catch up first nor for a quorum that is up. What it risks: until
    * enough of the new members have learned everything the group decides nothing; if they never do,
@@ -12,24 +12,24 @@ export interface ChangeCall {
   /** For newcomers to catch up, and for everybody to have everything; 60,000 ms unless given. */
   readonly timeoutMs?: number;
   /** Whom the change waits for, a few times a second. */
-  readonly onProgress?: (waits: readonly Awaited[]) => void;
+  readonly onProgress?: (waits: readonly LaggingMember[]) => void;
 }
 
 /** What a change has come to. */
-export interface Changed {
+export interface ChangeResult {
   /** In force from its first slot on. */
   readonly membership: Membership;
   /**
    * Members that do not yet hold everything from before, at the time-out. Until they do, removed
    * members have to stay up, and their data must not be deleted. Most often nobody.
    */
-  readonly awaits: readonly ReplicaId[];
+  readonly waitingFor: readonly ReplicaId[];
 }
 
 /** A member, or a replica that follows the group without being one, as this replica sees it. */
 export interface GroupMember {
   readonly id: ReplicaId;
-  readonly role: Member['role'] | 'newcomer';
+  readonly role: Member['role'] | 'non-member';
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
   /** The last slot that it said it has; 0: it has said nothing. */
@@ -46,9 +46,9 @@ export interface GroupStatus {
   readonly members: readonly GroupMember[];
   readonly cookie: string | undefined;
   /** See `Changed`. */
-  readonly awaits: readonly ReplicaId[];
+  readonly waitingFor: readonly ReplicaId[];
   /** The change that is being made; others than the leader are up to 2 s behind, 4 s at its end. */
   readonly change:
-    | { readonly members: readonly ReplicaId[]; readonly waits: readonly Awaited[] }
+    | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;
 }

@@ -1,13 +1,16 @@
 import { InvalidOptionError } from '@rsl/core';
-import type { BesideLayer, EngineLayer, Layer, Port, PortContext } from '@rsl/core/protocol';
-import type { ChangeCall, Changed, GroupStatus } from './api.ts';
-import { Callers } from './callers.ts';
-import type { MembersEdit } from './layer/change-rules.ts';
-import { changeEngineLayer, type ChangeOptions as EngineOptions } from './layer/engine-layer.ts';
-import { changeChannel } from './words.ts';
+import type { ApplicationLayer, EngineLayer, Layer, Port, PortContext } from '@rsl/core/protocol';
+import type { ChangeCallOptions, ChangeResult, GroupStatus } from './api.ts';
+import { ChangeService } from './change-service.ts';
+import type { MembersEdit } from './protocol/change-rules.ts';
+import {
+  createChangeEngineLayer,
+  type ChangeEngineOptions as EngineOptions,
+} from './protocol/engine-layer.ts';
+import { changeChannel } from './messages.ts';
 
 /** All may be left out. */
-export interface ChangeOptions extends Partial<EngineOptions> {
+export interface ConfigChangeOptions extends Partial<EngineOptions> {
   /**
    * A replica that was removed ends by itself, with RSL_RETIRED, so long after nobody needs it any
    * more: commands that its callers wait for end meanwhile. 0 … 3,600,000 ms; 5,000 unless given.
@@ -29,7 +32,7 @@ export interface ConfigChange extends Layer {
    * removed. RSL_ILLEGAL_CHANGE with the `rule` that refuses it, and nothing has changed;
    * RSL_CHANGE_UNFINISHED at the time-out, unless the change is in force by then; RSL_CLOSED.
    */
-  change(edit: MembersEdit, options?: ChangeCall): Promise<Changed>;
+  change(edit: MembersEdit, options?: ChangeCallOptions): Promise<ChangeResult>;
   /** The group as this replica sees it, at most a second old; undefined while it is in none. */
   readonly group: GroupStatus | undefined;
 }
@@ -45,7 +48,7 @@ export function configChange({
   lingerMs = defaultLingerMs,
   onRetired = () => {},
   renewsLostStores = false,
-}: ChangeOptions = {}): ConfigChange {
+}: ConfigChangeOptions = {}): ConfigChange {
   if (!Number.isSafeInteger(lingerMs) || lingerMs < 0 || lingerMs > 3_600_000) {
     throw new InvalidOptionError('lingerMs', `is an integer from 0 to 3,600,000, not ${lingerMs}`);
   }
@@ -54,7 +57,7 @@ export function configChange({
 
 /** The engine's half on another thread; see `Port.remote`. */
 export const remoteConfigChange = (options: EngineOptions): Port<EngineLayer> => ({
-  open: async () => changeEngineLayer(options),
+  open: async () => createChangeEngineLayer(options),
 });
 
 class OneReplicasGroup implements ConfigChange {
@@ -62,9 +65,9 @@ class OneReplicasGroup implements ConfigChange {
   readonly channel = changeChannel;
   readonly isLast = true;
   readonly engine: Port<EngineLayer>;
-  readonly beside: Port<BesideLayer>;
+  readonly application: Port<ApplicationLayer>;
   readonly #retiring: { readonly lingerMs: number; readonly onRetired: () => void };
-  #callers: Callers | undefined;
+  #callers: ChangeService | undefined;
 
   constructor(retiring: { lingerMs: number; onRetired: () => void }, options: EngineOptions) {
     const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
@@ -74,24 +77,24 @@ class OneReplicasGroup implements ConfigChange {
       ...remoteConfigChange(options),
       remote: { module, name: 'remoteConfigChange', options },
     };
-    this.beside = { open: (context) => this.#open(context) };
+    this.application = { open: (context) => this.#open(context) };
   }
 
   get group(): GroupStatus | undefined {
     return this.#callers?.group;
   }
 
-  async change(edit: MembersEdit, options: ChangeCall = {}): Promise<Changed> {
-    if (this.#callers === undefined) throw Callers.notRunning();
+  async change(edit: MembersEdit, options: ChangeCallOptions = {}): Promise<ChangeResult> {
+    if (this.#callers === undefined) throw ChangeService.notRunningError();
     return this.#callers.change(edit, options);
   }
 
-  async #open(context: PortContext): Promise<BesideLayer> {
+  async #open(context: PortContext): Promise<ApplicationLayer> {
     if (this.#callers?.isRunning === true) {
       const why = 'this configChange() is another replica’s, which runs; each needs its own';
       throw new InvalidOptionError('layers', why);
     }
-    this.#callers = new Callers(context, this.#retiring);
+    this.#callers = new ChangeService(context, this.#retiring);
     return this.#callers;
   }
 }

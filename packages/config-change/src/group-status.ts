@@ -1,6 +1,6 @@
 import type { Member, ReplicaId, Slot } from '@rsl/core/protocol';
 import type { GroupMember, GroupStatus } from './api.ts';
-import type { Known, Seen } from './words.ts';
+import type { GroupView, PeerStatus } from './messages.ts';
 
 /** Of the replica that tells. */
 interface Here {
@@ -11,11 +11,14 @@ interface Here {
 }
 
 /** For people and programs. */
-export function statusOf({ awaits, change, membership, seen }: Known, here: Here): GroupStatus {
+export function buildGroupStatus(
+  { waitingFor, change, membership, peers }: GroupView,
+  here: Here,
+): GroupStatus {
   const { cookie, firstSlot, members, number } = membership;
-  const heard = new Map(seen.map((one) => [one.id, one]));
+  const heard = new Map(peers.map((one) => [one.id, one]));
   const ids = new Set(members.map(({ id }) => id));
-  const newcomers = seen.filter(({ id, store }) => store !== undefined && !ids.has(id));
+  const newcomers = peers.filter(({ id, store }) => store !== undefined && !ids.has(id));
   return {
     number,
     firstSlot,
@@ -24,22 +27,28 @@ export function statusOf({ awaits, change, membership, seen }: Known, here: Here
       ...newcomers.map((one) => memberStatus(newcomer(one), one, here)),
     ],
     cookie,
-    awaits,
-    change: change && { members: change.wanted.members.map(({ id }) => id), waits: change.waits },
+    waitingFor,
+    change: change && {
+      members: change.target.members.map(({ id }) => id),
+      lagging: change.lagging,
+    },
   };
 }
 
-const newcomer = ({ id, store = '' }: Seen): Omit<Member, 'role'> & { role: 'newcomer' } => {
-  return { id, store, role: 'newcomer', addresses: {} };
+const newcomer = ({
+  id,
+  store = '',
+}: PeerStatus): Omit<Member, 'role'> & { role: 'non-member' } => {
+  return { id, store, role: 'non-member', addresses: {} };
 };
 
 function memberStatus(
   { addresses, id, role, store }: Omit<Member, 'role'> & Pick<GroupMember, 'role'>,
-  seen: Seen | undefined,
+  seen: PeerStatus | undefined,
   { executedThrough, self, sinceMs }: Here,
 ): GroupMember {
   const is = { id, role, store, addresses };
   if (id === self) return { ...is, through: executedThrough, silentMs: 0 };
-  const silentMs = seen && Math.round(seen.heardMsAgo + sinceMs);
+  const silentMs = seen && Math.round(seen.lastContactAgeMs + sinceMs);
   return { ...is, through: seen?.through ?? 0, silentMs };
 }

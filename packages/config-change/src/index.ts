@@ -6,14 +6,14 @@
 export {
   type ConfigChange,
   configChange,
-  type ChangeOptions,
+  type ConfigChangeOptions,
   remoteConfigChange,
 } from './config-change.ts';
-export type { ChangeCall, Changed, GroupMember, GroupStatus } from './api.ts';
+export type { ChangeCallOptions, ChangeResult, GroupMember, GroupStatus } from './api.ts';
 export {
   type ChangeRule,
   changeRules,
   type MembersEdit,
   type NewMember,
-} from './layer/change-rules.ts';
-export type { Awaited } from './words.ts';
+} from './protocol/change-rules.ts';
+export type { LaggingMember } from './messages.ts';

@@ -2,48 +2,61 @@
 import { defaultLimits, defaultTimings } from '@rsl/core';
 import {
   type Effect,
-  type LayerAbout,
+  type LayerContext,
   type Membership,
   type Protocol,
   type ReplicaView,
-  restoredEmpty,
+  emptyRestoredState,
   sealStop,
   type Slot,
   zeroBallot,
 } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { Change } from '../src/layer/change.ts';
-import { edited, isRefusal } from '../src/layer/change-rules.ts';
-import { ConfigurationChain } from '../src/layer/configuration-chain.ts';
-import { Pace } from '../src/layer/pace.ts';
-import { Peers } from '../src/layer/peers.ts';
-import { member, membershipOf, placeOf, storeOf } from './layer/fixture.ts';
+import { MembershipChange } from '../src/protocol/membership-change.ts';
+import { applyEdit, isRefusal } from '../src/protocol/change-rules.ts';
+import { ConfigurationChain } from '../src/protocol/configuration-chain.ts';
+import { LagTracker } from '../src/protocol/lag-tracker.ts';
+import { PeerTracker } from '../src/protocol/peer-tracker.ts';
+import { member, membershipOf, memberAddressOf, storeOf } from './protocol/fixture.ts';
 
 const [limits, timings] = [defaultLimits, defaultTimings];
-const below = (): number => 0;
-const about: LayerAbout = { self: 1, store: storeOf(1), isNewStore: true, limits, timings, below };
+const randomInt = (): number => 0;
+const about: LayerContext = {
+  self: 1,
+  store: storeOf(1),
+  isNewStore: true,
+  limits,
+  timings,
+  randomInt,
+};
 
 /** A chain around protocols that have released so much, and say this in their first step. */
 function chainOf(membership: Membership, releases: readonly Slot[], said: readonly Effect[] = []) {
   const rest = [...releases];
   const make = (of: Membership): Protocol => {
-    const releasedThrough = rest.shift() ?? 0;
+    const dispatchedThrough = rest.shift() ?? 0;
     const view: ReplicaView = {
       role: 'follower',
       ballot: zeroBallot,
       promised: zeroBallot,
-      voter: true,
+      isVoter: true,
       leader: undefined,
       membership: of,
       firstSlot: 1,
       proposedThrough: 0,
-      room: 0,
-      releasedThrough,
-      executedThrough: releasedThrough,
+      freeSlots: 0,
+      dispatchedThrough,
+      executedThrough: dispatchedThrough,
     };
     return { view, isIdle: true, step: () => said };
   };
-  const parts = { make, membership, restored: restoredEmpty, about, renewsLostStores: false };
+  const parts = {
+    createProtocol: make,
+    membership,
+    restored: emptyRestoredState,
+    layerContext: about,
+    renewsLostStores: false,
+  };
   return new ConfigurationChain(parts);
 }
 
@@ -52,7 +65,7 @@ const first = membershipOf([1, 2, 3]);
 test.runIf(CONTRACTS)('chain-1 configurations follow each other, and none comes again (R6)', () => {
   // No number is higher than this one.
   const last = { ...first, number: 2 ** 53 };
-  const value = sealStop({ members: [member(1)], heir: 0, cookie: undefined });
+  const value = sealStop({ members: [member(1)], nextLeader: 0, cookie: undefined });
   const stopped: readonly Effect[] = [
     { kind: 'execute', slot: 1, value, membership: last },
     { kind: 'stopped', slot: 1 },
@@ -78,10 +91,12 @@ test.runIf(CONTRACTS)('chain-3 what was released stays released (P7)', () => {
 });
 
 test.runIf(CONTRACTS)('change-1 nobody counts before its time (R3)', () => {
-  const wanted = edited(first, { add: [placeOf(4)] }, limits.membersMax);
-  if (isRefusal(wanted)) throw new Error(wanted.why);
-  const peers = new Peers(timings);
+  const target = applyEdit(first, { add: [memberAddressOf(4)] }, limits.membersMax);
+  if (isRefusal(target)) throw new Error(target.reason);
+  const peers = new PeerTracker(timings);
   const scene = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0 };
-  const change = new Change({ wanted, isForced: false });
-  expect(() => change.stop({ ...scene, pace: new Pace(), room: 1 })).toThrow('change-1');
+  const change = new MembershipChange({ target, isForced: false });
+  expect(() =>
+    change.createStopValue({ ...scene, lagTracker: new LagTracker(), freeSlots: 1 }),
+  ).toThrow('change-1');
 });

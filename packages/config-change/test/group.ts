@@ -8,16 +8,16 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaBeside,
+  startReplicaWithInProcessWorker,
 } from '@rsl/core/testing';
 import { afterAll } from 'vitest';
-import { type ChangeOptions, type ConfigChange, configChange } from '../src/index.ts';
+import { type ConfigChangeOptions, type ConfigChange, configChange } from '../src/index.ts';
 
 /** How replicas start: set by the files of `apart`. */
-export const mode: { isApart: boolean } = { isApart: false };
+export const mode: { useWorker: boolean } = { useWorker: false };
 
 export interface GroupOptions {
-  readonly change?: ChangeOptions;
+  readonly change?: ConfigChangeOptions;
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
 }
@@ -27,9 +27,9 @@ export const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id
 export class Group {
   readonly #options: GroupOptions;
   /** Frames that get through. */
-  arrives: (from: number, to: number) => boolean = () => true;
+  shouldDeliver: (from: number, to: number) => boolean = () => true;
   readonly network = new MemoryNetwork({
-    fate: (from, to) => (this.arrives(from, to) ? [0] : []),
+    deliveryDelays: (from, to) => (this.shouldDeliver(from, to) ? [0] : []),
   });
   /** Of those who are not where `memberAt` says. */
   readonly addresses = new Map<number, string>();
@@ -50,7 +50,7 @@ export class Group {
     this.layers.set(id, layer);
     const stateMachine = new DigestMachine();
     this.machines.set(id, stateMachine);
-    const start = mode.isApart ? startReplicaBeside : startReplica;
+    const start = mode.useWorker ? startReplicaWithInProcessWorker : startReplica;
     const replica = await start({
       group: 'tested',
       self: id,
@@ -69,14 +69,14 @@ export class Group {
     return replica;
   }
 
-  async formed(ids: readonly number[]): Promise<this> {
+  async bootstrap(ids: readonly number[]): Promise<this> {
     await Promise.all(ids.map((id) => this.start(id)));
-    await this.at(ids[0] as number).bootstrap(ids.map(memberAt));
+    await this.replica(ids[0] as number).bootstrap(ids.map(memberAt));
     await this.leader(ids);
     return this;
   }
 
-  at(id: number): Replica {
+  replica(id: number): Replica {
     const replica = this.replicas.get(id);
     if (replica === undefined) throw new Error(`replica ${id} does not run`);
     return replica;
@@ -94,7 +94,7 @@ export class Group {
   async leader(ids: readonly number[]): Promise<number> {
     let found = 0;
     await until(`${ids.join(' ')} have one leader`, () => {
-      const statuses = ids.map((id) => this.at(id).status());
+      const statuses = ids.map((id) => this.replica(id).status());
       found = statuses.find(({ state }) => state === 'leader')?.self ?? 0;
       return statuses.every(({ leader }) => found !== 0 && leader === found);
     });
@@ -102,15 +102,15 @@ export class Group {
   }
 
   async stop(id: number): Promise<void> {
-    await this.at(id).close();
+    await this.replica(id).close();
     this.replicas.delete(id);
   }
 
-  async work(id: number, commands: number): Promise<void> {
-    for (let i = 0; i < commands; i += 1) await this.at(id).propose(Uint8Array.of(i));
+  async proposeCommands(id: number, commands: number): Promise<void> {
+    for (let i = 0; i < commands; i += 1) await this.replica(id).propose(Uint8Array.of(i));
   }
 
-  async areEqual(ids: readonly number[]): Promise<void> {
+  async waitForConvergence(ids: readonly number[]): Promise<void> {
     await until(`${ids.join(' ')} are equal`, () => {
       return new Set(ids.map((id) => this.digest(id))).size === 1;
     });

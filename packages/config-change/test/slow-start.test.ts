@@ -12,7 +12,7 @@ afterEach(async () => {
 
 const areIn = (configuration: number) =>
   until(`configuration ${configuration}`, () =>
-    [1, 2, 3].every((id) => group.at(id).status().configuration === configuration),
+    [1, 2, 3].every((id) => group.replica(id).status().configuration === configuration),
   );
 
 /** Its first write takes a while: by then others have said where the group is. */
@@ -20,15 +20,15 @@ async function startSlowly(id: number): Promise<void> {
   const disk = group.disks.get(id);
   if (disk === undefined) throw new Error(`${id} has no disk`);
   let isFirst = true;
-  const write = (run: () => void): void => {
-    clock.later(isFirst ? 200 : 0, run);
+  const scheduleWrite = (run: () => void): void => {
+    clock.schedule(isFirst ? 200 : 0, run);
     isFirst = false;
   };
   const replica = await startReplica({
     group: 'tested',
     self: id,
     stateMachine: new DigestMachine(),
-    log: memoryLog({ disk, write }),
+    log: memoryLog({ disk, scheduleWrite }),
     transport: memoryTransport(group.network, `memory:${id}`),
     peers: [1, 2, 3].map(memberAt),
     clock,
@@ -39,28 +39,28 @@ async function startSlowly(id: number): Promise<void> {
 }
 
 test('a store that got its vote while it was down has it, however slow its start was', async () => {
-  group = await new Group().formed([1, 2, 3]);
-  await group.work(1, 3);
+  group = await new Group().bootstrap([1, 2, 3]);
+  await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
-  await until('4 follows', () => group.at(4).status().executedThrough >= 3);
+  await until('4 follows', () => group.replica(4).status().executedThrough >= 3);
   // It is heard, and hears nothing: so it is made a member, and does not know.
-  group.arrives = (_, to) => to !== 4;
+  group.shouldDeliver = (_, to) => to !== 4;
   void group
     .layer(1)
     .change({ add: [memberAt(4)] })
     .catch(() => {});
   await areIn(2);
-  expect(group.at(4).status().configuration).toBe(1);
+  expect(group.replica(4).status().configuration).toBe(1);
   await group.stop(4);
   void group
     .layer(1)
     .change({ cookie: 'x' })
     .catch(() => {});
   await areIn(3);
-  group.arrives = () => true;
+  group.shouldDeliver = () => true;
   await startSlowly(4);
-  await until('4 votes', () => group.at(4).status().state === 'follower');
+  await until('4 votes', () => group.replica(4).status().state === 'follower');
   // Three of four decide, and it is one of them.
   await group.stop(3);
-  await group.work(1, 3);
+  await group.proposeCommands(1, 3);
 });

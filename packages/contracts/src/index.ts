@@ -4,7 +4,7 @@
  * length) is a guard and never a contract.
  *
  * Each has a sentence that begins with its id, such as `2a-3 a vote raises the promise (P1)`:
- * what a failure prints and what docs/contracts.md lists.
+ * what a failure prints and what docs/internals/contracts.md lists.
  *
  * This package is source only and inlined into every other one: only then does the bundler
  * remove the calls together with their predicates. `instanceof` is therefore not reliable

@@ -1,5 +1,5 @@
-import type { RslError } from './errors.ts';
-import type { Limits, Slow, Timings } from './limits.ts';
+import type { RslError } from './errors/errors.ts';
+import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
@@ -11,7 +11,7 @@ import type { Port } from './ports/port.ts';
 import type { Random } from './ports/random.ts';
 import type { CommandCodec, StateMachine } from './ports/state-machine.ts';
 import type { PeerAddress, Transport } from './ports/transport.ts';
-import type { SessionId } from './sessions/session-name.ts';
+import type { SessionId } from './sessions/session-key.ts';
 
 /** What `startReplica` is given. Only the first five are needed. */
 export interface ReplicaOptions<C, R> {
@@ -23,18 +23,18 @@ export interface ReplicaOptions<C, R> {
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
-  /** With a runtime, see HostedReplicaOptions. */
+  /** With a runtime, see RuntimeReplicaOptions. */
   readonly runtime?: undefined;
   /** Whom to ask for the group while this store knows no configuration (S10). */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
   /** What takes so long is told to `logger`: one warning for each kind and second. */
-  readonly slow?: Partial<Slow>;
+  readonly slow?: Partial<SlowThresholds>;
   /**
    * The way out when a command makes every replica stop that gets to it: slots whose batch is not
    * executed, at most 1,024. Only slots that no replica has executed, and the same ones on every
-   * replica, at each start: or their states differ. See docs/operations.md. Callers hear
+   * replica, at each start: or their states differ. See docs/guide/operations.md. Callers hear
    * RSL_SLOT_SKIPPED.
    */
   readonly skip?: readonly Slot[];
@@ -67,7 +67,7 @@ export interface LeaseOptions {
    * How long a member that grants it helps nobody else to lead, in milliseconds: at most 4,000,
    * below `electionTimeoutMsMin` of every member, and long enough to outlive a heartbeat.
    */
-  readonly forMs: number;
+  readonly durationMs: number;
   /** No monotonic clock of the group runs faster or slower than time by more: 0.00001 … 0.25. */
   readonly drift: number;
 }
@@ -81,14 +81,14 @@ export interface CallOptions {
 }
 
 /** Takes the results of one `proposeMany`, each once, in any order across leader changes. */
-export interface ManyResults {
+export interface ResultListener {
   /** Command `i` of the call was executed, and gave this. */
   result(i: number, result: Uint8Array): void;
   /**
    * In the place of `result`, if it is there: the result is what lies from `start` up to `end`, and
    * is valid only during the call. For whoever takes many, and wants no object for each.
    */
-  resultIn?(i: number, bytes: Uint8Array, start: number, end: number): void;
+  resultRange?(i: number, bytes: Uint8Array, start: number, end: number): void;
   /** Command `i` has no result; `outcome` says whether it may still be executed. */
   error(i: number, error: RslError): void;
 }
@@ -122,16 +122,16 @@ export interface ReplicaStatus {
    * it replicates without a vote; or its state is lost, and comes from others (S6).
    * `stopped`: see `reason`.
    */
-  readonly state: 'waiting' | 'newcomer' | 'follower' | 'candidate' | 'leader' | 'stopped';
+  readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
   readonly reason: { readonly code: string; readonly message: string } | undefined;
-  /** Nothing is to be done, and it goes without heartbeats until there is (`sleepAfterMs`). */
-  readonly asleep: boolean;
+  /** Nothing is to be done, and it goes without heartbeats until there is (`quiesceAfterMs`). */
+  readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
   readonly ballot: Ballot;
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
   readonly firstSlot: Slot;
-  readonly releasedThrough: Slot;
+  readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
   /** Group time of the last executed batch; 0 before the first (P10). */
   readonly timeMs: number;
@@ -165,7 +165,7 @@ export interface Distribution {
  */
 export interface ReplicaMetrics {
   /** How long it measured. */
-  readonly overMs: number;
+  readonly elapsedMs: number;
   /** As in the status: since the start, also after a reset. */
   readonly counters: Readonly<Record<string, number>>;
   /** From `propose` to the result, on the replica that was called. One command in 64. */
@@ -198,7 +198,7 @@ export interface Leadership {
    * the greater fence, compared as strings. Send it with whatever this leader asks of a system
    * outside of the group, which keeps the greatest that it has seen and refuses what has a smaller.
    */
-  readonly fence: string;
+  readonly fencingToken: string;
   /**
    * Fires once, when this replica follows, is about to stand anew, or ends; at once, before
    * `following` or `stopped` is told. It may have fired when `leading` is told. What its listeners
@@ -247,7 +247,7 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
   /** The same for many encoded commands, without a promise for each. Throws for all or none. */
   proposeMany(
     commands: readonly Uint8Array[],
-    results: ManyResults,
+    results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
   /** Ends it on every replica; resolves once it has ended here. A second call waits too. */
@@ -266,14 +266,14 @@ export interface SessionOptions extends CallOptions {
 /** Commands one after the other: command `i` lies from `places[i]` up to `places[i + 1]`. */
 export interface PackedCommands {
   readonly bytes: Uint8Array;
-  readonly places: Uint32Array;
+  readonly offsets: Uint32Array;
 }
 
 /** Commands of one call: with bytes of their own, or of many together. */
 export type CommandList = readonly Uint8Array[] | PackedCommands;
 
 /** Commands of a session that its client numbers itself: 1, 2, 3 … */
-export interface RelayedPart {
+export interface SessionCommandRange {
   readonly session: SessionId;
   readonly firstSequence: number;
   /** The client has the results of all sequences up to here, and sends none of them again. */
@@ -285,7 +285,7 @@ export interface RelayedPart {
  * may send a command again, by whichever replica, and it is executed once. RSL_SESSION_EXPIRED if
  * the session has ended; RSL_RESULT_GONE if the command was executed and acknowledged before.
  */
-export interface Relay {
+export interface SessionRelay {
   /** Opens a session that ends when it was not used for `ttlMs`: 1,000 … 86,400,000 ms. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
@@ -293,13 +293,13 @@ export interface Relay {
    * state machine's codec throws for one. The bytes are taken over.
    */
   propose(
-    part: RelayedPart,
+    part: SessionCommandRange,
     commands: CommandList,
-    results: ManyResults,
+    results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
   /** Nothing is to be executed, and the session goes on. */
-  use(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
+  keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends it on every replica. RSL_SESSION_EXPIRED if it has ended. */
   close(session: SessionId, options?: CallOptions): Promise<void>;
 }
@@ -318,7 +318,7 @@ export interface ExecutedSlot<C = Uint8Array> {
 }
 
 /** From where a stream begins, and what ends it. */
-export interface ExecutedOptions {
+export interface ExecutedStreamOptions {
   /** The first slot wanted, 1 … 2^53 − 1; the next one that this replica executes unless given. */
   readonly from?: Slot;
   /** Ends the stream with RSL_ABORTED. */
@@ -340,13 +340,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   /** The same for many encoded commands, without a promise for each. Throws for all or none. */
   proposeMany(
     commands: readonly Uint8Array[],
-    results: ManyResults,
+    results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
   /** Opens a session, which ends with this replica, or when it is closed. */
   openSession(options?: SessionOptions): Promise<Session<C, R>>;
   /** Sessions of clients elsewhere. */
-  readonly relay: Relay;
+  readonly relay: SessionRelay;
   /**
    * Resolves once this replica's state may be read at that level; gives the slot it reflects.
    * RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED at the deadline, RSL_OVERLOADED beyond pendingReadsMax.
@@ -365,14 +365,17 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * RSL_OVERLOADED with more than `streamsMax` streams that wait. RSL_INVALID_OPTION if the state
    * machine's codec has no `decodeCommand`; what that throws ends the stream.
    */
-  executed(options?: ExecutedOptions): AsyncIterable<ExecutedSlot<C>>;
+  executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
    * Forms the group, once in its life (S10): waits until all members named are up, learns their
-   * stores, and has all of them agree. Says `formed` once a quorum knows that, durably; `already`
+   * stores, and has all of them agree. Says `bootstrapped` once a quorum knows that, durably; `already`
    * if this replica knows that exactly this set is formed, whoever else does. One call on one
-   * member is enough; RSL_ALREADY_FORMED, RSL_BOOTSTRAP_INCOMPLETE otherwise.
+   * member is enough; RSL_ALREADY_BOOTSTRAPPED, RSL_BOOTSTRAP_INCOMPLETE otherwise.
    */
-  bootstrap(members: readonly PeerAddress[], options?: CallOptions): Promise<'formed' | 'already'>;
+  bootstrap(
+    members: readonly PeerAddress[],
+    options?: CallOptions,
+  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /** This moment of it, as plain data. It goes on giving one when the replica has ended. */
   status(): ReplicaStatus;
   /** What was measured since the start, or since the last call with `reset`. */

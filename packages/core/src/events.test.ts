@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Events } from './events.ts';
+import { ReplicaEventEmitter } from './events.ts';
 import { type Logger, silentLogger } from './ports/logger.ts';
 
 /** Events, and everything in its order: what listeners heard, and what was logged. */
@@ -13,7 +13,7 @@ function stage() {
       happened.push(`${message}: ${event}, ${err.message}`);
     },
   };
-  const events = new Events(logger, (run) => waiting.push(run));
+  const events = new ReplicaEventEmitter(logger, (run) => waiting.push(run));
   const tell = (): void => {
     for (const run of waiting.splice(0)) run();
   };

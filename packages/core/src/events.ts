@@ -1,7 +1,7 @@
 import type { ReplicaEvents } from './api.ts';
 import type { Logger } from './ports/logger.ts';
 
-export type Emit = <E extends keyof ReplicaEvents>(event: E, what: ReplicaEvents[E]) => void;
+export type EmitEvent = <E extends keyof ReplicaEvents>(event: E, what: ReplicaEvents[E]) => void;
 
 type Listener<E extends keyof ReplicaEvents> = (event: ReplicaEvents[E]) => void;
 
@@ -10,7 +10,7 @@ type Listener<E extends keyof ReplicaEvents> = (event: ReplicaEvents[E]) => void
  * at once or by a promise, is logged and changes nothing. Nothing comes after `stopped`, which also
  * those hear who begin to listen later.
  */
-export class Events {
+export class ReplicaEventEmitter {
   readonly #listeners = new Map<keyof ReplicaEvents, Set<Listener<never>>>();
   readonly #logger: Logger;
   readonly #soon: (run: () => void) => void;

@@ -4,16 +4,15 @@
  * @module @rsl/core
  */
 export * from './api.ts';
-export { EngineFailedError } from './engine/engine-failed-error.ts';
-export * from './change-errors.ts';
-export * from './errors.ts';
+export { EngineFailedError } from './worker/engine-failed-error.ts';
+export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
   defaultLimits,
-  defaultSlow,
+  defaultSlowThresholds,
   defaultTimings,
   type Limits,
-  type Slow,
+  type SlowThresholds,
   type Timings,
 } from './limits.ts';
 export type { Ballot } from './paxos/ballot.ts';
@@ -40,28 +39,24 @@ export type { Random } from './ports/random.ts';
 export type {
   Batch,
   CommandCodec,
-  Results,
-  SlotMoment,
+  BatchResults,
+  SlotContext,
   StateMachine,
 } from './ports/state-machine.ts';
 export type { PeerAddress } from './ports/transport.ts';
 export {
-  type HostedReplicaOptions,
+  type RuntimeReplicaOptions,
   openRuntime,
   type Runtime,
   type RuntimeOptions,
 } from './runtime.ts';
-export * from './session-errors.ts';
-export * from './snapshot-errors.ts';
 export { sessionLimits } from './sessions/session-limits.ts';
-export type { SessionId } from './sessions/session-name.ts';
+export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
-export * from './state-machine-errors.ts';
-export * from './stream-errors.ts';
 export {
-  type Moment,
+  type CommandContext,
   msgpack,
-  type TypedMachine,
+  type TypedStateMachine,
   typed,
   type ValueCodec,
 } from './typed.ts';

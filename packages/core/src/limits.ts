@@ -55,7 +55,7 @@ export const defaultLimits = {
   slotRingBytesMax: 16 * MiB,
   stagedBytesMax: 4 * MiB,
   /** Values in one 1b and in one learn-reply; whoever asked asks for the rest. */
-  partBytesMax: 1 * MiB,
+  replyValueBytesMax: 1 * MiB,
   /** Members of one configuration. */
   membersMax: 31,
 } as const;
@@ -80,16 +80,16 @@ export const defaultTimings = {
   /** How long an unanswered learn-request is waited for. */
   learnRetryMs: 200,
   /** How often a replica tells the others where its store stands, if that has changed (S2a). */
-  standingIntervalMs: 500,
+  storeVersionIntervalMs: 500,
   /** How often a replica without a configuration asks where the group is (S10, L7). */
-  whereIntervalMs: 500,
+  discoveryIntervalMs: 500,
   /** A group that has had nothing to do for so long goes without heartbeats and ticks until it has
    * (`Sleep`); 0: never. At least electionTimeoutMsMin; the same for all members. */
-  sleepAfterMs: 0,
+  quiesceAfterMs: 0,
 } as const;
 
 /** How long something may take before the logger is warned of it, in milliseconds. */
-export const defaultSlow = {
+export const defaultSlowThresholds = {
   /** One slot in the state machine: votes and heartbeats wait for it. One heartbeat. */
   executeMs: 50,
   /** From the moment the log was given something until it is durable. Half of leaderStallMs. */
@@ -99,7 +99,7 @@ export const defaultSlow = {
 } as const;
 
 /** Every threshold of a warning, by name: integers, 1 … 2^31 ms. */
-export type Slow = { readonly [K in keyof typeof defaultSlow]: number };
+export type SlowThresholds = { readonly [K in keyof typeof defaultSlowThresholds]: number };
 
 /** Every duration, by name: integers, 1 … 2^31 ms. */
 export type Timings = { readonly [K in keyof typeof defaultTimings]: number };

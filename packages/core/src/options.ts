@@ -1,34 +1,34 @@
 import type { LeaseOptions, ReplicaOptions } from './api.ts';
-import { InvalidOptionError } from './errors.ts';
+import { InvalidOptionError } from './errors/errors.ts';
 import {
   defaultLimits,
-  defaultSlow,
+  defaultSlowThresholds,
   defaultTimings,
   frameOverheadBytes,
   type Limits,
-  type Slow,
+  type SlowThresholds,
   type Timings,
 } from './limits.ts';
-import { leaseMsMax, leaseMsMin } from './paxos/lease.ts';
+import { leaseMsMax, leaseMsMin } from './paxos/reads/lease.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Layer } from './ports/layer.ts';
 import type { PeerAddress } from './ports/transport.ts';
 
-export const two31 = 2 ** 31;
+export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
 /** A way out of a few bad slots, not a way to run. */
 const skippedSlotsMax = 1_024;
 
-export interface CheckedOptions {
+export interface ResolvedOptions {
   readonly limits: Limits;
   readonly timings: Timings;
-  readonly slow: Slow;
+  readonly slow: SlowThresholds;
   readonly skip: ReadonlySet<Slot>;
 }
 
 /** Guards of the composition root: InvalidOptionError names the option, its range and the value. */
-export function checkedOptions<C, R>(options: ReplicaOptions<C, R>): CheckedOptions {
+export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
   checkGroup(options.group);
   checkInteger('self', options.self, 1, 65_535);
   for (const name of ['stateMachine', 'log', 'transport'] as const) {
@@ -38,13 +38,13 @@ export function checkedOptions<C, R>(options: ReplicaOptions<C, R>): CheckedOpti
   }
   checkIsolation(options);
   checkLayers(options.layers ?? []);
-  const limits = merged('limits', defaultLimits, options.limits, two31);
-  const timings = merged('timings', defaultTimings, options.timings, two31);
-  const slow = merged('slow', defaultSlow, options.slow, two31);
+  const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
+  const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
+  const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
   checkTogether(limits, timings);
-  if (options.isolation === 'thread' && timings.sleepAfterMs !== 0) {
+  if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
     const why = 'an engine with a thread of its own does not sleep; leave it out, or 0';
-    throw new InvalidOptionError('timings.sleepAfterMs', why);
+    throw new InvalidOptionError('timings.quiesceAfterMs', why);
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
@@ -108,7 +108,7 @@ export function checkInteger(option: string, value: number, min: number, max: nu
   throw new InvalidOptionError(option, `an integer from ${min} to ${max}, not ${String(value)}`);
 }
 
-export function merged<T extends Readonly<Record<string, number>>>(
+export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   group: string,
   defaults: T,
   given: Partial<T> | undefined,
@@ -126,13 +126,18 @@ export function merged<T extends Readonly<Record<string, number>>>(
 }
 
 function checkTogether(limits: Limits, timings: Timings): void {
-  const frameMin = Math.max(limits.commandBytesMax, limits.batchBytesMax, limits.partBytesMax);
+  const frameMin = Math.max(
+    limits.commandBytesMax,
+    limits.batchBytesMax,
+    limits.replyValueBytesMax,
+  );
   if (limits.frameBytesMax < 2 * frameMin + frameOverheadBytes) {
-    const why = `at least twice the largest of commandBytesMax, batchBytesMax and partBytesMax`;
+    const why = `at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax`;
     throw new InvalidOptionError('limits.frameBytesMax', `${why}, plus 64 KiB`);
   }
   if (limits.forwardedBytesMax < 2 * frameMin) {
-    const why = 'at least twice the largest of commandBytesMax, batchBytesMax and partBytesMax';
+    const why =
+      'at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
     throw new InvalidOptionError('limits.forwardedBytesMax', why);
   }
   // The number of segments of a batch has 16 bits, and each holds at least one command.
@@ -151,11 +156,11 @@ function checkTogether(limits: Limits, timings: Timings): void {
     const why = 'at least three times heartbeatMs, or a late heartbeat looks like a dead leader';
     throw new InvalidOptionError('timings.electionTimeoutMsMin', why);
   }
-  const { electionTimeoutMsMin, sleepAfterMs } = timings;
-  if (sleepAfterMs !== 0 && sleepAfterMs < electionTimeoutMsMin) {
+  const { electionTimeoutMsMin, quiesceAfterMs } = timings;
+  if (quiesceAfterMs !== 0 && quiesceAfterMs < electionTimeoutMsMin) {
     const why =
       'at least electionTimeoutMsMin, or a group falls asleep over its own election; or 0';
-    throw new InvalidOptionError('timings.sleepAfterMs', why);
+    throw new InvalidOptionError('timings.quiesceAfterMs', why);
   }
   if (timings.tickMs > timings.heartbeatMs) {
     throw new InvalidOptionError('timings.tickMs', 'at most heartbeatMs');
@@ -166,7 +171,7 @@ function checkTogether(limits: Limits, timings: Timings): void {
  * A lease has to end before anybody stands (L1), or it would keep the group without a leader; and
  * it has to outlive the heartbeat after the one that asked for it, or it is never held for long.
  */
-function checkLease({ forMs, drift }: LeaseOptions, timings: Timings): void {
+function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void {
   if (!(drift >= driftMin && drift <= driftMax)) {
     const why = `a fraction from ${driftMin} to ${driftMax}, not ${String(drift)}`;
     throw new InvalidOptionError('lease.drift', why);
@@ -177,5 +182,5 @@ function checkLease({ forMs, drift }: LeaseOptions, timings: Timings): void {
     const why = `with ${drift} no lease of at most ${forMsMax} ms outlives a heartbeat`;
     throw new InvalidOptionError('lease.drift', why);
   }
-  checkInteger('lease.forMs', forMs, forMsMin, forMsMax);
+  checkInteger('lease.durationMs', durationMs, forMsMin, forMsMax);
 }

@@ -12,7 +12,12 @@ export {
   sealStop,
   type Stop,
 } from './codec/membership-codec.ts';
-export { membershipFromJson, membershipToJson, parseMembership } from './codec/membership-json.ts';
+export {
+  membershipFromJson,
+  membershipToJson,
+  membershipToJsonObject,
+  parseMembership,
+} from './codec/membership-json.ts';
 export type { Frame, FrameWriter } from './codec/frame.ts';
 export * from './paxos/ballot.ts';
 export * from './paxos/effect.ts';
@@ -37,8 +42,8 @@ export * from './ports/random.ts';
 export * from './ports/snapshot-store.ts';
 export * from './ports/state-machine.ts';
 export * from './ports/transport.ts';
-export { foundingImage } from './host/image.ts';
-export { OfflineState } from './host/offline-state.ts';
-export { Replica } from './paxos/replica.ts';
-export type { Settings } from './paxos/settings.ts';
-export { restoredAfter } from './host/recovery.ts';
+export { toInitialStateImage } from './application/image.ts';
+export { OfflineState } from './application/offline-state.ts';
+export { MultiPaxos } from './paxos/multi-paxos.ts';
+export type { PaxosSettings } from './paxos/settings.ts';
+export { advanceToSnapshot } from './engine/recovery.ts';

@@ -1,10 +1,10 @@
 import type {
   CallOptions,
-  ExecutedOptions,
+  ExecutedStreamOptions,
   ExecutedSlot,
-  ManyResults,
+  ResultListener,
   ReadLevel,
-  Relay,
+  SessionRelay,
   Replica,
   ReplicaMetrics,
   ReplicaOptions,
@@ -12,16 +12,16 @@ import type {
   Session,
   SessionOptions,
 } from './api.ts';
-import { ClosedError, InvalidOptionError } from './errors.ts';
-import type { Events } from './events.ts';
-import { Calls } from './host/calls.ts';
-import { executedStream } from './host/executed-stream.ts';
-import type { Engine } from './host/halves.ts';
-import type { LocalApplication } from './host/local-application.ts';
-import type { CommandSample } from './host/metrics.ts';
-import { OwnSession } from './host/own-session.ts';
-import { HostRelay } from './host/relay.ts';
-import { systemClock } from './host/system-clock.ts';
+import { ClosedError, InvalidOptionError } from './errors/errors.ts';
+import type { ReplicaEventEmitter } from './events.ts';
+import { ProposalApi } from './proposals/proposal-api.ts';
+import { streamExecutedSlots } from './application/executed-stream.ts';
+import type { Engine } from './boundary.ts';
+import type { LocalApplication } from './application/local-application.ts';
+import type { CommandSample } from './metrics/metrics.ts';
+import { LocalSession } from './application/local-session.ts';
+import { LocalSessionRelay } from './application/session-relay.ts';
+import { systemClock } from './ports/system-clock.ts';
 import type { Limits } from './limits.ts';
 import { checkInteger, checkPeers } from './options.ts';
 import type { StoreId } from './paxos/membership.ts';
@@ -34,7 +34,7 @@ import type { PeerAddress } from './ports/transport.ts';
 const defaultTtlMs = 30_000;
 
 /** The two halves of a replica, put together. */
-export interface Halves {
+export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId;
@@ -42,8 +42,8 @@ export interface Halves {
   readonly close: () => Promise<void>;
 }
 
-export interface RunningParts<C, R> extends Halves {
-  readonly events: Events;
+export interface RunningReplicaContext<C, R> extends ReplicaSides {
+  readonly events: ReplicaEventEmitter;
   readonly codec: CommandCodec<C, R>;
   readonly limits: Limits;
 }
@@ -53,14 +53,14 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;
-  readonly #parts: RunningParts<C, R>;
-  readonly #calls: Calls<C, R>;
+  readonly #parts: RunningReplicaContext<C, R>;
+  readonly #calls: ProposalApi<C, R>;
   readonly #clock: Clock;
-  readonly #sessions = new Set<OwnSession<C, R>>();
-  readonly relay: Relay;
+  readonly #sessions = new Set<LocalSession<C, R>>();
+  readonly relay: SessionRelay;
   #closing: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions<C, R>, parts: RunningParts<C, R>) {
+  constructor(options: ReplicaOptions<C, R>, parts: RunningReplicaContext<C, R>) {
     this.id = options.self;
     this.limits = parts.limits;
     this.#options = options;
@@ -70,8 +70,14 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     this.#clock = options.clock ?? systemClock;
     const sample = (count: number): CommandSample | undefined => metrics.sample(count);
     const logger = options.logger ?? silentLogger;
-    this.#calls = new Calls({ host: application, codec, clock: this.#clock, logger, sample });
-    this.relay = new HostRelay(this.#calls, options.stateMachine.codec);
+    this.#calls = new ProposalApi({
+      target: application,
+      codec,
+      clock: this.#clock,
+      logger,
+      sample,
+    });
+    this.relay = new LocalSessionRelay(this.#calls, options.stateMachine.codec);
     // A replica that ended by itself holds no lock and no port.
     parts.events.on('stopped', () => void this.close());
   }
@@ -82,7 +88,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
 
   proposeMany(
     commands: readonly Uint8Array[],
-    results: ManyResults,
+    results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
     this.#calls.proposeMany(commands, results, options);
@@ -93,7 +99,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     ...options
   }: SessionOptions = {}): Promise<Session<C, R>> {
     const id = await this.relay.open(ttlMs, options);
-    const session = new OwnSession(id, ttlMs, this.#calls, this.relay, this.#clock);
+    const session = new LocalSession(id, ttlMs, this.#calls, this.relay, this.#clock);
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));
     if (this.#closing !== undefined) session.end(new ClosedError('the replica was closed'));
@@ -102,7 +108,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
 
   async barrier(level: ReadLevel, options: CallOptions = {}): Promise<Slot> {
     const { application } = this.#parts;
-    const deadlineMs = this.#calls.deadline(options.timeoutMs);
+    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
@@ -114,7 +120,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     return this.#parts.application.progress.executedThrough;
   }
 
-  executed({ from, signal }: ExecutedOptions = {}): AsyncIterable<ExecutedSlot<C>> {
+  executed({ from, signal }: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
     const { application, codec } = this.#parts;
     const first = from ?? this.executedThrough + 1;
     checkInteger('from', first, 1, Number.MAX_SAFE_INTEGER);
@@ -124,13 +130,13 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     }
     const decode = codec.decodeCommand.bind(codec);
     const options = { clock: this.#clock, decode, from: first, signal };
-    return executedStream(application.progress.executed, options);
+    return streamExecutedSlots(application.progress.executedSlots, options);
   }
 
   async bootstrap(
     members: readonly PeerAddress[],
     options: CallOptions = {},
-  ): Promise<'formed' | 'already'> {
+  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
     const { membersMax } = this.limits;
     checkPeers('members', members, membersMax);
     checkInteger('members.length', members.length, 1, membersMax);
@@ -138,8 +144,8 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       checkInteger('members: this replica’s own id', 0, 1, 65_535);
     }
     const { application, engine } = this.#parts;
-    const deadlineMs = this.#calls.deadline(options.timeoutMs);
-    application.mustRun();
+    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
+    application.throwIfClosed();
     return engine.bootstrap(members, deadlineMs);
   }
 
@@ -154,7 +160,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       store,
       ...status,
       // An engine on another thread was asked a little earlier.
-      releasedThrough: Math.max(status.releasedThrough, executedThrough),
+      dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
       timeMs,
       pendingCommands: commands,
@@ -166,7 +172,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   metrics({ reset = false }: { readonly reset?: boolean } = {}): ReplicaMetrics {
     const { application, engine } = this.#parts;
     const counters = { ...engine.counters(), ...application.counters() };
-    return { ...application.metrics.snapshot(counters, reset), ...engine.measures(reset) };
+    return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
   }
 
   on: Replica<C, R>['on'] = (event, listener) => this.#parts.events.on(event, listener);

@@ -1,9 +1,9 @@
 import type { Replica, ReplicaOptions } from './api.ts';
-import { ClosedError, InvalidOptionError } from './errors.ts';
-import { systemClock } from './host/system-clock.ts';
-import { systemRandom } from './host/system-random.ts';
+import { ClosedError, InvalidOptionError } from './errors/errors.ts';
+import { systemClock } from './ports/system-clock.ts';
+import { systemRandom } from './ports/system-random.ts';
 import { defaultLimits, type Limits } from './limits.ts';
-import { merged, two31 } from './options.ts';
+import { mergeWithDefaults, optionValueMax } from './options.ts';
 import type { Clock } from './ports/clock.ts';
 import type { LogStore } from './ports/log-store.ts';
 import { type Logger, silentLogger } from './ports/logger.ts';
@@ -37,7 +37,7 @@ const sharedOptions = ['transport', 'clock', 'random'] as const;
 const sharedLimits = ['frameBytesMax', 'sendQueueBytesMax'] as const;
 
 /** What `startReplica` is given where a runtime has the rest. */
-export interface HostedReplicaOptions<C, R>
+export interface RuntimeReplicaOptions<C, R>
   extends Omit<ReplicaOptions<C, R>, (typeof sharedOptions)[number] | 'log' | 'runtime'> {
   readonly runtime: Runtime;
   /** The runtime's unless given. */
@@ -74,7 +74,7 @@ export class Runtime<T extends Transport = Transport> {
     if (typeof transport !== 'object' || transport === null) {
       throw new InvalidOptionError('transport', 'is missing');
     }
-    const limits = merged('limits', defaultLimits, options.limits, two31);
+    const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
     const logger = options.logger ?? silentLogger;
     const context: ProcessContext = { limits, clock, random, logger };
     return new Runtime(options, context, await transport.open(context));
@@ -91,8 +91,8 @@ export class Runtime<T extends Transport = Transport> {
   }
 
   /** For `startReplica`, which is given: a replica that has what this runtime has. */
-  async host<C, R>(
-    own: HostedReplicaOptions<C, R>,
+  async addReplica<C, R>(
+    own: RuntimeReplicaOptions<C, R>,
     start: (options: ReplicaOptions<C, R>) => Promise<Replica<C, R>>,
   ): Promise<Replica<C, R>> {
     const { group } = own;
@@ -132,7 +132,7 @@ export class Runtime<T extends Transport = Transport> {
     await this.transport.close();
   }
 
-  #completed<C, R>(own: HostedReplicaOptions<C, R>): ReplicaOptions<C, R> {
+  #completed<C, R>(own: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
     const { clock, random, logger, limits } = this.#context;
     const names = new Map<string, unknown>(Object.entries(own));
     for (const name of sharedOptions) {

@@ -1,22 +1,22 @@
 import type { Replica, ReplicaOptions } from './api.ts';
-import { startThread } from './engine/start-thread.ts';
-import { Events } from './events.ts';
-import { asRslError } from './host/as-rsl-error.ts';
-import { Besides } from './host/besides.ts';
-import { LocalApplication } from './host/local-application.ts';
-import { measuresOf } from './host/measures.ts';
-import { engineOf, openPorts, startEngine } from './host/open-engine.ts';
-import { restore } from './host/recovery.ts';
-import { systemClock } from './host/system-clock.ts';
-import { systemRandom } from './host/system-random.ts';
-import { type CheckedOptions, checkedOptions } from './options.ts';
-import type { Founding, Membership } from './paxos/membership.ts';
+import { startThread } from './worker/start-thread.ts';
+import { ReplicaEventEmitter } from './events.ts';
+import { asRslError } from './errors/as-rsl-error.ts';
+import { ApplicationLayers } from './application/application-layers.ts';
+import { LocalApplication } from './application/local-application.ts';
+import { createInstrumentation } from './metrics/instrumentation.ts';
+import { createEngine, openPorts, startEngine } from './engine/open-engine.ts';
+import { restoreStateMachine } from './engine/recovery.ts';
+import { systemClock } from './ports/system-clock.ts';
+import { systemRandom } from './ports/system-random.ts';
+import { type ResolvedOptions, resolveOptions } from './options.ts';
+import type { InitialState, Membership } from './paxos/membership.ts';
 import { silentLogger } from './ports/logger.ts';
-import type { LayerAnswer } from './ports/layer.ts';
+import type { LayerResponse } from './ports/layer.ts';
 import type { PortContext } from './ports/port.ts';
 import { rawCodec } from './raw-codec.ts';
-import { type Halves, RunningReplica } from './running-replica.ts';
-import type { HostedReplicaOptions } from './runtime.ts';
+import { type ReplicaSides, RunningReplica } from './running-replica.ts';
+import type { RuntimeReplicaOptions } from './runtime.ts';
 
 /**
  * Starts one replica: opens its log and transport, executes what the log knows to be decided, and
@@ -25,29 +25,29 @@ import type { HostedReplicaOptions } from './runtime.ts';
  * with RSL_INVALID_OPTION and with the errors of the ports; nothing stays open then.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
-  options: ReplicaOptions<C, R> | HostedReplicaOptions<C, R>,
+  options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
-  if (options.runtime !== undefined) return options.runtime.host(options, startAlone);
+  if (options.runtime !== undefined) return options.runtime.addReplica(options, startAlone);
   return startAlone(options);
 }
 
 /** With a log and a transport of its own, or with what it takes for them. */
 const startAlone = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
-  startReplicaBy(options.isolation === 'thread' ? startThread : startInline, options);
+  startReplicaWith(options.isolation === 'thread' ? startThread : startInline, options);
 
 /** How the two halves come to be. */
 type Start = <C, R>(
   options: ReplicaOptions<C, R>,
-  checked: CheckedOptions,
+  checked: ResolvedOptions,
   context: PortContext,
-  events: Events,
-) => Promise<Halves>;
+  events: ReplicaEventEmitter,
+) => Promise<ReplicaSides>;
 
-export async function startReplicaBy<C, R>(
+export async function startReplicaWith<C, R>(
   start: Start,
   options: ReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
-  const checked = checkedOptions(options);
+  const checked = resolveOptions(options);
   const { limits, skip } = checked;
   const { group, self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
@@ -58,7 +58,7 @@ export async function startReplicaBy<C, R>(
     logger.warn({ skip: [...skip] }, why);
   }
   const context: PortContext = { group, self, limits, clock, random, logger };
-  const events = new Events(logger, (run) => clock.soon(run));
+  const events = new ReplicaEventEmitter(logger, (run) => clock.defer(run));
   const halves = await start(options, checked, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   return new RunningReplica(options, { ...halves, events, codec, limits });
@@ -67,23 +67,23 @@ export async function startReplicaBy<C, R>(
 /** Both halves on this thread: they call each other. */
 async function startInline<C, R>(
   options: ReplicaOptions<C, R>,
-  checked: CheckedOptions,
+  checked: ResolvedOptions,
   context: PortContext,
-  events: Events,
-): Promise<Halves> {
+  events: ReplicaEventEmitter,
+): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
   const { timings, skip } = checked;
   const { layers = [], stateMachine, lease, peers = [] } = options;
   const opened = await openPorts({ ...options, layers }, context);
-  let besides: Besides | undefined;
+  let besides: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
     await besides?.close();
     await opened.close();
   };
   try {
-    const { log, remembered } = opened;
-    const epoch = context.random.below(2 ** 47);
-    const measures = measuresOf(checked, clock, logger);
+    const { log, recovered } = opened;
+    const epoch = context.random.nextInt(2 ** 47);
+    const measures = createInstrumentation(checked, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
       epoch,
@@ -92,26 +92,27 @@ async function startInline<C, R>(
       clock,
       stateMachine,
       metrics: measures.metrics,
-      emit: events.emit.bind(events) as Events['emit'],
+      emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
       engine: () => engine,
     });
     const parts = { ...measures, application };
-    const engine = engineOf({ timings, peers, lease, epoch }, context, opened, parts);
+    const engine = createEngine({ timings, peers, lease, epoch }, context, opened, parts);
     const host = {
       state: application.state,
-      group: remembered.membership?.group,
-      founding: remembered.membership?.founding,
-      founded: (on: Founding) => engine.forming.foundOn(on),
-      governed: (by: Membership) => engine.forming.governedBy(by),
-      answer: (channel: number, answer: LayerAnswer) => engine.answer(channel, answer),
+      group: recovered.membership?.group,
+      initialState: recovered.membership?.initialState,
+      setInitialState: (on: InitialState) => engine.bootstrapper.setInitialState(on),
+      setMembership: (by: Membership) => engine.bootstrapper.setMembership(by),
+      respond: (channel: number, answer: LayerResponse) =>
+        engine.handleLayerResponse(channel, answer),
       fail: (error: Error) => engine.fail(asRslError(error)),
     };
-    besides = await Besides.open(layers, context, host);
-    application.give(besides);
+    besides = await ApplicationLayers.open(layers, context, host);
+    application.attachLayers(besides);
     const kept = besides.isEmpty ? undefined : besides;
-    await restore(log, remembered.restored, stateMachine, application.progress, kept);
+    await restoreStateMachine(log, recovered.restored, stateMachine, application.progress, kept);
     startEngine(engine, context, opened, epoch);
-    return { application, engine, store: remembered.info.store, close };
+    return { application, engine, store: recovered.info.store, close };
   } catch (error) {
     await close();
     throw error;

@@ -1,19 +1,18 @@
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { InvalidOptionError } from './errors.ts';
+import { ApplicationError, CommandFailedError, InvalidOptionError } from './errors/errors.ts';
 import type { Slot } from './paxos/slot.ts';
 import type {
   Batch,
   CommandCodec,
-  Results,
-  SlotMoment,
+  BatchResults,
+  SlotContext,
   StateMachine,
 } from './ports/state-machine.ts';
-import type { SessionId } from './sessions/session-name.ts';
-import { ApplicationError, CommandFailedError } from './state-machine-errors.ts';
+import type { SessionId } from './sessions/session-key.ts';
 
 /** Where and when a command is executed; the same on every replica. */
-export interface Moment extends SlotMoment {
+export interface CommandContext extends SlotContext {
   /** Its place among the commands of its slot: (slot, offset) orders all commands there are. */
   readonly offset: number;
   /** The session under which the command was sent, if there is one (P9). */
@@ -21,12 +20,12 @@ export interface Moment extends SlotMoment {
 }
 
 /** A program in terms of its own commands `C`, results `R` and saved state `S`. */
-export interface TypedMachine<C, R, S> {
+export interface TypedStateMachine<C, R, S> {
   /**
    * Deterministic: depends on the command, the moment and the state only. Throws an
    * ApplicationError to answer the caller with an error; whatever else it throws stops the replica.
    */
-  execute(command: C, at: Moment): R;
+  execute(command: C, at: CommandContext): R;
   /** The whole state, as plain data, as of this call; also of a state that lives on disk. */
   snapshot(): S;
   /** Replaces the whole state by one that `snapshot` gave, as the codec brings it back. */
@@ -36,9 +35,9 @@ export interface TypedMachine<C, R, S> {
    * transaction for each slot, say. Not called for slots that bring neither. What they throw stops
    * the replica; `endSlot` is not called then, nor after a fault in `execute`.
    */
-  beginSlot?(at: SlotMoment): void;
+  beginSlot?(at: SlotContext): void;
   /** After the commands of the slot: see `beginSlot`. */
-  endSlot?(at: SlotMoment): void;
+  endSlot?(at: SlotContext): void;
   /**
    * For state that lives on disk by itself: the last slot whose `endSlot` is durable in it, 0 if
    * there is none. Slots up to it are not executed again.
@@ -47,7 +46,7 @@ export interface TypedMachine<C, R, S> {
   /** See `StateMachine.wakeAtMs`. */
   wakeAtMs?(): number | undefined;
   /** See `StateMachine.sessionEnded`. */
-  sessionEnded?(session: SessionId, at: SlotMoment): void;
+  sessionEnded?(session: SessionId, at: SlotContext): void;
 }
 
 /** Any encoding of single values; msgpack unless told otherwise. */
@@ -76,7 +75,7 @@ export const msgpack: ValueCodec = {
  * the result of its command; any other exception stops the replica.
  */
 export function typed<C, R, S>(
-  machine: TypedMachine<C, R, S>,
+  machine: TypedStateMachine<C, R, S>,
   codec: ValueCodec = msgpack,
 ): StateMachine & { readonly codec: CommandCodec<C, R> } {
   if (typeof machine.execute !== 'function') {
@@ -104,18 +103,18 @@ export function typed<C, R, S>(
 const nothing = new Uint8Array(0);
 
 function executeAll<C, R, S>(
-  machine: TypedMachine<C, R, S>,
+  machine: TypedStateMachine<C, R, S>,
   codec: ValueCodec,
   batch: Batch,
-  results: Results,
+  results: BatchResults,
 ): void {
   const { slot, timeMs, live } = batch;
   machine.beginSlot?.({ slot, timeMs, live });
   for (let offset = 0; offset < batch.count; offset += 1) {
     const bytes = batch.bytes.subarray(batch.start(offset), batch.end(offset));
     const command = codec.decode(bytes) as C;
-    const wanted = results.wanted(offset);
-    const at: Moment = { slot, offset, timeMs, live, session: batch.session(offset) };
+    const wanted = results.isWanted(offset);
+    const at: CommandContext = { slot, offset, timeMs, live, session: batch.session(offset) };
     let answer = nothing;
     try {
       const result = machine.execute(command, at);

@@ -1,7 +1,7 @@
 import { type Logger, type Replica, StorageError, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposed, textOf, until } from './cluster.ts';
+import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -12,14 +12,14 @@ afterEach(async () => {
 test('without a leader a command never leaves, and says so', async () => {
   cluster = new Cluster();
   await cluster.start(1);
-  const alone = cluster.at(1).propose(bytesOf('a'), { timeoutMs: 50 });
+  const alone = cluster.replica(1).propose(bytesOf('a'), { timeoutMs: 50 });
   await expect(alone).rejects.toMatchObject({ code: 'RSL_NOT_LEADER', outcome: 'not-executed' });
-  const read = cluster.at(1).barrier('linearizable', { timeoutMs: 50 });
+  const read = cluster.replica(1).barrier('linearizable', { timeoutMs: 50 });
   await expect(read).rejects.toMatchObject({ code: 'RSL_NOT_LEADER' });
 });
 
 test('a deadline that passes after the proposal leaves the outcome unknown', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
   const lonely = leader.propose(bytesOf('a'), { timeoutMs: 100 });
@@ -30,40 +30,40 @@ test('an AbortSignal ends the wait, and says whether the command had left', asyn
   cluster = new Cluster();
   await cluster.start(1);
   const stop = new AbortController();
-  const call = cluster.at(1).propose(bytesOf('a'), { signal: stop.signal });
+  const call = cluster.replica(1).propose(bytesOf('a'), { signal: stop.signal });
   stop.abort(new Error('changed my mind'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_ABORTED', outcome: 'not-executed' });
-  const late = cluster.at(1).propose(bytesOf('a'), { signal: stop.signal });
+  const late = cluster.replica(1).propose(bytesOf('a'), { signal: stop.signal });
   await expect(late).rejects.toMatchObject({ code: 'RSL_ABORTED' });
-  const read = cluster.at(1).barrier('linearizable', { signal: stop.signal });
+  const read = cluster.replica(1).barrier('linearizable', { signal: stop.signal });
   await expect(read).rejects.toMatchObject({ code: 'RSL_ABORTED' });
 });
 
 test('a full queue refuses, whole, and takes again when there is room', async () => {
-  cluster = await new Cluster({ limits: { pendingCommandsMax: 4 } }).formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster({ limits: { pendingCommandsMax: 4 } }).bootstrap();
+  const replica = cluster.replica(1);
   const five = Array.from({ length: 5 }, (_, i) => `command ${i}`);
-  await expect(proposed(replica, five)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
-  expect(await proposed(replica, five.slice(1))).toHaveLength(4);
+  await expect(proposeAll(replica, five)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
+  expect(await proposeAll(replica, five.slice(1))).toHaveLength(4);
 });
 
 test('an oversized command is refused before it leaves', async () => {
-  cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).formed();
-  const call = cluster.at(1).propose(bytesOf('nine byte'));
+  cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).bootstrap();
+  const call = cluster.replica(1).propose(bytesOf('nine byte'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
-  expect(textOf(await cluster.at(1).propose(bytesOf('eight by')))).toMatch(/^\d+\.0$/);
+  expect(textOf(await cluster.replica(1).propose(bytesOf('eight by')))).toMatch(/^\d+\.0$/);
 });
 
 test('a command of the largest size goes through from any replica', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const large = new Uint8Array(1024 * 1024).fill(65);
-  for (const id of cluster.ids) expect(await cluster.at(id).propose(large)).toBeDefined();
+  for (const id of cluster.ids) expect(await cluster.replica(id).propose(large)).toBeDefined();
 });
 
 test('closing answers what waits, and later calls are refused', async () => {
   cluster = new Cluster();
   await cluster.start(1);
-  const replica = cluster.at(1);
+  const replica = cluster.replica(1);
   const call = expect(replica.propose(bytesOf('a'))).rejects;
   const answered = call.toMatchObject({ code: 'RSL_CLOSED', outcome: 'not-executed' });
   await replica.close();
@@ -91,25 +91,25 @@ test('an exception in the state machine stops that replica, and says where', asy
       snapshot: () => 0,
       restore: () => {},
     });
-  cluster = await new Cluster({ machine, logger }).formed();
-  const two = cluster.at(2) as unknown as Replica<number, number>;
+  cluster = await new Cluster({ machine, logger }).bootstrap();
+  const two = cluster.replica(2) as unknown as Replica<number, number>;
   expect(await two.propose(13)).toBe(13);
-  await until('it has stopped', () => cluster.at(1).status().state === 'stopped');
-  expect(cluster.at(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
+  await until('it has stopped', () => cluster.replica(1).status().state === 'stopped');
+  expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
   expect(errors).toContain('the replica stops');
   expect(await two.propose(14)).toBe(14);
 });
 
 test('a state machine that gives too few results is stopped, not believed', async () => {
   const machine = () => ({ execute() {}, save: () => [], async load() {} });
-  cluster = await new Cluster({ replicas: 1, machine }).formed();
-  const call = cluster.at(1).propose(bytesOf('a'));
+  cluster = await new Cluster({ replicas: 1, machine }).bootstrap();
+  const call = cluster.replica(1).propose(bytesOf('a'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN' });
-  expect(cluster.at(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
+  expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
 });
 
 test('a failed write stops the replica, and the others go on (S4)', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   const disk = cluster.disks.get(leader.id);
   if (disk !== undefined) {
@@ -119,7 +119,7 @@ test('a failed write stops the replica, and the others go on (S4)', async () => 
   void leader.propose(bytesOf('a')).catch(() => {});
   expect(await stopped).toMatchObject({ error: { code: 'RSL_STORAGE_FAILED' } });
   cluster.replicas.delete(leader.id);
-  expect(await proposed(await cluster.leader(), ['b'])).toHaveLength(1);
+  expect(await proposeAll(await cluster.leader(), ['b'])).toHaveLength(1);
 });
 
 const options = {
@@ -142,23 +142,23 @@ test.each([
   ['limits.noSuchThing', { limits: { noSuchThing: 1 } }],
   ['timings.electionTimeoutMsMin', { timings: { electionTimeoutMsMin: 60 } }],
   ['timings.tickMs', { timings: { tickMs: 100 } }],
-  ['timings.sleepAfterMs', { timings: { sleepAfterMs: 299 } }],
-  ['timings.sleepAfterMs', { timings: { sleepAfterMs: -1 } }],
+  ['timings.quiesceAfterMs', { timings: { quiesceAfterMs: 299 } }],
+  ['timings.quiesceAfterMs', { timings: { quiesceAfterMs: -1 } }],
   ['slow.executeMs', { slow: { executeMs: 0 } }],
   ['slow.noSuchThing', { slow: { noSuchThing: 1 } }],
   ['skip', { skip: [0] }],
   ['skip', { skip: [1.5] }],
   ['skip.length', { skip: Array.from({ length: 1_025 }, (_, i) => i + 1) }],
-  ['lease.forMs', { lease: { forMs: 300, drift: 0.001 } }],
-  ['lease.forMs', { lease: { forMs: 70, drift: 0.001 } }],
-  ['lease.forMs', { lease: { forMs: 250.5, drift: 0.001 } }],
-  ['lease.drift', { lease: { forMs: 250, drift: 0 } }],
-  ['lease.drift', { lease: { forMs: 250, drift: 0.3 } }],
-  ['lease.drift', { lease: { forMs: 250, drift: Number.NaN } }],
+  ['lease.durationMs', { lease: { durationMs: 300, drift: 0.001 } }],
+  ['lease.durationMs', { lease: { durationMs: 70, drift: 0.001 } }],
+  ['lease.durationMs', { lease: { durationMs: 250.5, drift: 0.001 } }],
+  ['lease.drift', { lease: { durationMs: 250, drift: 0 } }],
+  ['lease.drift', { lease: { durationMs: 250, drift: 0.3 } }],
+  ['lease.drift', { lease: { durationMs: 250, drift: Number.NaN } }],
   [
     'lease.drift',
     {
-      lease: { forMs: 250, drift: 0.25 },
+      lease: { durationMs: 250, drift: 0.25 },
       timings: { heartbeatMs: 50, tickMs: 50, electionTimeoutMsMin: 150 },
     },
   ],

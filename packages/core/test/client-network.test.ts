@@ -2,8 +2,8 @@ import { clientTransportCases } from '@rsl/core/conformance';
 import { type ClientTransportLimits, defaultLimits, silentLogger } from '@rsl/core';
 import { MemoryClientNetwork, SeededRandom } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
-import { Party } from '../src/conformance/client-transport-stage.ts';
-import { systemClock } from '../src/host/system-clock.ts';
+import { ConnectionProbe } from '../src/conformance/client-transport-fixture.ts';
+import { systemClock } from '../src/ports/system-clock.ts';
 import { EventQueue } from '../src/testing/event-queue.ts';
 
 const context = (limits: Partial<ClientTransportLimits> = {}) => ({
@@ -36,25 +36,25 @@ class Simulated {
   readonly queue = new EventQueue();
   nowMs = 0;
   readonly network: MemoryClientNetwork;
-  readonly parties: Party[] = [];
+  readonly parties: ConnectionProbe[] = [];
 
   constructor(delayMs: () => number = () => 1) {
-    const later = (ms: number, run: () => void): void => this.queue.push(this.nowMs + ms, run);
-    this.network = new MemoryClientNetwork({ later, delayMs });
+    const schedule = (ms: number, run: () => void): void => this.queue.push(this.nowMs + ms, run);
+    this.network = new MemoryClientNetwork({ schedule, delayMs });
   }
 
   async listen(address: string, limits?: Partial<ClientTransportLimits>): Promise<void> {
     const listener = await this.network.listener(address).open(context(limits));
     listener.serve((connection) => {
-      const party = new Party();
+      const party = new ConnectionProbe();
       party.connection = connection;
       this.parties.push(party);
       return party.on;
     });
   }
 
-  dial(address: string, limits: Partial<ClientTransportLimits> = {}): Party {
-    const client = new Party();
+  dial(address: string, limits: Partial<ClientTransportLimits> = {}): ConnectionProbe {
+    const client = new ConnectionProbe();
     const connector = this.network.connector(undefined, { ...defaultLimits, ...limits });
     client.connection = connector.connect(address, client.on);
     return client;
@@ -71,7 +71,7 @@ class Simulated {
 
 test('the order stays whatever each frame takes, and time passes only when told to', async () => {
   const random = new SeededRandom(7);
-  const world = new Simulated(() => random.below(20));
+  const world = new Simulated(() => random.nextInt(20));
   await world.listen('a');
   const client = world.dial('a');
   world.run(100);
@@ -84,7 +84,7 @@ test('the order stays whatever each frame takes, and time passes only when told 
   client.connection.close();
   world.run(200);
   expect(replica?.texts).toEqual(sent);
-  expect(replica?.told.at(-1)).toBe('closed');
+  expect(replica?.events.at(-1)).toBe('closed');
 });
 
 test('what breaks takes with it what was on its way, in both directions', async () => {
@@ -97,20 +97,20 @@ test('what breaks takes with it what was on its way, in both directions', async 
   for (const party of [one, two, other, toOne, toTwo, toOther]) party?.send('arrives');
   world.run(70);
   for (const party of [one, two, other, toOne, toTwo, toOther]) party?.send('under way');
-  expect(world.network.connectionsOf('a')).toBe(2);
-  world.network.break('a');
-  expect(world.network.connectionsOf('a')).toBe(0);
+  expect(world.network.connectionCountOf('a')).toBe(2);
+  world.network.resetConnections('a');
+  expect(world.network.connectionCountOf('a')).toBe(0);
   world.run(200);
   for (const party of [one, two, toOne, toTwo]) {
     expect(party?.texts).toEqual(['arrives']);
-    expect(party?.told.at(-1)).toBe('closed');
+    expect(party?.events.at(-1)).toBe('closed');
     expect(party?.error).toBeInstanceOf(Error);
   }
   for (const party of [other, toOther]) expect(party?.texts).toEqual(['arrives', 'under way']);
   // The listener is still there.
   const again = world.dial('a');
   world.run(300);
-  expect(again.told).toEqual(['open']);
+  expect(again.events).toEqual(['open']);
 });
 
 test('what breaks after its client has closed loses what that client had sent', async () => {
@@ -120,11 +120,11 @@ test('what breaks after its client has closed loses what that client had sent', 
   world.run(50);
   client.send('lost');
   client.connection.close();
-  world.network.break('a');
+  world.network.resetConnections('a');
   world.run(100);
-  expect(world.parties[0]?.told).toEqual(['closed']);
+  expect(world.parties[0]?.events).toEqual(['closed']);
   expect(world.parties[0]?.error).toBeInstanceOf(Error);
-  expect(client.told).toEqual(['open']);
+  expect(client.events).toEqual(['open']);
 });
 
 test('the side that takes less bounds the frames of both', async () => {

@@ -1,5 +1,5 @@
 import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
-import type { Batch, Results, RslError, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, RslError, StateMachine } from '@rsl/core';
 import { type Client, type ClientOptions, serveClients } from '@rsl/core/client';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, type ClusterOptions, textOf, until } from './cluster.ts';
@@ -16,7 +16,7 @@ afterEach(async () => {
 
 async function formed(options: ClusterOptions = {}): Promise<Cluster> {
   network = new MemoryClientNetwork();
-  cluster = await new Cluster({ clients: network, ...options }).formed();
+  cluster = await new Cluster({ clients: network, ...options }).bootstrap();
   return cluster;
 }
 
@@ -31,7 +31,7 @@ class Counts implements StateMachine {
   readonly counts = new Map<string, number>();
   readonly sessions = new Set<string | undefined>();
 
-  execute(batch: Batch, results: Results): void {
+  execute(batch: Batch, results: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) {
       const command = textOf(batch.bytes.subarray(batch.start(i), batch.end(i)));
       const count = (this.counts.get(command) ?? 0) + 1;
@@ -186,7 +186,7 @@ test('however often connections break, every command is executed once', async ()
     const before = left;
     const { connectedTo } = client;
     await until('progress', () => left < before || client.connectedTo !== connectedTo);
-    if (client.connectedTo !== undefined) network.break(client.connectedTo);
+    if (client.connectedTo !== undefined) network.resetConnections(client.connectedTo);
     breaks += 1;
   }
   await Promise.all(done);
@@ -226,7 +226,7 @@ test('a client may give up, before or after a command has left', async () => {
 
 test('there are bounds, and they are named', async () => {
   await formed();
-  const client = connect({ limits: { pendingCommandsMax: 2, pendingQuestionsMax: 1 } });
+  const client = connect({ limits: { pendingCommandsMax: 2, pendingRequestsMax: 1 } });
   const pending = [client.propose(bytesOf('a')), client.propose(bytesOf('b'))];
   const limit = 'pendingCommandsMax';
   await expect(client.propose(bytesOf('c'))).rejects.toMatchObject({
@@ -235,7 +235,7 @@ test('there are bounds, and they are named', async () => {
   });
   await Promise.all(pending);
   const status = client.status();
-  await expect(client.status()).rejects.toMatchObject({ limit: 'pendingQuestionsMax' });
+  await expect(client.status()).rejects.toMatchObject({ limit: 'pendingRequestsMax' });
   await status;
 });
 
@@ -253,9 +253,9 @@ test('an idle client keeps its session; one that is away for too long has anothe
   const client = connect({ sessionTtlMs: 1_000 });
   await client.propose(bytesOf('a'));
   const { session } = client;
-  const { timeMs } = cluster.at(1).status();
+  const { timeMs } = cluster.replica(1).status();
   await until('its time-out has passed twice', () => {
-    return cluster.at(1).status().timeMs > timeMs + 2_000;
+    return cluster.replica(1).status().timeMs > timeMs + 2_000;
   });
   expect(textOf(await client.propose(bytesOf('a')))).toBe('a: 2');
   expect(client.session).toBe(session);
@@ -289,9 +289,9 @@ test('options that cannot be are refused', async () => {
     ['limits.pendingCommandsMax', { limits: { pendingCommandsMax: 4_097 } }],
     ['limits.unheardOf', { limits: { unheardOf: 1 } as never }],
     ['timings.tickMs', { timings: { tickMs: 0 } }],
-    ['timings.answerMsMax', { timings: { answerMsMax: 10_000 } }],
-    ['timings.answerMsMin', { timings: { answerMsMin: 8_001 } }],
-    ['timings.restMsMin', { timings: { restMsMax: 999 } }],
+    ['timings.responseTimeoutMsMax', { timings: { responseTimeoutMsMax: 10_000 } }],
+    ['timings.responseTimeoutMsMin', { timings: { responseTimeoutMsMin: 8_001 } }],
+    ['timings.cooldownMsMin', { timings: { cooldownMsMax: 999 } }],
     ['timings.retryMsMin', { timings: { retryMsMax: 49 } }],
   ] as const) {
     expect(() => cluster.client(given)).toThrowError(
@@ -303,6 +303,6 @@ test('options that cannot be are refused', async () => {
 test('a bound of connections that cannot be is refused', async () => {
   await formed();
   const listen = network.listener('client:elsewhere');
-  const served = serveClients(cluster.at(1), { listen, connectionCommandsMax: 0 });
+  const served = serveClients(cluster.replica(1), { listen, connectionCommandsMax: 0 });
   await expect(served).rejects.toMatchObject({ option: 'connectionCommandsMax' });
 });

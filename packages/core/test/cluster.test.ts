@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, memberAt, proposed, textOf, until } from './cluster.ts';
+import { bytesOf, Cluster, memberAt, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -8,32 +8,34 @@ afterEach(async () => {
 });
 
 test('any replica takes a command, and all execute the same', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const results = new Set<string>();
   for (const id of [1, 2, 3]) {
-    results.add(textOf(await cluster.at(id).propose(bytesOf(`command ${id}`))));
+    results.add(textOf(await cluster.replica(id).propose(bytesOf(`command ${id}`))));
   }
   expect(results.size).toBe(3);
-  for (const id of [1, 2, 3]) await cluster.at(id).barrier('linearizable');
+  for (const id of [1, 2, 3]) await cluster.replica(id).barrier('linearizable');
   expect(new Set([1, 2, 3].map((id) => cluster.digest(id))).size).toBe(1);
 });
 
 test('many commands of one call keep their order and get their own results', async () => {
-  cluster = await new Cluster({ limits: { batchCommandsMax: 7 } }).formed();
+  cluster = await new Cluster({ limits: { batchCommandsMax: 7 } }).bootstrap();
   const follower = await cluster.follower();
   const commands = Array.from({ length: 100 }, (_, i) => `command ${i}`);
-  const positions = (await proposed(follower, commands)).map((text) => text.split('.').map(Number));
+  const positions = (await proposeAll(follower, commands)).map((text) =>
+    text.split('.').map(Number),
+  );
   const sorted = [...positions].sort(([a = 0, b = 0], [c = 0, d = 0]) => a - c || b - d);
   expect(positions).toEqual(sorted);
 });
 
 test('when the leader goes, the others go on, and nothing acknowledged is missing', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
-  await proposed(leader, ['a', 'b', 'c']);
+  await proposeAll(leader, ['a', 'b', 'c']);
   await cluster.stop(leader.id);
   const next = await cluster.leader();
-  expect(await proposed(next, ['d'])).toHaveLength(1);
+  expect(await proposeAll(next, ['d'])).toHaveLength(1);
   await cluster.start(leader.id);
   await until('the old leader has caught up', () => {
     return new Set(cluster.ids.map((id) => cluster.digest(id))).size === 1;
@@ -43,7 +45,7 @@ test('when the leader goes, the others go on, and nothing acknowledged is missin
 test('a command that waits on a follower outlives the leader that it was sent to', async () => {
   // The follower learns from the first batch of the next leader that its command was not
   // executed and never will be; only then it sends it again.
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const pending = Promise.all(
@@ -55,12 +57,14 @@ test('a command that waits on a follower outlives the leader that it was sent to
 });
 
 test('a follower that was away catches up from the logs of the others', async () => {
-  cluster = await new Cluster({ limits: { cacheBytesMax: 4_096, partBytesMax: 2_048 } }).formed();
+  cluster = await new Cluster({
+    limits: { cacheBytesMax: 4_096, replyValueBytesMax: 2_048 },
+  }).bootstrap();
   const follower = await cluster.follower();
   await cluster.stop(follower.id);
   const leader = await cluster.leader();
   for (let i = 0; i < 50; i += 1) {
-    await proposed(
+    await proposeAll(
       leader,
       Array.from({ length: 20 }, (_, n) => `command ${i}.${n}`),
     );
@@ -70,34 +74,34 @@ test('a follower that was away catches up from the logs of the others', async ()
 });
 
 test('a whole group comes back with its state', async () => {
-  cluster = await new Cluster().formed();
-  await proposed(cluster.at(1), ['a', 'b', 'c']);
-  for (const id of cluster.ids) await cluster.at(id).barrier('linearizable');
+  cluster = await new Cluster().bootstrap();
+  await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
+  for (const id of cluster.ids) await cluster.replica(id).barrier('linearizable');
   const digest = cluster.digest(1);
   await Promise.all(cluster.ids.map((id) => cluster.stop(id)));
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   await cluster.leader();
-  expect(await cluster.at(2).bootstrap(cluster.members)).toBe('already');
-  await cluster.at(2).barrier('linearizable');
+  expect(await cluster.replica(2).bootstrap(cluster.members)).toBe('already-bootstrapped');
+  await cluster.replica(2).barrier('linearizable');
   expect(cluster.replicas.size).toBe(3);
   expect(cluster.digest(2)).not.toBe(0);
   expect(digest).not.toBe(0);
 });
 
 test('a group of one needs nobody', async () => {
-  cluster = await new Cluster({ replicas: 1 }).formed();
-  expect(await proposed(cluster.at(1), ['a', 'b'])).toHaveLength(2);
-  expect(await cluster.at(1).barrier('linearizable')).toBeGreaterThan(0);
+  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  expect(await proposeAll(cluster.replica(1), ['a', 'b'])).toHaveLength(2);
+  expect(await cluster.replica(1).barrier('linearizable')).toBeGreaterThan(0);
 });
 
 test('a member that lost its store replicates, and does not vote (S2)', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const follower = await cluster.follower();
-  await proposed(await cluster.leader(), ['a', 'b']);
+  await proposeAll(await cluster.leader(), ['a', 'b']);
   await cluster.stop(follower.id);
   cluster.disks.delete(follower.id);
   const back = await cluster.start(follower.id);
-  await until('it knows where it is', () => back.status().state === 'newcomer');
+  await until('it knows where it is', () => back.status().state === 'non-voter');
   const leader = await cluster.leader();
   await until('it has learned', () => cluster.digest(back.id) === cluster.digest(leader.id));
 
@@ -106,29 +110,29 @@ test('a member that lost its store replicates, and does not vote (S2)', async ()
   await cluster.stop(other);
   const alone = leader.propose(bytesOf('c'), { timeoutMs: 1_500 });
   await expect(alone).rejects.toMatchObject({ code: expect.stringMatching(/RSL_/) as string });
-  expect(back.status().state).toBe('newcomer');
+  expect(back.status().state).toBe('non-voter');
 });
 
 test('a group is formed once, by all that are named (S10)', async () => {
   cluster = new Cluster();
   await cluster.start(1);
   await cluster.start(2);
-  const early = cluster.at(1).bootstrap(cluster.members, { timeoutMs: 300 });
+  const early = cluster.replica(1).bootstrap(cluster.members, { timeoutMs: 300 });
   await expect(early).rejects.toMatchObject({ code: 'RSL_BOOTSTRAP_INCOMPLETE' });
-  expect(cluster.at(1).status().state).toBe('waiting');
+  expect(cluster.replica(1).status().state).toBe('waiting');
   await cluster.start(3);
-  expect(await cluster.at(1).bootstrap(cluster.members)).toBe('formed');
+  expect(await cluster.replica(1).bootstrap(cluster.members)).toBe('bootstrapped');
   await cluster.leader();
-  expect(await cluster.at(3).bootstrap(cluster.members)).toBe('already');
-  const others = cluster.at(2).bootstrap([memberAt(1), memberAt(2)]);
-  await expect(others).rejects.toMatchObject({ code: 'RSL_ALREADY_FORMED' });
+  expect(await cluster.replica(3).bootstrap(cluster.members)).toBe('already-bootstrapped');
+  const others = cluster.replica(2).bootstrap([memberAt(1), memberAt(2)]);
+  await expect(others).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
 });
 
 test('two operators with different members cannot form two groups (S10)', async () => {
   cluster = new Cluster({ replicas: 4 });
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  const one = cluster.at(1).bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 3_000 });
-  const two = cluster.at(4).bootstrap([2, 3, 4].map(memberAt), { timeoutMs: 3_000 });
+  const one = cluster.replica(1).bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 3_000 });
+  const two = cluster.replica(4).bootstrap([2, 3, 4].map(memberAt), { timeoutMs: 3_000 });
   const outcomes = await Promise.allSettled([one, two]);
   expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
 });
@@ -136,14 +140,14 @@ test('two operators with different members cannot form two groups (S10)', async 
 test('a promise that is larger than all that may be queued for a peer makes a leader', async () => {
   const KiB = 1_024;
   const commandBytesMax = 16 * KiB;
-  const most = { commandBytesMax, batchBytesMax: 16 * KiB, partBytesMax: 16 * KiB };
+  const most = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
   const queue = { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB };
-  cluster = await new Cluster({ limits: { ...most, ...queue } }).formed();
+  cluster = await new Cluster({ limits: { ...most, ...queue } }).bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const votes = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
   // It hears of no vote: followers vote for more than they could tell at once, undecided.
-  cluster.arrives = (_, to, lane) => to !== leader.id || lane === 'bulk';
+  cluster.shouldDeliver = (_, to, lane) => to !== leader.id || lane === 'bulk';
   const lost: Promise<unknown>[] = [];
   // Twice what may be queued, and no more: a leader that hears nothing does not lead for long.
   const slots = 16;
@@ -155,7 +159,7 @@ test('a promise that is larger than all that may be queued for a peer makes a le
   }
   expect(follower.status().executedThrough).toBeLessThan(slots);
   await cluster.stop(leader.id);
-  cluster.arrives = () => true;
+  cluster.shouldDeliver = () => true;
   const next = await cluster.leader();
   expect(await next.barrier('linearizable')).toBeGreaterThanOrEqual(slots);
   await Promise.all(lost);

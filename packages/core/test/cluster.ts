@@ -26,7 +26,7 @@ import {
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaBeside,
+  startReplicaWithInProcessWorker,
 } from '@rsl/core/testing';
 
 export interface ClusterOptions {
@@ -48,17 +48,17 @@ export const memberAt = (
 });
 
 /** How replicas of all clusters of a test file start: set by `test/integration/apart`. */
-export const mode: { isApart: boolean } = { isApart: false };
+export const clusterMode: { useWorker: boolean } = { useWorker: false };
 
 /** Replicas in one process with simulated time and in-memory ports. */
 export class Cluster {
   readonly #options: ClusterOptions;
   /** Frames that get through; changed by a test that loses some. */
-  arrives: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
+  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
   /** Given to every replica that is started from now on. */
   skip: readonly number[] = [];
   readonly network = new MemoryNetwork({
-    fate: (from, to, lane) => (this.arrives(from, to, lane) ? [0] : []),
+    deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
   });
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
@@ -80,7 +80,7 @@ export class Cluster {
     this.disks.set(id, disk);
     const stateMachine = this.#options.machine?.(id) ?? new DigestMachine();
     this.machines.set(id, stateMachine);
-    const start = mode.isApart ? startReplicaBeside : startReplica;
+    const start = clusterMode.useWorker ? startReplicaWithInProcessWorker : startReplica;
     const replica = await start({
       group: 'tested',
       self: id,
@@ -120,14 +120,14 @@ export class Cluster {
     });
   }
 
-  async formed(): Promise<this> {
+  async bootstrap(): Promise<this> {
     await Promise.all(this.ids.map((id) => this.start(id)));
-    await this.at(1).bootstrap(this.members);
+    await this.replica(1).bootstrap(this.members);
     await this.leader();
     return this;
   }
 
-  at(id: number): Replica {
+  replica(id: number): Replica {
     const replica = this.replicas.get(id);
     if (replica === undefined) throw new Error(`replica ${id} does not run`);
     return replica;
@@ -153,7 +153,7 @@ export class Cluster {
   async stop(id: number): Promise<void> {
     await this.servers.get(id)?.close();
     this.servers.delete(id);
-    await this.at(id).close();
+    await this.replica(id).close();
     this.replicas.delete(id);
   }
 
@@ -179,7 +179,7 @@ export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(te
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 /** One promise for the results of `proposeMany`, errors by their code. */
-export function proposed(replica: Replica, commands: readonly string[]): Promise<string[]> {
+export function proposeAll(replica: Replica, commands: readonly string[]): Promise<string[]> {
   return new Promise((resolve) => {
     const results: string[] = [];
     let left = commands.length;

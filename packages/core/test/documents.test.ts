@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { defaultLimits, defaultSlow, defaultTimings } from '../src/limits.ts';
-import { errorsDocument } from './errors-document.ts';
+import { defaultLimits, defaultSlowThresholds, defaultTimings } from '../src/limits.ts';
+import { renderErrorsDocument } from './errors-document.ts';
 
 const document = (name: string): string =>
-  readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../../docs/reference/${name}`, import.meta.url), 'utf8');
 
-test('docs/errors.md is what tools/repo/write-error-docs.ts writes', () => {
+test('docs/reference/errors.md is what tools/repo/write-error-docs.ts writes', () => {
   // A code without a documented way out is a dead end for whoever meets it at night.
-  expect(document('errors.md')).toBe(errorsDocument());
+  expect(document('errors.md')).toBe(renderErrorsDocument());
 });
 
-/** The rows of docs/limits.md: name, and what stands in the column of defaults. */
+/** The rows of docs/reference/limits.md: name, and what stands in the column of defaults. */
 function documented(): Map<string, string> {
   const row = /^\| `([A-Za-z]+)` \| ([^|]+) \|/gm;
   const rows = [...document('limits.md').matchAll(row)];
@@ -24,16 +24,19 @@ const numberIn = (text: string): number => {
   return unit === 'KiB' ? number * 1024 : unit === 'MiB' ? number * 1024 * 1024 : number;
 };
 
-const defaults = { ...defaultLimits, ...defaultTimings, ...defaultSlow };
+const defaults = { ...defaultLimits, ...defaultTimings, ...defaultSlowThresholds };
 
-test.each(Object.entries(defaults))('%s is in docs/limits.md with its default', (name, value) => {
-  // A limit nobody can look up is met for the first time when it is reached.
-  const text = documented().get(name);
-  expect(text, `${name} has no row in docs/limits.md`).toBeDefined();
-  expect(numberIn(text ?? ''), `${name} is documented as ${text}`).toBe(value);
-});
+test.each(Object.entries(defaults))(
+  '%s is in docs/reference/limits.md with its default',
+  (name, value) => {
+    // A limit nobody can look up is met for the first time when it is reached.
+    const text = documented().get(name);
+    expect(text, `${name} has no row in docs/reference/limits.md`).toBeDefined();
+    expect(numberIn(text ?? ''), `${name} is documented as ${text}`).toBe(value);
+  },
+);
 
-test('docs/limits.md names no limit of core that is none', () => {
+test('docs/reference/limits.md names no limit of core that is none', () => {
   const core = document('limits.md').split('\n## Other')[0] ?? '';
   const names = [...core.matchAll(/^\| `([A-Za-z]+)` \|/gm)].map(([, name]) => name ?? '');
   const known = Object.keys(defaults);

@@ -1,4 +1,4 @@
-import { errorCodes } from '../src/errors.ts';
+import { errorCodes } from '../src/errors/errors.ts';
 
 const outcomes = {
   'not-executed': 'The command did not execute and never will. Sending it again is safe.',
@@ -10,7 +10,7 @@ const outcomes = {
 
 const head = `# Errors
 
-Generated from \`packages/core/src/errors.ts\` by \`tools/repo/write-error-docs.ts\`.
+Generated from \`packages/core/src/errors/errors.ts\` by \`tools/repo/write-error-docs.ts\`.
 Do not edit it.
 
 Every error of these packages has a \`code\`, an \`outcome\` and a message that says what to do.
@@ -18,8 +18,8 @@ A code never changes once it is released. Compare codes, not classes or messages
 
 `;
 
-/** The whole of docs/errors.md. The tool writes it, and a test compares it. */
-export function errorsDocument(): string {
+/** The whole of docs/reference/errors.md. The tool writes it, and a test compares it. */
+export function renderErrorsDocument(): string {
   const codes = Object.entries(errorCodes).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const sections = codes.map(([code, { class: name, outcome, meaning, action }]) =>
     [

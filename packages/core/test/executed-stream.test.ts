@@ -2,7 +2,7 @@ import type { ExecutedSlot, Replica } from '@rsl/core';
 import { startReplica, typed } from '@rsl/core';
 import { MemoryDisk, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, proposed, textOf, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -34,27 +34,27 @@ const codeOf = (promise: Promise<unknown>): Promise<string> =>
 const next = (stream: AsyncIterable<ExecutedSlot>) => stream[Symbol.asyncIterator]().next();
 
 test('every replica tells the same, each slot once and in order, from any slot on', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const names = Array.from({ length: 200 }, (_, i) => `command ${i}`);
-  const live = read(cluster.at(2).executed({ from: 1 }), names.length);
-  for (const name of names) await cluster.at(1 + (name.length % 3)).propose(bytesOf(name));
+  const live = read(cluster.replica(2).executed({ from: 1 }), names.length);
+  for (const name of names) await cluster.replica(1 + (name.length % 3)).propose(bytesOf(name));
   const heard = await live;
   expect(heard.texts).toEqual(names);
   expect(heard.slots).toEqual(heard.slots.map((_, i) => i + 1));
   for (const id of cluster.ids) {
-    await cluster.at(id).barrier({ atLeast: heard.last });
-    expect(await read(cluster.at(id).executed({ from: 1 }), names.length)).toEqual(heard);
+    await cluster.replica(id).barrier({ atLeast: heard.last });
+    expect(await read(cluster.replica(id).executed({ from: 1 }), names.length)).toEqual(heard);
   }
 });
 
 test('who has dealt with a slot goes on at the next one, at another replica too', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const names = Array.from({ length: 60 }, (_, i) => `command ${i}`);
-  const done = proposed(cluster.at(1), names);
+  const done = proposeAll(cluster.replica(1), names);
   const texts: string[] = [];
   let from = 1;
   for (let i = 0; texts.length < names.length; i += 1) {
-    const part = await read(cluster.at(1 + (i % 3)).executed({ from }), 1);
+    const part = await read(cluster.replica(1 + (i % 3)).executed({ from }), 1);
     texts.push(...part.texts);
     from = part.last + 1;
   }
@@ -63,8 +63,8 @@ test('who has dealt with a slot goes on at the next one, at another replica too'
 });
 
 test('a repeated command of a session is told once, words about sessions not at all', async () => {
-  cluster = await new Cluster().formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster().bootstrap();
+  const replica = cluster.replica(1);
   const session = await replica.relay.open(5_000);
   const send = (firstSequence: number, ...texts: string[]): Promise<void> =>
     new Promise((resolve, reject) => {
@@ -79,29 +79,29 @@ test('a repeated command of a session is told once, words about sessions not at 
   await send(1, 'a', 'b');
   await send(1, 'a', 'b', 'c');
   await send(2, 'b');
-  await replica.relay.use(session, 3);
+  await replica.relay.keepAlive(session, 3);
   await replica.relay.close(session);
   await replica.propose(bytesOf('end'));
   expect((await read(replica.executed({ from: 1 }), 4)).texts).toEqual(['a', 'b', 'c', 'end']);
 });
 
 test('a slot that was skipped is told, and its commands are not', async () => {
-  cluster = await new Cluster({ replicas: 1 }).formed();
-  const slot = Number(textOf(await cluster.at(1).propose(bytesOf('poison'))).split('.')[0]);
+  cluster = await new Cluster({ replicas: 1 }).bootstrap();
+  const slot = Number(textOf(await cluster.replica(1).propose(bytesOf('poison'))).split('.')[0]);
   await cluster.stop(1);
   cluster.skip = [slot];
   await cluster.start(1);
   await cluster.leader();
-  await cluster.at(1).propose(bytesOf('b'));
-  const { slots, texts } = await read(cluster.at(1).executed({ from: 1 }), 1);
+  await cluster.replica(1).propose(bytesOf('b'));
+  const { slots, texts } = await read(cluster.replica(1).executed({ from: 1 }), 1);
   expect([slots.includes(slot), texts]).toEqual([true, ['b']]);
 });
 
 test('group time comes with each slot, and never goes back', async () => {
-  cluster = await new Cluster().formed();
-  await proposed(cluster.at(1), ['a', 'b', 'c']);
+  cluster = await new Cluster().bootstrap();
+  await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   const times: number[] = [];
-  for await (const { commands, timeMs } of cluster.at(1).executed({ from: 1 })) {
+  for await (const { commands, timeMs } of cluster.replica(1).executed({ from: 1 })) {
     times.push(timeMs);
     if (commands.some((command) => textOf(command) === 'c')) break;
   }
@@ -110,8 +110,8 @@ test('group time comes with each slot, and never goes back', async () => {
 });
 
 test('who is behind what is kept is told where it may begin, and begins anew', async () => {
-  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
+  const replica = cluster.replica(1);
   const stream = replica.executed({ from: 1 })[Symbol.asyncIterator]();
   expect((await stream.next()).value).toMatchObject({ slot: 1 });
   for (let i = 0; i < 40; i += 1) await replica.propose(bytesOf(`command ${i}`));
@@ -130,11 +130,11 @@ test('who is behind what is kept is told where it may begin, and begins anew', a
 });
 
 test('nobody waits for a slow reader', async () => {
-  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
+  const replica = cluster.replica(1);
   const slow = replica.executed({ from: 1 })[Symbol.asyncIterator]();
   await slow.next();
-  const results = await proposed(
+  const results = await proposeAll(
     replica,
     Array.from({ length: 5_000 }, (_, i) => `command ${i}`),
   );
@@ -145,8 +145,8 @@ test('nobody waits for a slow reader', async () => {
 test('a replica gets its turn however much is read at once', async () => {
   // What is kept could be handed over without one turn of the event loop: the replica would not
   // vote meanwhile.
-  cluster = await new Cluster().formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster().bootstrap();
+  const replica = cluster.replica(1);
   const command = new Uint8Array(100_000);
   await Promise.all(Array.from({ length: 20 }, () => replica.propose(command)));
   let turns = 0;
@@ -166,8 +166,8 @@ test('a replica gets its turn however much is read at once', async () => {
 });
 
 test('the end of the replica, or a signal, ends a stream that waits', async () => {
-  cluster = await new Cluster().formed();
-  const replica = cluster.at(1);
+  cluster = await new Cluster().bootstrap();
+  const replica = cluster.replica(1);
   const stop = new AbortController();
   const [aborted, closed] = [
     codeOf(next(replica.executed({ from: 1_000, signal: stop.signal }))),

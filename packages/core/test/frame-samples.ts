@@ -1,8 +1,12 @@
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSegment } from '../src/codec/segment.ts';
-import { sealed } from '../src/codec/checksum.ts';
+import { sealValue } from '../src/codec/checksum.ts';
 import { type Envelope, FrameWriter } from '../src/codec/frame.ts';
-import { type HostMessage, hostMessageKinds, writeHostMessage } from '../src/codec/host-codec.ts';
+import {
+  type EngineMessage,
+  engineMessageKinds,
+  writeEngineMessage,
+} from '../src/codec/engine-codec.ts';
 import { messageKinds, writeMessage } from '../src/codec/message-codec.ts';
 import type { Ballot } from '../src/paxos/ballot.ts';
 import type { Membership } from '../src/paxos/membership.ts';
@@ -31,12 +35,12 @@ const segments = Buffer.concat([
   encodeSegment({ ...origin, firstSequence: 12, session }, commands),
   encodeSegment({ ...origin, firstSequence: 15, isControl: true }, [
     encodeControl({ kind: 'open', ttlMs: 30_000 }),
-    encodeControl({ kind: 'close', name: session }),
-    encodeControl({ kind: 'use', name: session, acknowledged: 2 ** 35 + 9 }),
+    encodeControl({ kind: 'close', key: session }),
+    encodeControl({ kind: 'keep-alive', key: session, acknowledged: 2 ** 35 + 9 }),
   ]),
 ]);
 export const batch: Value = sealBatch(1_700_000_000_123, lower, [segment]);
-const stop: Value = sealed(Uint8Array.of(2, 0x51, 0x52));
+const stop: Value = sealValue(Uint8Array.of(2, 0x51, 0x52));
 
 export const membership: Membership = {
   group: envelope.group,
@@ -54,14 +58,14 @@ export const membership: Membership = {
   previous: [{ id: 9, store: '00000000000000c9', role: 'voter', addresses: { memory: 'nine' } }],
 };
 
-export const founded: Membership = {
+export const membershipWithInitialState: Membership = {
   ...membership,
-  founding: { slot: 999, digest: '0123456789abcdef'.repeat(4) },
+  initialState: { slot: 999, digest: '0123456789abcdef'.repeat(4) },
 };
 
 /** One of each kind, with every field different from what it is by default. */
 export const messages: readonly Message[] = [
-  { kind: '1a', ballot, fromSlot: 17, freed: lower, cookie },
+  { kind: '1a', ballot, fromSlot: 17, releasedLease: lower, cookie },
   {
     kind: '1b',
     ballot,
@@ -69,7 +73,7 @@ export const messages: readonly Message[] = [
     nextSlot: 21,
     firstSlot: 5,
     decidedThrough: 16,
-    reported: [
+    reports: [
       { slot: 17, state: 'voted', ballot: lower, value: batch },
       { slot: 18, state: 'decided', value: noOp },
       { slot: 19, state: 'lost', ballot: lower },
@@ -79,39 +83,39 @@ export const messages: readonly Message[] = [
   { kind: '2b', ballot, through: 21, payload: 0x0102_0304_0506_0708n },
   { kind: 'nack', ballot: lower, promised: ballot },
   { kind: 'heartbeat', ballot, base: 17, decidedThrough: 20, round: 2 ** 33 + 1, leaseMs: 250 },
-  { kind: 'grant', ballot, round: 2 ** 33 + 1 },
-  { kind: 'heartbeat-answer', ballot, round: 2 ** 33 + 1, executedThrough: 19, full: true },
+  { kind: 'lease-grant', ballot, round: 2 ** 33 + 1 },
+  { kind: 'heartbeat-reply', ballot, round: 2 ** 33 + 1, executedThrough: 19, isDiskFull: true },
   { kind: 'decided', ballot, base: 17, decidedThrough: 21 },
-  { kind: 'may-i', ballot },
-  { kind: 'you-may', ballot },
-  { kind: 'stand-now', ballot },
+  { kind: 'pre-vote', ballot },
+  { kind: 'pre-vote-granted', ballot },
+  { kind: 'timeout-now', ballot },
   { kind: 'learn-request', fromSlot: 6, bytesMax: 1_048_576 },
   { kind: 'learn-reply', fromSlot: 6, firstSlot: 5, decidedThrough: 21, values: [stop, noOp] },
   { kind: 'read-request', number: 2 ** 40 },
-  { kind: 'read-answer', number: 2 ** 40, slot: 21 },
+  { kind: 'read-reply', number: 2 ** 40, slot: 21 },
 ];
 
-export const hostMessages: readonly HostMessage[] = [
+export const engineMessages: readonly EngineMessage[] = [
   { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
   { kind: 'forward-ack', ballot, epoch: 2 ** 40 + 5, received: 4 },
-  { kind: 'sleep', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
-  { kind: 'asleep', ballot, round: 2 ** 33 + 1 },
-  { kind: 'awake', ballot },
-  { kind: 'where' },
-  { kind: 'form', membership },
-  { kind: 'accepted', group: envelope.group },
-  { kind: 'refused', group: envelope.group, reason: 'another set was agreed to' },
-  { kind: 'formed', membership },
+  { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
+  { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
+  { kind: 'wake', ballot },
+  { kind: 'discover' },
+  { kind: 'bootstrap-request', membership },
+  { kind: 'bootstrap-accepted', group: envelope.group },
+  { kind: 'bootstrap-refused', group: envelope.group, reason: 'another set was agreed to' },
+  { kind: 'bootstrapped', membership },
   { kind: 'settled', membership },
   {
-    kind: 'standing',
-    asks: true,
+    kind: 'store-version',
+    wantsReply: true,
     count: 4,
     nonce: 2 ** 40 + 5,
     position: 1_234,
-    found: { count: 3, nonce: 2 ** 40 + 3, position: 1_200 },
+    atStartup: { count: 3, nonce: 2 ** 40 + 3, position: 1_200 },
   },
-  { kind: 'recalled', nonce: 2 ** 40 + 5, contradicts: true, position: 1_234 },
+  { kind: 'store-version-reply', nonce: 2 ** 40 + 5, isRollback: true, position: 1_234 },
 ];
 
 export function frameOf(message: Message): Uint8Array {
@@ -122,10 +126,10 @@ export function frameOf(message: Message): Uint8Array {
   return Buffer.concat(out.end());
 }
 
-export function frameOfHost(message: HostMessage): Uint8Array {
+export function frameOfEngineMessage(message: EngineMessage): Uint8Array {
   const out = new FrameWriter();
-  const [channel, kind] = hostMessageKinds[message.kind];
+  const [channel, kind] = engineMessageKinds[message.kind];
   out.begin(channel, kind, envelope);
-  writeHostMessage(message, out);
+  writeEngineMessage(message, out);
   return Buffer.concat(out.end());
 }

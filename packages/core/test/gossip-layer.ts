@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type {
-  BesideHost,
-  BesideLayer,
+  ApplicationLayerContext,
+  ApplicationLayer,
   Effect,
   EngineLayer,
   Input,
@@ -16,9 +16,9 @@ interface Said {
 }
 
 /** What a replica's gossip has seen, in its order. */
-export type Seen =
-  | { readonly kind: 'heard'; readonly from: number; readonly text: string }
-  | { readonly kind: 'connection'; readonly with: number; readonly up: boolean }
+export type GossipEvent =
+  | { readonly kind: 'received'; readonly from: number; readonly text: string }
+  | { readonly kind: 'connection'; readonly peer: number; readonly up: boolean }
   | { readonly kind: 'executed'; readonly slot: Slot };
 
 export const gossipChannel = 77;
@@ -55,19 +55,19 @@ class Gossip implements Protocol {
   step(input: Input, nowMs: number): readonly Effect[] {
     const channel = gossipChannel;
     switch (input.kind) {
-      case 'layer-answer': {
-        const message = input.answer;
+      case 'layer-response': {
+        const message = input.response;
         return this.view.membership.members.map(({ id: to }) => {
           return { kind: 'layer-send', channel, to, message } as const;
         });
       }
       case 'layer-message': {
         const { from, message } = input;
-        const order = { kind: 'heard', from, text: (message as Said).text };
-        return [{ kind: 'layer-order', channel, order }];
+        const request = { kind: 'received', from, text: (message as Said).text };
+        return [{ kind: 'layer-request', channel, request }];
       }
       case 'connection':
-        return [{ kind: 'layer-order', channel, order: { ...input } }];
+        return [{ kind: 'layer-request', channel, request: { ...input } }];
       default:
         return this.#inner.step(input, nowMs);
     }
@@ -75,31 +75,31 @@ class Gossip implements Protocol {
 }
 
 /** The half beside the state machine: the test's hands and eyes. */
-export class GossipBeside implements BesideLayer {
-  readonly seen: Seen[] = [];
+export class GossipApplicationLayer implements ApplicationLayer {
+  readonly events: GossipEvent[] = [];
   isClosed = false;
-  #host: BesideHost | undefined;
+  #host: ApplicationLayerContext | undefined;
 
-  async begin(host: BesideHost): Promise<void> {
+  async start(host: ApplicationLayerContext): Promise<void> {
     this.#host = host;
     // Before there is anybody to say it to: it must not get lost on the way to the other half.
-    host.answer({ text: 'I begin' });
+    host.respond({ text: 'I begin' });
   }
 
-  say(text: string): void {
-    this.#host?.answer({ text });
+  broadcast(text: string): void {
+    this.#host?.respond({ text });
   }
 
   fail(error: Error): void {
     this.#host?.fail(error);
   }
 
-  order(order: object): void {
-    this.seen.push(order as Seen);
+  onRequest(order: object): void {
+    this.events.push(order as GossipEvent);
   }
 
-  executed(slot: Slot): void {
-    this.seen.push({ kind: 'executed', slot });
+  onExecuted(slot: Slot): void {
+    this.events.push({ kind: 'executed', slot });
   }
 
   async close(): Promise<void> {
@@ -107,7 +107,7 @@ export class GossipBeside implements BesideLayer {
   }
 }
 
-export function gossip(beside: GossipBeside): Layer {
+export function createGossipLayer(beside: GossipApplicationLayer): Layer {
   const engine: EngineLayer = {
     codec,
     wrap: (inner) => (membership, restored) => new Gossip(inner(membership, restored)),
@@ -116,6 +116,6 @@ export function gossip(beside: GossipBeside): Layer {
     name: 'gossip',
     channel: gossipChannel,
     engine: { open: async () => engine },
-    beside: { open: async () => beside },
+    application: { open: async () => beside },
   };
 }

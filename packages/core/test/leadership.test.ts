@@ -37,7 +37,7 @@ async function listened(): Promise<Map<number, Heard>> {
   cluster = new Cluster();
   const heard = new Map<number, Heard>();
   for (const id of cluster.ids) heard.set(id, listen(await cluster.start(id)));
-  await cluster.at(1).bootstrap(cluster.members);
+  await cluster.replica(1).bootstrap(cluster.members);
   return heard;
 }
 
@@ -48,18 +48,21 @@ test('its signal fires before a leader follows; the next one’s fence is greate
   await until('it has recovered', () => own.events.includes('recovered leads'));
 
   // Cut off, it hears no quorum; meanwhile the others find another leader.
-  cluster.arrives = (from, to) => from !== leader.id && to !== leader.id;
+  cluster.shouldDeliver = (from, to) => from !== leader.id && to !== leader.id;
   await until('it follows', () => own.events.some((event) => event.startsWith('following')));
-  const all = cluster.ids.map((id) => cluster.at(id));
+  const all = cluster.ids.map((id) => cluster.replica(id));
   await until('another leads', () =>
     all.some((each) => each.id !== leader.id && each.status().state === 'leader'),
   );
-  cluster.arrives = () => true;
+  cluster.shouldDeliver = () => true;
   const next = await cluster.leader();
   const theirs = heard.get(next.id) as Heard;
   await until('it was told', () => theirs.leaderships.length > 0);
   expect(own.events.slice(0, 3)).toEqual(['leading leads', 'recovered leads', 'following ended']);
-  const [mine, other] = [own.leaderships[0]?.fence ?? '', theirs.leaderships.at(-1)?.fence ?? ''];
+  const [mine, other] = [
+    own.leaderships[0]?.fencingToken ?? '',
+    theirs.leaderships.at(-1)?.fencingToken ?? '',
+  ];
   expect(mine).toHaveLength(20);
   expect(mine < other).toBe(true);
 });

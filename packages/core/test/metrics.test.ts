@@ -1,7 +1,7 @@
 import { type Distribution, type Logger, type ReplicaMetrics, silentLogger } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, proposed, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, proposeAll, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -16,14 +16,14 @@ const countsOf = (metrics: ReplicaMetrics): Record<string, number> =>
   Object.fromEntries(names.map((name) => [name, (metrics[name] as Distribution).count]));
 
 test('a replica says how long its work took, and begins anew after a reset', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   await leader.barrier('linearizable');
   leader.metrics({ reset: true });
   follower.metrics({ reset: true });
   const commands = Array.from({ length: 640 }, (_, i) => `command ${i}`);
-  await proposed(leader, commands);
+  await proposeAll(leader, commands);
   // An engine that is apart tells a little later.
   await until('a tick after all slots', () => {
     const { batchCommands: executed, decideUs: decided, turnUs } = leader.metrics();
@@ -40,7 +40,7 @@ test('a replica says how long its work took, and begins anew after a reset', asy
   expect(batchCommands.count).toBeLessThanOrEqual(decideUs.count);
   // A command waits for its slot, and that for its execution.
   expect(commandUs.max).toBeGreaterThanOrEqual(0.99 * executeUs.min);
-  expect(metrics.overMs).toBeGreaterThan(0);
+  expect(metrics.elapsedMs).toBeGreaterThan(0);
   expect(metrics.counters['commands']).toBe(leader.status().counters['commands']);
   expect(leader.metrics().commandUs.count).toBe(0);
 
@@ -59,9 +59,9 @@ test('a state machine that takes long is warned of, with its slot', async () => 
     new DigestMachine(({ commands }) => {
       if (commands.length > 0) clock.block(60);
     });
-  cluster = await new Cluster({ replicas: 1, machine, logger }).formed();
-  await cluster.at(1).propose(bytesOf('a'));
-  const { executedThrough: slot, counters } = cluster.at(1).status();
+  cluster = await new Cluster({ replicas: 1, machine, logger }).bootstrap();
+  await cluster.replica(1).propose(bytesOf('a'));
+  const { executedThrough: slot, counters } = cluster.replica(1).status();
   expect(warned).toContainEqual(
     expect.objectContaining({ slow: 'execute', slot: expect.any(Number) as number }),
   );

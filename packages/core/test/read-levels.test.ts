@@ -1,6 +1,6 @@
 import { type DigestMachine, MemoryDisk } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposed, textOf, until } from './cluster.ts';
+import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -10,24 +10,24 @@ afterEach(async () => {
 
 /** The slot that a command was executed in: its result says so. */
 async function slotOf(text: string, id: number): Promise<number> {
-  return Number(textOf(await cluster.at(id).propose(bytesOf(text))).split('.')[0]);
+  return Number(textOf(await cluster.replica(id).propose(bytesOf(text))).split('.')[0]);
 }
 
 test('whoever gives the slot it has seen reads its own writes on any replica (Q3)', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   for (const [i, id] of cluster.ids.entries()) {
     const slot = await slotOf(`command ${i}`, id);
     for (const other of cluster.ids) {
-      const at = await cluster.at(other).barrier({ atLeast: slot }, { timeoutMs: 2_000 });
+      const at = await cluster.replica(other).barrier({ atLeast: slot }, { timeoutMs: 2_000 });
       expect(at).toBeGreaterThanOrEqual(slot);
       expect((cluster.machines.get(other) as DigestMachine).slot).toBeGreaterThanOrEqual(slot);
     }
   }
-  expect(await cluster.at(1).barrier({ atLeast: 0 }, { timeoutMs: 2_000 })).toBeGreaterThan(0);
+  expect(await cluster.replica(1).barrier({ atLeast: 0 }, { timeoutMs: 2_000 })).toBeGreaterThan(0);
 });
 
 test('a slot that is already executed needs no leader, and no group', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const slot = await slotOf('a', 1);
   const lonely = await cluster.follower();
   await lonely.barrier({ atLeast: slot });
@@ -38,9 +38,9 @@ test('a slot that is already executed needs no leader, and no group', async () =
 });
 
 test('a replica that is behind answers once it has caught up', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const behind = await cluster.follower();
-  cluster.arrives = (_, to) => to !== behind.id;
+  cluster.shouldDeliver = (_, to) => to !== behind.id;
   const other = cluster.ids.find((id) => id !== behind.id) as number;
   const slot = await slotOf('a', other);
   let isThere = false;
@@ -48,21 +48,21 @@ test('a replica that is behind answers once it has caught up', async () => {
     isThere = true;
     return at;
   });
-  await proposed(cluster.at(other), ['b', 'c']);
+  await proposeAll(cluster.replica(other), ['b', 'c']);
   expect([isThere, behind.status().executedThrough < slot]).toEqual([false, true]);
-  cluster.arrives = () => true;
+  cluster.shouldDeliver = () => true;
   expect(await read).toBeGreaterThanOrEqual(slot);
 });
 
 test('a newcomer, which has no vote, serves it too (S2)', async () => {
-  cluster = await new Cluster().formed();
+  cluster = await new Cluster().bootstrap();
   const slot = await slotOf('a', 1);
   const id = (await cluster.follower()).id;
   await cluster.stop(id);
   cluster.disks.set(id, new MemoryDisk());
   const newcomer = await cluster.start(id);
   expect(await newcomer.barrier({ atLeast: slot })).toBeGreaterThanOrEqual(slot);
-  expect(newcomer.status().state).toBe('newcomer');
+  expect(newcomer.status().state).toBe('non-voter');
 });
 
 test('a replica that knows no group yet waits, and an AbortSignal ends that', async () => {
@@ -86,12 +86,12 @@ test('what is no slot is refused', async () => {
 });
 
 test('with leases all replicas read what was acknowledged, under an heir too', async () => {
-  cluster = await new Cluster({ lease: { forMs: 250, drift: 0.001 } }).formed();
+  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
   for (let round = 0; round < 2; round += 1) {
     const running = [...cluster.replicas.keys()];
     for (const id of running) {
       const slot = await slotOf(`command ${round}.${id}`, id);
-      const reads = running.map((other) => cluster.at(other).barrier('linearizable'));
+      const reads = running.map((other) => cluster.replica(other).barrier('linearizable'));
       for (const at of await Promise.all(reads)) expect(at).toBeGreaterThanOrEqual(slot);
     }
     if (round === 0) await cluster.stop((await cluster.leader()).id);
@@ -99,7 +99,7 @@ test('with leases all replicas read what was acknowledged, under an heir too', a
 });
 
 test('what a member has granted outlives it in its log (Q2)', async () => {
-  cluster = await new Cluster({ lease: { forMs: 250, drift: 0.001 } }).formed();
+  cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
   const { id } = await cluster.follower();
   await until('a lease is granted', () => cluster.disks.get(id)?.leaseMs === 250);
 });

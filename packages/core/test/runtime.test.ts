@@ -1,6 +1,6 @@
 import { until } from './real-time.ts';
 import {
-  type HostedReplicaOptions,
+  type RuntimeReplicaOptions,
   openRuntime,
   type Port,
   type Replica,
@@ -51,7 +51,7 @@ const started = (
   runtime: Runtime,
   self: number,
   group: string,
-  more: Partial<HostedReplicaOptions<Uint8Array, Uint8Array>> = {},
+  more: Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>> = {},
 ): Promise<Replica> =>
   startReplica({ runtime, group, self, stateMachine: new DigestMachine(), ...more });
 
@@ -145,7 +145,7 @@ test('one replica of a group, and nothing of its own that is shared', async () =
   await started(runtime, 1, 'one');
   await expect(started(runtime, 2, 'one')).rejects.toEqual(invalid('group'));
   const transport = memoryTransport(new MemoryNetwork(), 'another');
-  const more = { transport } as Partial<HostedReplicaOptions<Uint8Array, Uint8Array>>;
+  const more = { transport } as Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>>;
   await expect(started(runtime, 1, 'two', more)).rejects.toEqual(invalid('transport'));
   const wide = { limits: { frameBytesMax: 16 * 1024 * 1024 } };
   await expect(started(runtime, 1, 'two', wide)).rejects.toEqual(invalid('limits.frameBytesMax'));

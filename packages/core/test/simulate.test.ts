@@ -1,8 +1,9 @@
-import type { Batch, Results, StateMachine } from '@rsl/core';
-import { CheckFailed, DigestMachine, Simulation } from '@rsl/core/testing';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import { CheckFailedError, Simulation } from '@rsl/core/simulator';
+import { DigestMachine } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 
-const short = { durationMs: 10_000, stormMs: 4_000 };
+const short = { durationMs: 10_000, faultPhaseMs: 4_000 };
 
 test('one seed gives one trace', async () => {
   const once = await new Simulation({ seed: 7, ...short }).run();
@@ -31,12 +32,12 @@ test('good weather has no faults', async () => {
 });
 
 test('at night, when clients want nothing, whole groups sleep', async () => {
-  const timings = { electionTimeoutMsMin: 300, heartbeatMs: 50, sleepAfterMs: 1_000 };
-  const weather = { faults: 'none', durationMs: 20_000, stormMs: 2_000, replicas: 3 } as const;
+  const timings = { electionTimeoutMsMin: 300, heartbeatMs: 50, quiesceAfterMs: 1_000 };
+  const weather = { faults: 'none', durationMs: 20_000, faultPhaseMs: 2_000, replicas: 3 } as const;
   const report = await new Simulation({ seed: 1, timings, ...weather }).run();
-  expect(report.sleepers).toBeGreaterThanOrEqual(6);
-  const awake = await new Simulation({ seed: 1, timings: { sleepAfterMs: 0 }, ...weather }).run();
-  expect(awake.sleepers).toBe(0);
+  expect(report.quiescentSamples).toBeGreaterThanOrEqual(6);
+  const awake = await new Simulation({ seed: 1, timings: { quiesceAfterMs: 0 }, ...weather }).run();
+  expect(awake.quiescentSamples).toBe(0);
 });
 
 /** Counts what it is given; `differs` makes it count more on some replicas. */
@@ -49,7 +50,7 @@ class Counter extends DigestMachine {
     this.#more = more;
   }
 
-  override execute(batch: Batch, results: Results): void {
+  override execute(batch: Batch, results: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) {
       this.count += 1 + this.#more;
       results.push(Buffer.from(`${this.count}`));
@@ -71,7 +72,7 @@ test('users test their state machines and clients in it', async () => {
     seed: 5,
     ...short,
     stateMachine: () => new Counter(),
-    client: async (turn) => {
+    workload: async (turn) => {
       counts.push(Number(Buffer.from(await turn.propose(Buffer.from('count'))).toString()));
     },
   });
@@ -96,5 +97,5 @@ test('a state machine that throws fails the seed', async () => {
       },
     });
   const simulation = new Simulation({ seed: 5, ...short, faults: 'none', stateMachine });
-  await expect(simulation.run()).rejects.toThrow(CheckFailed);
+  await expect(simulation.run()).rejects.toThrow(CheckFailedError);
 });

@@ -1,12 +1,12 @@
 import {
   ApplicationError,
   type CommandFailedError,
-  type Moment,
+  type CommandContext,
   msgpack,
   type Replica,
-  type SlotMoment,
+  type SlotContext,
   type StateMachine,
-  type TypedMachine,
+  type TypedStateMachine,
   typed,
 } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ afterEach(async () => {
 type Withdraw = { readonly amount: number } | 'fault';
 
 /** Takes money, and counts even those who get none. */
-class Account implements TypedMachine<Withdraw, number, unknown> {
+class Account implements TypedStateMachine<Withdraw, number, unknown> {
   balance = 10;
   attempts = 0;
 
@@ -55,9 +55,9 @@ async function accounts() {
     machines.set(id, account);
     return typed(account);
   };
-  cluster = await new Cluster({ machine }).formed();
+  cluster = await new Cluster({ machine }).bootstrap();
   const at = (id: number): Replica<Withdraw, number> =>
-    cluster?.at(id) as unknown as Replica<Withdraw, number>;
+    cluster?.replica(id) as unknown as Replica<Withdraw, number>;
   return { at, cluster, machines };
 }
 
@@ -102,27 +102,27 @@ function executed(machine: StateMachine, slot: number, ...commands: Uint8Array[]
       end: (i) => ends[i] ?? 0,
       session: () => undefined,
     },
-    { wanted: (i) => i !== 1, push: (result) => results.push(result) },
+    { isWanted: (i) => i !== 1, push: (result) => results.push(result) },
   );
   return results;
 }
 
 /** Says what is done to it. */
-class Told implements TypedMachine<string, string, string[]> {
+class Told implements TypedStateMachine<string, string, string[]> {
   readonly did: string[] = [];
 
-  beginSlot({ slot, timeMs, live }: SlotMoment): void {
+  beginSlot({ slot, timeMs, live }: SlotContext): void {
     this.did.push(`begin ${slot} ${timeMs} ${live}`);
   }
 
-  execute(command: string, { slot, offset }: Moment): string {
+  execute(command: string, { slot, offset }: CommandContext): string {
     if (command === 'fault') throw new Error('a fault');
     if (command === 'no') throw new ApplicationError('no', 'not this one');
     this.did.push(`${command} ${slot}.${offset}`);
     return command;
   }
 
-  endSlot({ slot }: SlotMoment): void {
+  endSlot({ slot }: SlotContext): void {
     this.did.push(`end ${slot}`);
   }
 
@@ -202,9 +202,9 @@ test('a state on a disk says through which slot, and nothing is executed twice',
       restore: () => {},
     });
   };
-  cluster = await new Cluster({ replicas: 1, machine }).formed();
+  cluster = await new Cluster({ replicas: 1, machine }).bootstrap();
   const replica = (): Replica<string, number> =>
-    cluster?.at(1) as unknown as Replica<string, number>;
+    cluster?.replica(1) as unknown as Replica<string, number>;
   await replica().propose('a');
   await replica().propose('b');
   await cluster.stop(1);

@@ -7,7 +7,7 @@ test('a command that no replica could decode is refused alone, and stops nobody'
   const doubles = () => typed({ execute: (n: number) => 2 * n, snapshot: () => 0, restore() {} });
   const { codec } = doubles();
   const clients = new MemoryClientNetwork();
-  const cluster = await new Cluster({ clients, machine: doubles }).formed();
+  const cluster = await new Cluster({ clients, machine: doubles }).bootstrap();
   onTestFinished(() => cluster.close());
   const heard: unknown[] = [];
   // A list of three that ends after the first.
@@ -20,7 +20,7 @@ test('a command that no replica could decode is refused alone, and stops nobody'
     error: (i, { code, outcome }) => void (heard[i] = `${code} ${outcome}`),
   });
   const hasStopped = (): boolean =>
-    [1, 2, 3].some((id) => cluster.at(id).status().state === 'stopped');
+    [1, 2, 3].some((id) => cluster.replica(id).status().state === 'stopped');
   await until('all are answered', () => heard.filter(Boolean).length === 3 || hasStopped());
   expect(heard).toEqual([2, 'RSL_COMMAND_UNREADABLE not-executed', 4]);
   expect(codec.decodeResult(await client.propose(codec.encodeCommand(3)))).toBe(6);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { BatchReader } from '../src/codec/batch.ts';
 import { checkSegment } from '../src/codec/segment.ts';
 import { readFrame } from '../src/codec/frame.ts';
-import { hostMessageKinds, readHostMessage } from '../src/codec/host-codec.ts';
+import { engineMessageKinds, readEngineMessage } from '../src/codec/engine-codec.ts';
 import {
   decodeMembership,
   encodeMembership,
@@ -12,8 +12,14 @@ import {
 import { crc32 } from '../src/codec/checksum.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
 import { defaultLimits } from '../src/limits.ts';
-import { batch, envelope, frameOf, frameOfHost } from './frame-samples.ts';
-import { founded, hostMessages, membership, messages, segment } from './frame-samples.ts';
+import { batch, envelope, frameOf, frameOfEngineMessage } from './frame-samples.ts';
+import {
+  membershipWithInitialState,
+  engineMessages,
+  membership,
+  messages,
+  segment,
+} from './frame-samples.ts';
 
 // The bytes of a released version never change: replicas of two versions talk to each other, and a
 // log outlives the program that wrote it. A change here is a new format, with a new number.
@@ -21,10 +27,13 @@ const file = new URL('fixtures/frames.json', import.meta.url);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const now: Record<string, string> = Object.fromEntries([
   ...messages.map((message) => [message.kind, hex(frameOf(message))]),
-  ...hostMessages.map((message) => [message.kind, hex(frameOfHost(message))]),
+  ...engineMessages.map((message) => [message.kind, hex(frameOfEngineMessage(message))]),
   ['batch (no frame)', hex(batch.bytes)],
   ['membership (no frame)', hex(encodeMembership(membership))],
-  ['membership that began with a backup (no frame)', hex(encodeMembership(founded))],
+  [
+    'membership that began with a backup (no frame)',
+    hex(encodeMembership(membershipWithInitialState)),
+  ],
 ]);
 if (process.env['RSL_WRITE_FIXTURES'] === 'yes') {
   writeFileSync(file, `${JSON.stringify(now, null, 2)}\n`);
@@ -34,7 +43,7 @@ const goldenBytes = (name: string): Uint8Array =>
   Uint8Array.from(Buffer.from(golden[name] ?? '', 'hex'));
 
 test('there is a golden frame of every kind of message', () => {
-  const kinds = [...Object.keys(messageKinds), ...Object.keys(hostMessageKinds)];
+  const kinds = [...Object.keys(messageKinds), ...Object.keys(engineMessageKinds)];
   const others = [
     'batch (no frame)',
     'membership (no frame)',
@@ -44,7 +53,7 @@ test('there is a golden frame of every kind of message', () => {
 });
 
 test('no two kinds share their numbers', () => {
-  const codes = [...Object.values(messageKinds), ...Object.values(hostMessageKinds)].map(String);
+  const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds)].map(String);
   expect(new Set(codes).size).toBe(codes.length);
 });
 
@@ -59,11 +68,11 @@ describe('messages of the protocol', () => {
 });
 
 describe('messages of the hosts', () => {
-  test.each(hostMessages.map((one) => [one.kind, one] as const))('%s', (kind, message) => {
-    expect(hex(frameOfHost(message))).toBe(golden[kind]);
+  test.each(engineMessages.map((one) => [one.kind, one] as const))('%s', (kind, message) => {
+    expect(hex(frameOfEngineMessage(message))).toBe(golden[kind]);
     const frame = readFrame(goldenBytes(kind));
-    expect([frame.channel, frame.kind]).toEqual(hostMessageKinds[kind]);
-    expect(readHostMessage(frame, defaultLimits.membersMax)).toEqual(message);
+    expect([frame.channel, frame.kind]).toEqual(engineMessageKinds[kind]);
+    expect(readEngineMessage(frame, defaultLimits.membersMax)).toEqual(message);
   });
 });
 
@@ -86,8 +95,8 @@ test('a membership, and a fingerprint that addresses do not change', () => {
   expect(hex(encodeMembership(membership))).toBe(hex(bytes));
   expect(decodeMembership(bytes, defaultLimits.membersMax)).toEqual(membership);
   const other = goldenBytes('membership that began with a backup (no frame)');
-  expect(hex(encodeMembership(founded))).toBe(hex(other));
-  expect(decodeMembership(other, defaultLimits.membersMax)).toEqual(founded);
+  expect(hex(encodeMembership(membershipWithInitialState))).toBe(hex(other));
+  expect(decodeMembership(other, defaultLimits.membersMax)).toEqual(membershipWithInitialState);
   const elsewhere = membership.members.map((m) => ({ ...m, addresses: { tcp: 'moved:1' } }));
   expect(fingerprintOf({ ...membership, members: elsewhere })).toBe(fingerprintOf(membership));
   const renewed = membership.members.map((m) => ({ ...m, store: 'ffffffffffffffff' }));

@@ -21,9 +21,9 @@ const context = {
       const timer = setInterval(() => tick(), periodMs);
       return () => clearInterval(timer);
     },
-    soon: (run) => void setImmediate(() => run()),
+    defer: (run) => void setImmediate(() => run()),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
   logger: silentLogger,
 };
 

@@ -10,19 +10,23 @@ import type {
   StoredValue,
   StoreId,
 } from '@rsl/core/protocol';
-import { prepareDirectory, storageError } from './directory.ts';
-import { type Files, systemFiles } from './files.ts';
-import { lockDirectory } from '@rsl/directory-lock';
-import type { Copied } from '@rsl/log-parts';
-import { LogState } from './log-state.ts';
-import { closeParts, openParts, type Parts } from './open-parts.ts';
-import type { CompleteOptions } from './options.ts';
-import { LogReader } from './read.ts';
-import { renewalOf } from './renewal.ts';
-import { groupOf } from './record.ts';
-import { findHeld } from './recover.ts';
-import { visitRecords } from './visit.ts';
-import type { Writer } from './writer.ts';
+import { prepareDirectory, toStorageError } from './format/directory.ts';
+import { type FileSystem, createFileSystem } from './format/file-system.ts';
+import { lockDirectory } from '@rsl/storage/directory-lock';
+import type { CopyStatus } from '@rsl/storage';
+import { LogState } from './read/log-state.ts';
+import {
+  closeLogComponents,
+  openLogComponents,
+  type LogComponents,
+} from './write/log-components.ts';
+import type { ResolvedOptions } from './options.ts';
+import { LogReader } from './read/log-reader.ts';
+import { planRenewal } from './write/renewal.ts';
+import { buildAppendGroup } from './format/record.ts';
+import { findIntactCopies } from './read/recover.ts';
+import { replayRecords } from './read/replay.ts';
+import type { Writer } from './write/writer.ts';
 
 const modes = {
   thread: 'file, O_DSYNC, writer thread',
@@ -31,29 +35,29 @@ const modes = {
 } as const;
 
 /** What a test puts in place of the system's. */
-export interface Substitutes {
+export interface TestOverrides {
   /** Goes with `sync: 'inline'`. */
-  readonly files?: Files | undefined;
+  readonly files?: FileSystem | undefined;
   readonly writer?: Writer | undefined;
 }
 
 const knowledge = {
-  stateOf: (store: StoreId) => new LogState(store),
-  settle: async (state: LogState) => {
-    if (state.lost.size > 0) await findHeld(state);
+  createState: (store: StoreId) => new LogState(store),
+  afterRecovery: async (state: LogState) => {
+    if (state.lost.size > 0) await findIntactCopies(state);
   },
 };
 
 export class FileLogStore implements LogStore {
-  readonly #parts: Parts<LogState>;
+  readonly #parts: LogComponents<LogState>;
   readonly #state: LogState;
   readonly #reader: LogReader;
   /** The position at the opening. */
   readonly #found: number;
-  #copied: Copied;
+  #copied: CopyStatus;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: Parts<LogState>) {
+  private constructor(parts: LogComponents<LogState>) {
     this.#parts = parts;
     this.#state = parts.state;
     this.#reader = new LogReader(parts.state);
@@ -63,30 +67,30 @@ export class FileLogStore implements LogStore {
 
   static async open(
     directory: string,
-    options: CompleteOptions,
+    options: ResolvedOptions,
     context: PortContext,
-    { files: given, writer }: Substitutes = {},
+    { files: given, writer }: TestOverrides = {},
   ): Promise<FileLogStore> {
-    const files = given ?? systemFiles(options.sync === 'none' ? 'none' : 'durable');
+    const files = given ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
     prepareDirectory(directory, files);
     const lock = await lockDirectory(directory);
     try {
       const opening = { directory, options, context, files, lock, writer };
-      return new FileLogStore(await openParts({ ...opening, ...knowledge }));
+      return new FileLogStore(await openLogComponents({ ...opening, ...knowledge }));
     } catch (error) {
       await lock.release();
-      throw storageError(directory, error);
+      throw toStorageError(directory, error);
     }
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    await visitRecords(this.#state, visit);
+    await replayRecords(this.#state, visit);
     // A mark that is written meanwhile is nothing that the store was found with (S2a).
     return { ...this.info(), position: this.#found };
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    if (this.#closing === undefined) this.#parts.sync.append(groupOf(records), done);
+    if (this.#closing === undefined) this.#parts.groupSync.append(buildAppendGroup(records), done);
     else queueMicrotask(() => done(closed()));
   }
 
@@ -103,7 +107,7 @@ export class FileLogStore implements LogStore {
     requires(() => Number.isSafeInteger(before), 'file-9 truncation is before a slot');
     if (before <= this.#state.firstSlot) return;
     this.#state.firstSlot = before;
-    this.#parts.sync.truncated();
+    this.#parts.groupSync.onTruncate();
   }
 
   /**
@@ -114,10 +118,10 @@ export class FileLogStore implements LogStore {
    */
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closed());
-    const { directory, context, sync } = this.#parts;
-    const renewal = () => renewalOf(directory, context, this.#state);
+    const { directory, context, groupSync } = this.#parts;
+    const renewal = () => planRenewal(directory, context, this.#state);
     return new Promise((resolve, reject) => {
-      sync.renew(renewal, (error) => {
+      groupSync.renew(renewal, (error) => {
         if (error !== undefined) {
           reject(error);
           return;
@@ -129,8 +133,8 @@ export class FileLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { created, options, pool, medium } = this.#parts;
-    medium.look();
+    const { created, options, pool, diskMonitor } = this.#parts;
+    diskMonitor.pollIfDue();
     const { store, firstSlot, lastSlot, bytesUsed, position } = this.#state;
     return {
       store,
@@ -139,7 +143,7 @@ export class FileLogStore implements LogStore {
       lastSlot,
       bytesUsed: bytesUsed + pool.bytesUsed,
       bytesFree: this.#bytesFree(),
-      damaged: this.#state.lost.damaged(firstSlot),
+      damaged: this.#state.lost.damagedSlots(firstSlot),
       position,
       copied: this.#copied,
       mode: modes[options.sync],
@@ -148,11 +152,13 @@ export class FileLogStore implements LogStore {
 
   /** What is allocated already, and whole segments of what the medium and the user leave (S5). */
   #bytesFree(): number {
-    const { options, pool, medium, sync } = this.#parts;
+    const { options, pool, diskMonitor, groupSync } = this.#parts;
     const { segmentBytes } = options;
-    const canBeTaken = pool.isRefused ? 0 : Math.min(medium.freeBytes, pool.allowedBytes);
+    const canBeTaken = pool.hasAllocationFailed
+      ? 0
+      : Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
     const segments = Math.floor(canBeTaken / segmentBytes) * segmentBytes;
-    return Math.max(0, sync.roomBytes + pool.bytesUsed + segments);
+    return Math.max(0, groupSync.segmentFreeBytes + pool.bytesUsed + segments);
   }
 
   close(): Promise<void> {
@@ -161,10 +167,10 @@ export class FileLogStore implements LogStore {
   }
 
   async #close(): Promise<void> {
-    const { sync, lock } = this.#parts;
-    await sync.drain();
+    const { groupSync, lock } = this.#parts;
+    await groupSync.drain();
     try {
-      await closeParts(this.#parts);
+      await closeLogComponents(this.#parts);
     } finally {
       await lock.release();
     }

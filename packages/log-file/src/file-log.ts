@@ -1,6 +1,6 @@
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
-import { checkAgainst, completeOptions, type FileLogOptions } from './options.ts';
+import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
 /** What `remoteFileLog` takes: survives structured cloning. */
 export interface FileLogArguments {
@@ -10,11 +10,11 @@ export interface FileLogArguments {
 
 /** A log in segment files in `directory`, which is made if it is not there. */
 export function fileLog(directory: string, options: FileLogOptions = {}): Port<LogStore> {
-  const complete = completeOptions(directory, options);
+  const complete = resolveOptions(directory, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: async (context) => {
-      checkAgainst(context.limits, complete);
+      checkAgainstLimits(context.limits, complete);
       return FileLogStore.open(directory, complete, context);
     },
     remote: {

@@ -12,7 +12,7 @@
  * @module @rsl/log-file
  */
 export { type FileLogArguments, fileLog, remoteFileLog } from './file-log.ts';
-export { type HeldLog, holdLog } from './hold-log.ts';
+export { type LockedLog, lockLog } from './write/lock-log.ts';
 export type { FileLogOptions } from './options.ts';
-export type { Successor } from './successor.ts';
+export type { Successor } from './format/successor.ts';
 export { sharedFileLog, type SharedFileLog } from './shared/shared-file-log.ts';

@@ -1,6 +1,6 @@
 /** What a user may choose, and what is chosen otherwise. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { blockBytes } from './record.ts';
+import { blockBytes } from './format/record.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -35,7 +35,7 @@ export interface FileLogOptions {
   /** What segments and spares may take: at least three segments; as much as there is. */
   readonly storeBytesMax?: number;
   /** After how long without an append the last ones are vouched for: 1 … 60,000 ms; 100 ms. */
-  readonly markAfterMs?: number;
+  readonly syncMarkerDelayMs?: number;
   /**
    * True when the operator has put the files where they are: they are recorded anew (S2a). Wrong
    * for a copy while the original, or another copy, has gone on: it has forgotten what that said.
@@ -43,16 +43,16 @@ export interface FileLogOptions {
   readonly moved?: boolean;
 }
 
-export type CompleteOptions = Required<FileLogOptions>;
+export type ResolvedOptions = Required<FileLogOptions>;
 
-export const defaultOptions: CompleteOptions = {
+export const defaultOptions: ResolvedOptions = {
   sync: 'thread',
   direct: false,
   segmentBytes: 64 * MiB,
   writeBytesMax: 4 * MiB,
   waitingBytesMax: 256 * MiB,
   storeBytesMax: Number.MAX_SAFE_INTEGER,
-  markAfterMs: 100,
+  syncMarkerDelayMs: 100,
   moved: false,
 };
 
@@ -64,10 +64,10 @@ const ranges = {
   writeBytesMax: [64 * KiB, 64 * MiB, blockBytes],
   waitingBytesMax: [1 * MiB, 4096 * MiB, 1],
   storeBytesMax: [192 * KiB, Number.MAX_SAFE_INTEGER, 1],
-  markAfterMs: [1, 60_000, 1],
+  syncMarkerDelayMs: [1, 60_000, 1],
 } as const;
 
-function checkChoices(options: CompleteOptions): void {
+function checkChoices(options: ResolvedOptions): void {
   if (!['thread', 'inline', 'none'].includes(options.sync)) {
     throw new InvalidOptionError('sync', `thread, inline or none, not ${String(options.sync)}`);
   }
@@ -80,7 +80,7 @@ function checkChoices(options: CompleteOptions): void {
   }
 }
 
-export function completeOptions(directory: string, given: FileLogOptions): CompleteOptions {
+export function resolveOptions(directory: string, given: FileLogOptions): ResolvedOptions {
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `a path is needed, not ${JSON.stringify(directory)}`);
   }
@@ -111,7 +111,7 @@ export function completeOptions(directory: string, given: FileLogOptions): Compl
 }
 
 /** A replica holds back beyond its own limit, and what one turn brings comes on top of that. */
-export function checkAgainst(limits: Limits, { waitingBytesMax }: CompleteOptions): void {
+export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;
   const wanted = `at least twice limits.logQueueBytesMax, ${bytesMin}, not ${waitingBytesMax}`;

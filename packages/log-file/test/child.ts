@@ -1,5 +1,5 @@
 /** A process of its own that opens a log: `child.ts <what> <directory>`. */
-import { append, contextOf, recordsOf, vote } from './records.ts';
+import { append, createContext, recoverRecords, vote } from './records.ts';
 import { fileLog } from '../src/index.ts';
 
 const [what, directory] = process.argv.slice(2) as [string, string];
@@ -8,8 +8,8 @@ const say = (line: string) => process.send?.(line);
 try {
   const sync = what === 'abandon' ? 'none' : 'thread';
   const options = { sync, segmentBytes: 256 * 1024 } as const;
-  const log = await fileLog(directory, options).open(contextOf());
-  const records = await recordsOf(log);
+  const log = await fileLog(directory, options).open(createContext());
+  const records = await recoverRecords(log);
   say('open');
   if (what === 'append') {
     // Eight at a time, for ever: whoever kills us has to find everything that we said.

@@ -2,8 +2,8 @@ import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/cor
 import { describe, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
 import type { FileLogOptions } from '../src/options.ts';
-import { contextOf, KiB, openFiles, smallOptions, temporaryDirectory } from './stage.ts';
-import { systemFiles } from '../src/files.ts';
+import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from './fixture.ts';
+import { createFileSystem } from '../src/format/file-system.ts';
 
 const kinds: Record<string, FileLogOptions> = {
   'written inline': { sync: 'inline', segmentBytes: 4096 * KiB },
@@ -15,8 +15,8 @@ for (const [kind, options] of Object.entries(kinds)) {
   describe(kind, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
-        const directory = temporaryDirectory();
-        return run(() => fileLog(directory, options).open(contextOf()));
+        const directory = createTempDirectory();
+        return run(() => fileLog(directory, options).open(createContext()));
       });
     }
   });
@@ -26,9 +26,9 @@ describe('a medium that fails', () => {
   for (const { name, run } of failingLogStoreCases) {
     test(name, () =>
       run(async () => {
-        const files = systemFiles('durable');
+        const files = createFileSystem('durable');
         let failing = false;
-        const log = await openFiles(temporaryDirectory(), smallOptions, {
+        const log = await openFileLog(createTempDirectory(), smallOptions, {
           ...files,
           write(fd, bytes, position) {
             if (failing) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
@@ -45,9 +45,9 @@ describe('a medium that gets full', () => {
   for (const { name, run } of fullLogStoreCases) {
     test(name, () =>
       run(async () => {
-        const files = systemFiles('none');
+        const files = createFileSystem('none');
         let isFull = false;
-        const log = await openFiles(temporaryDirectory(), smallOptions, {
+        const log = await openFileLog(createTempDirectory(), smallOptions, {
           ...files,
           open(file, how) {
             const grows = how === 'create' && file.includes('draft');

@@ -1,33 +1,39 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { prepareDirectory } from '../src/directory.ts';
-import { type Files, systemFiles } from '../src/files.ts';
+import { prepareDirectory } from '../src/format/directory.ts';
+import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
 import { fileLog } from '../src/index.ts';
-import { cannotMount, immutable, readOnly, resize, tmpfs } from './mounts.ts';
+import {
+  mountSkipReason,
+  createImmutableDirectory,
+  mountReadOnly,
+  resizeMount,
+  mountTmpfs,
+} from './mounts.ts';
 import {
   append,
-  contextOf,
+  createContext,
   KiB,
   MiB,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 test('two processes may look at the same directory at the same moment', () => {
   // Both come before either has the lock. The one that loses is told that the directory is locked,
   // not that it cannot be used: so neither look may get in the other's way.
-  const directory = temporaryDirectory();
-  const real = systemFiles('durable');
-  const mine: Files = {
+  const directory = createTempDirectory();
+  const real = createFileSystem('durable');
+  const mine: FileSystem = {
     ...real,
     open(file, how) {
       let fd = -1;
-      const theirs: Files = {
+      const theirs: FileSystem = {
         ...real,
         close(theirFd) {
           real.close(theirFd);
@@ -44,10 +50,10 @@ test('two processes may look at the same directory at the same moment', () => {
 
 describe('whose the store is (S8)', () => {
   test('another group, replica or format is refused, and both are named', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
-    const openAs = (change: Parameters<typeof contextOf>[0]) =>
-      openFiles(directory, smallOptions, undefined, contextOf(change));
+    const openAs = (change: Parameters<typeof createContext>[0]) =>
+      openFileLog(directory, smallOptions, undefined, createContext(change));
     await expect(openAs({ group: 'other' })).rejects.toMatchObject({
       code: 'RSL_WRONG_STORE',
       message: expect.stringMatching(/group "test", not "other"/),
@@ -65,31 +71,31 @@ describe('whose the store is (S8)', () => {
   });
 
   test('an identity that cannot be read is damage, never an empty store', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
     const file = path.join(directory, 'identity');
     const whole = fs.readFileSync(file, 'utf8');
     for (const text of ['', '{', 'null', '[]', '{"format":1}', whole.replace('test', 'tess')]) {
       fs.writeFileSync(file, text);
-      await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', file });
+      await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', file });
     }
   });
 
   test('a segment of another store is refused', async () => {
-    const [mine, other] = [temporaryDirectory(), temporaryDirectory()];
+    const [mine, other] = [createTempDirectory(), createTempDirectory()];
     for (const directory of [mine, other]) await (await openAndRecover(directory)).log.close();
     const name = '0000000001.log';
     fs.copyFileSync(path.join(other, name), path.join(mine, name));
-    await expect(openFiles(mine)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', offset: 16 });
+    await expect(openFileLog(mine)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', offset: 16 });
   });
 
   test('a crash while the store is being made does not stop the next start', async () => {
-    const model = temporaryDirectory();
+    const model = createTempDirectory();
     await (await openAndRecover(model)).log.close();
-    const calls = countCalls(temporaryDirectory());
+    const calls = countCalls(createTempDirectory());
     for (let at = 0; at < (await calls); at++) {
-      const directory = temporaryDirectory();
-      await expect(openFiles(directory, smallOptions, stoppingAt(at))).rejects.toThrow();
+      const directory = createTempDirectory();
+      await expect(openFileLog(directory, smallOptions, stoppingAt(at))).rejects.toThrow();
       const { log } = await openAndRecover(directory);
       await append(log, [vote(1)]);
       await log.close();
@@ -101,15 +107,15 @@ describe('whose the store is (S8)', () => {
 /** How many calls an opening of an empty directory makes. */
 async function countCalls(directory: string): Promise<number> {
   const counted = { calls: 0 };
-  const log = await openFiles(directory, smallOptions, stoppingAt(Infinity, counted));
+  const log = await openFileLog(directory, smallOptions, stoppingAt(Infinity, counted));
   const { calls } = counted;
   await log.close();
   return calls;
 }
 
 /** Files whose call number `at` and all later ones fail. */
-function stoppingAt(at: number, counted = { calls: 0 }): ReturnType<typeof systemFiles> {
-  const files = systemFiles('durable');
+function stoppingAt(at: number, counted = { calls: 0 }): ReturnType<typeof createFileSystem> {
+  const files = createFileSystem('durable');
   const step =
     <A extends unknown[], R>(call: (...given: A) => R) =>
     (...given: A): R => {
@@ -129,11 +135,11 @@ function stoppingAt(at: number, counted = { calls: 0 }): ReturnType<typeof syste
 
 describe('a directory that cannot be used', () => {
   test('is named, with what to do', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const file = path.join(directory, 'file');
     fs.writeFileSync(file, '');
     for (const unusable of [file, path.join(file, 'log'), '/proc/rsl/log', '/sys/rsl']) {
-      await expect(openFiles(unusable), unusable).rejects.toMatchObject({
+      await expect(openFileLog(unusable), unusable).rejects.toMatchObject({
         code: 'RSL_STORAGE_UNUSABLE',
         message: expect.stringContaining(unusable),
       });
@@ -143,18 +149,18 @@ describe('a directory that cannot be used', () => {
 
 describe('a medium of its own', () => {
   test('a read-only one', async ({ skip }) => {
-    const at = tmpfs('ro') ?? skip(cannotMount);
-    await expect(openFiles(at)).rejects.toMatchObject({
+    const at = mountTmpfs('ro') ?? skip(mountSkipReason);
+    await expect(openFileLog(at)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
     });
   });
 
   test('a store where nobody may write any more, root neither', async ({ skip }) => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
-    const at = readOnly(directory) ?? skip(cannotMount);
-    await expect(openFiles(at)).rejects.toMatchObject({
+    const at = mountReadOnly(directory) ?? skip(mountSkipReason);
+    await expect(openFileLog(at)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
     });
@@ -163,8 +169,9 @@ describe('a medium of its own', () => {
   });
 
   test('a store whose directory must not change', async ({ skip }) => {
-    const directory = immutable() ?? skip('chattr +i needs root and a file system such as ext4');
-    await expect(openFiles(directory)).rejects.toMatchObject({
+    const directory =
+      createImmutableDirectory() ?? skip('chattr +i needs root and a file system such as ext4');
+    await expect(openFileLog(directory)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('check owner and mode'),
     });
@@ -172,11 +179,11 @@ describe('a medium of its own', () => {
 
   test('a store of somebody else', async ({ skip }) => {
     skip(process.getuid?.() !== 0, 'acting as another user needs root');
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
     process.seteuid?.(65_534);
     try {
-      await expect(openFiles(directory)).rejects.toMatchObject({
+      await expect(openFileLog(directory)).rejects.toMatchObject({
         code: 'RSL_STORAGE_UNUSABLE',
         message: expect.stringContaining('check owner and mode'),
       });
@@ -189,11 +196,11 @@ describe('a medium of its own', () => {
   test('no room to make the store: RSL_STORAGE_FULL, and it can be made later', async ({
     skip,
   }) => {
-    const at = tmpfs('size=512k') ?? skip(cannotMount);
+    const at = mountTmpfs('size=512k') ?? skip(mountSkipReason);
     const options = { ...smallOptions, segmentBytes: 1 * MiB };
-    await expect(openFiles(at, options)).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
+    await expect(openFileLog(at, options)).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
     expect(fs.readdirSync(at).filter((name) => !name.startsWith('lock'))).toEqual([]);
-    resize(at, '8m');
+    resizeMount(at, '8m');
     const { log } = await openAndRecover(at, options);
     await log.close();
   });
@@ -208,7 +215,7 @@ describe('options', () => {
       ['segmentBytes', { segmentBytes: '64' }],
       ['writeBytesMax', { writeBytesMax: 128 * MiB }],
       ['waitingBytesMax', { waitingBytesMax: Number.NaN }],
-      ['markAfterMs', { markAfterMs: 0 }],
+      ['syncMarkerDelayMs', { syncMarkerDelayMs: 0 }],
       ['storeBytesMax', { segmentBytes: 1 * MiB, storeBytesMax: 3 * MiB - 1 }],
       ['moved', { moved: 'yes' }],
       ['sync', { sync: 'sometimes' }],
@@ -222,16 +229,16 @@ describe('options', () => {
   });
 
   test('a guard that a replica would run into on a slow disk is refused at the start', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const opened = (waitingBytesMax: number) =>
-      fileLog(directory, { ...smallOptions, waitingBytesMax }).open(contextOf());
+      fileLog(directory, { ...smallOptions, waitingBytesMax }).open(createContext());
     const refusal = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
     await expect(opened(128 * MiB - 1)).rejects.toMatchObject(refusal);
     await (await opened(128 * MiB)).close();
   });
 
   test('what waits is bounded: beyond the guard the log stops', async () => {
-    const { log } = await openAndRecover(temporaryDirectory(), {
+    const { log } = await openAndRecover(createTempDirectory(), {
       ...smallOptions,
       waitingBytesMax: 1 * MiB,
     });
@@ -250,7 +257,7 @@ describe('options', () => {
   });
 
   test('may be others at the next opening', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     let slot = 0;
     for (const segmentBytes of [64 * KiB, 256 * KiB, 128 * KiB, 64 * KiB]) {
       const { log, records } = await openAndRecover(directory, { ...smallOptions, segmentBytes });

@@ -2,20 +2,20 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { unknownOrigin } from '@rsl/log-parts';
-import { headerOfFile } from '../src/origin.ts';
-import { blockBytes } from '../src/record.ts';
+import { unknownOrigin } from '@rsl/storage';
+import { headerWithOrigin } from '../src/format/header-origin.ts';
+import { blockBytes } from '../src/format/record.ts';
 import {
   append,
-  contextOf,
+  createContext,
   KiB,
   openAndRecover,
   seededRandom,
-  shapesOf,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 const fixtures = new URL('./fixtures/', import.meta.url).pathname;
 const segmentBytes = 64 * KiB;
@@ -41,22 +41,22 @@ const appends: readonly (readonly LogRecord[])[] = [
   [{ kind: 'decided-through', slot: 3 }, vote(2 ** 40, 2 ** 31, 3)],
 ];
 
-const fixedContext = () => contextOf({ random: seededRandom(42) });
-const options = { ...smallOptions, segmentBytes, markAfterMs: 60_000 };
+const fixedContext = () => createContext({ random: seededRandom(42) });
+const options = { ...smallOptions, segmentBytes, syncMarkerDelayMs: 60_000 };
 
 /** Without the zeros at its end, and as if nobody knew which file it is. */
 function usedPart(file: string): Buffer {
   const bytes = fs.readFileSync(file);
   if (file.endsWith('.log')) {
     expect(bytes.readBigUInt64LE(64)).toBe(fs.statSync(file, { bigint: true }).ino);
-    bytes.set(headerOfFile(bytes.subarray(0, blockBytes), unknownOrigin));
+    bytes.set(headerWithOrigin(bytes.subarray(0, blockBytes), unknownOrigin));
   }
   return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
 }
 
 test('the same records make the same bytes as ever', async () => {
   // When this fails, the format has changed: then it needs a new version, and a reader for the old.
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const { log } = await openAndRecover(directory, options, undefined, fixedContext());
   for (const records of appends) await append(log, records);
   log.truncate(2);
@@ -73,14 +73,14 @@ test('the same records make the same bytes as ever', async () => {
 });
 
 test('bytes that were written long ago are read', async () => {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const segment = Buffer.alloc(segmentBytes);
   fs.readFileSync(path.join(fixtures, 'segment-1.bin')).copy(segment);
   fs.writeFileSync(path.join(directory, '0000000001.log'), segment);
   fs.copyFileSync(path.join(fixtures, 'identity'), path.join(directory, 'identity'));
   const { log, records } = await openAndRecover(directory, options);
   const wanted = appends.flat().filter((r) => r.kind !== 'vote' || r.slot > 1);
-  expect(shapesOf(records)).toEqual(shapesOf(wanted));
+  expect(formatRecords(records)).toEqual(formatRecords(wanted));
   // They do not say which file they were written to: then nobody can say that it is another.
   expect(log.info()).toMatchObject({ firstSlot: 2, lastSlot: 2 ** 40, created: false });
   expect(log.info().copied).toBe('no');

@@ -17,4 +17,4 @@ fs.writeSync = ((...given: Parameters<typeof writeSync>) => {
   return writeSync(...given);
 }) as typeof writeSync;
 
-await import('../src/writer-thread.ts');
+await import('../src/write/writer-thread.ts');

@@ -1,7 +1,7 @@
 import { logStoreCases } from '@rsl/core/conformance';
 import { expect, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
-import { contextOf, smallOptions, temporaryDirectory } from './stage.ts';
+import { createContext, smallOptions, createTempDirectory } from './fixture.ts';
 
 // Of the kit, what keeps the longest lease: by itself, for it is soon seen when it breaks.
 const cases = logStoreCases.filter(({ name }) => name.includes('lease'));
@@ -12,7 +12,7 @@ test('the kit says something about leases', () => {
 
 for (const { name, run } of cases) {
   test(name, () => {
-    const directory = temporaryDirectory();
-    return run(() => fileLog(directory, smallOptions).open(contextOf()));
+    const directory = createTempDirectory();
+    return run(() => fileLog(directory, smallOptions).open(createContext()));
   });
 }

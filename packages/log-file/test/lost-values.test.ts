@@ -2,19 +2,19 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrashFiles } from './crash-files.ts';
+import { CrashFileSystem } from './crash-file-system.ts';
 import {
   append,
-  decided,
+  decidedRecord,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
-  recordsOf,
-  shapesOf,
+  recoverRecords,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 2 });
 const zero: Ballot = { configuration: 0, round: 0, proposer: 0 };
@@ -41,7 +41,7 @@ function rot(directory: string, record: LogRecord, nth = 0): void {
 
 /** A log with these appends, closed in an orderly way. */
 async function closedLog(...appends: readonly (readonly LogRecord[])[]): Promise<string> {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   for (const records of appends) await append(log, records);
   await log.close();
@@ -64,7 +64,7 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
       const { log, records: found } = await openAndRecover(directory);
       // The vote was cast, whatever became of its value.
       const promise: LogRecord = { kind: 'promise', ballot: ballot(3) };
-      expect(shapesOf(found)).toEqual(shapesOf([vote(1), vote(3), vote(4), promise]));
+      expect(formatRecords(found)).toEqual(formatRecords([vote(1), vote(3), vote(4), promise]));
       expect(log.info()).toMatchObject({ damaged: new Map([[2, ballot(3)]]), lastSlot: 4 });
       await expect(log.read(2, 2, 1)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
       expect(await log.read(3, 4, 1e6)).toHaveLength(2);
@@ -111,8 +111,8 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
 
   test('a decided value wins over a lost vote', async () => {
     for (const records of [
-      [vote(2, 9), decided(2)],
-      [decided(2), vote(2, 9)],
+      [vote(2, 9), decidedRecord(2)],
+      [decidedRecord(2), vote(2, 9)],
     ]) {
       const directory = await closedLog(records);
       rot(directory, vote(2, 9));
@@ -127,22 +127,26 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
     // Decided-through says that the newest value of slot 2 is the decided one. The vote in ballot 4
     // has another value, and the one in ballot 9 may have: who votes in 9 does not know.
     const through: LogRecord = { kind: 'decided-through', slot: 2 };
-    const directory = await closedLog([vote(1), vote(2, 4)], [decided(2), through], [vote(3)]);
-    rot(directory, decided(2));
+    const directory = await closedLog(
+      [vote(1), vote(2, 4)],
+      [decidedRecord(2), through],
+      [vote(3)],
+    );
+    rot(directory, decidedRecord(2));
     const { log } = await openAndRecover(directory);
     expect(log.info().damaged).toEqual(new Map([[2, ballot(4)]]));
     await append(log, [vote(2, 9)]);
     expect(log.info().damaged).toEqual(new Map([[2, ballot(9)]]));
     await expect(log.read(2, 2, 1)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
-    await append(log, [decided(2)]);
+    await append(log, [decidedRecord(2)]);
     expect(log.info().damaged.size).toBe(0);
     await log.close();
     expect(await damagedOf(directory)).toEqual([]);
   });
 
   test('nor when the vote in front of it is lost as well', async () => {
-    const directory = await closedLog([vote(2, 4), decided(2)], [vote(3)]);
-    for (const record of [vote(2, 4), decided(2)]) rot(directory, record);
+    const directory = await closedLog([vote(2, 4), decidedRecord(2)], [vote(3)]);
+    for (const record of [vote(2, 4), decidedRecord(2)]) rot(directory, record);
     const { log } = await openAndRecover(directory);
     await append(log, [vote(2, 9)]);
     expect(log.info().damaged).toEqual(new Map([[2, ballot(9)]]));
@@ -150,15 +154,15 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
   });
 
   test('a lost decided value that was never voted for has the ballot of nobody', async () => {
-    const directory = await closedLog([decided(7)], [vote(8)]);
-    rot(directory, decided(7));
+    const directory = await closedLog([decidedRecord(7)], [vote(8)]);
+    rot(directory, decidedRecord(7));
     expect(await damagedOf(directory)).toEqual([[7, zero]]);
   });
 
   for (const [how, anew] of [
     ['the vote again', vote(2, 5)],
     ['a vote in a higher ballot', vote(2, 6)],
-    ['the decided value', decided(2)],
+    ['the decided value', decidedRecord(2)],
   ] as const) {
     test(`is mended by writing its value anew: ${how}`, async () => {
       const directory = await closedLog([vote(1), vote(2, 5), vote(3)]);
@@ -186,7 +190,9 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
     const { log, records } = await openAndRecover(directory);
     const lost = (slot: number) => [1, 20, 59].includes(slot);
     const whole = range(1, 60).filter((slot) => !lost(slot));
-    expect(shapesOf(records)).toEqual(shapesOf(whole.map((slot) => vote(slot, 1, 9_000))));
+    expect(formatRecords(records)).toEqual(
+      formatRecords(whole.map((slot) => vote(slot, 1, 9_000))),
+    );
     for (const slot of range(1, 60)) {
       if (lost(slot)) await expect(log.read(slot, slot, 1)).rejects.toThrow('lost');
       else expect((await log.read(slot, slot, 1))[0]?.slot).toBe(slot);
@@ -199,15 +205,15 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
   });
 
   test('also when a torn write follows, which is dropped as ever', async () => {
-    const directory = temporaryDirectory();
-    const files = new CrashFiles(directory);
+    const directory = createTempDirectory();
+    const files = new CrashFileSystem(directory);
     const { log } = await openAndRecover(directory, smallOptions, files);
     for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 5_000)]);
     await Promise.all([append(log, [vote(4, 1, 5_000)]), append(log, [vote(5, 1, 5_000)])]);
     const at = files.steps.findLastIndex((step) => step.kind === 'write');
     await log.close();
-    const image = temporaryDirectory();
-    files.image(
+    const image = createTempDirectory();
+    files.writeCrashImage(
       image,
       at,
       (sector) => sector > 0,
@@ -215,42 +221,46 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
     );
     rot(image, vote(2, 1, 5_000));
     const again = await openAndRecover(image);
-    expect(shapesOf(again.records)).toEqual(shapesOf([vote(1, 1, 5_000), vote(3, 1, 5_000)]));
+    expect(formatRecords(again.records)).toEqual(
+      formatRecords([vote(1, 1, 5_000), vote(3, 1, 5_000)]),
+    );
     expect([...again.log.info().damaged.keys()]).toEqual([2]);
     await again.log.close();
   });
 
   test('in the last group, which nobody vouches for, it is a torn write', async () => {
-    const directory = temporaryDirectory();
-    const files = new CrashFiles(directory);
+    const directory = createTempDirectory();
+    const files = new CrashFileSystem(directory);
     const { log } = await openAndRecover(directory, smallOptions, files);
     await append(log, [vote(1)]);
     await append(log, [vote(2), vote(3, 1, 5_000)]);
-    const image = temporaryDirectory();
+    const image = createTempDirectory();
     const all = () => true;
-    files.image(image, files.steps.length, all, all);
+    files.writeCrashImage(image, files.steps.length, all, all);
     await log.close();
     rot(image, vote(3, 1, 5_000));
     const again = await openAndRecover(image);
-    expect(shapesOf(again.records)).toEqual(shapesOf([vote(1)]));
+    expect(formatRecords(again.records)).toEqual(formatRecords([vote(1)]));
     expect(again.log.info().damaged.size).toBe(0);
     await again.log.close();
   });
 
   test('found only when the records are visited, it is reported as well', async () => {
     const directory = await closedLog([vote(1), vote(2, 3)], [vote(3)]);
-    const log = await openFiles(directory);
+    const log = await openFileLog(directory);
     rot(directory, vote(2, 3));
     const promise: LogRecord = { kind: 'promise', ballot: ballot(3) };
-    expect(shapesOf(await recordsOf(log))).toEqual(shapesOf([vote(1), vote(3), promise]));
+    expect(formatRecords(await recoverRecords(log))).toEqual(
+      formatRecords([vote(1), vote(3), promise]),
+    );
     expect(log.info().damaged).toEqual(new Map([[2, ballot(3)]]));
     await log.close();
 
     // Unless there is something that does in its place.
     const mended = await closedLog([vote(2, 3)], [vote(2, 5)]);
-    const again = await openFiles(mended);
+    const again = await openFileLog(mended);
     rot(mended, vote(2, 3));
-    expect(shapesOf(await recordsOf(again))).toEqual(shapesOf([vote(2, 5)]));
+    expect(formatRecords(await recoverRecords(again))).toEqual(formatRecords([vote(2, 5)]));
     expect(again.info().damaged.size).toBe(0);
     await again.close();
   });
@@ -269,6 +279,6 @@ describe('a record whose header verifies and whose value is lost (S3)', () => {
     // Still a membership, to look at, of another group.
     stored[stored.indexOf('feedface')] = 'a'.charCodeAt(0);
     fs.writeFileSync(file, stored);
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   });
 });

@@ -8,13 +8,13 @@ import {
   KiB,
   openAndRecover,
   range,
-  recordsOf,
-  shapeOf,
-  shapesOf,
+  recoverRecords,
+  formatRecord,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 /** A log in memory, as simple as can be. */
 class Model {
@@ -25,7 +25,7 @@ class Model {
     const ofSlot = this.records.filter((r) => 'slot' in r && r.slot === slot);
     const decided = ofSlot.filter((r) => r.kind === 'decided').at(-1);
     const newest = decided ?? ofSlot.filter((r) => r.kind === 'vote').at(-1);
-    return newest && shapeOf(newest);
+    return newest && formatRecord(newest);
   }
 
   values(from: number, to: number): string[] {
@@ -39,7 +39,7 @@ class Model {
   }
 
   votes(): string[] {
-    return shapesOf(
+    return formatRecords(
       this.records.filter(
         (r) => (r.kind === 'vote' || r.kind === 'decided') && r.slot >= this.firstSlot,
       ),
@@ -48,7 +48,7 @@ class Model {
 }
 
 const shapeOfStored = ({ slot, ballot, value }: StoredValue): string =>
-  shapeOf(
+  formatRecord(
     ballot === undefined
       ? { kind: 'decided', slot, value }
       : { kind: 'vote', slot, vote: { ballot, value } },
@@ -105,7 +105,7 @@ const steps = fc.array(
 );
 
 async function check(given: readonly Step[]): Promise<void> {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const model = new Model();
   let log: LogStore = (await openAndRecover(directory)).log;
   for (const step of given) {
@@ -140,7 +140,7 @@ async function check(given: readonly Step[]): Promise<void> {
       const again = await openAndRecover(directory);
       log = again.log;
       const votes = again.records.filter((r) => r.kind === 'vote' || r.kind === 'decided');
-      expect(shapesOf(votes)).toEqual(model.votes());
+      expect(formatRecords(votes)).toEqual(model.votes());
     }
     expect(log.info().firstSlot).toBe(model.firstSlot);
   }
@@ -153,7 +153,7 @@ test('behaves like a log in memory, whatever is asked of it', async () => {
 
 test('a replica that lags far behind is served without loading the log', async () => {
   const slots = 200_000;
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const options = { ...smallOptions, segmentBytes: 1024 * KiB, writeBytesMax: 256 * KiB };
   const { log } = await openAndRecover(directory, options);
   for (let slot = 1; slot <= slots; slot += 1000) {
@@ -189,7 +189,7 @@ test('a replica that lags far behind is served without loading the log', async (
 });
 
 test('a read that is under way keeps its segments, whatever is truncated meanwhile', async () => {
-  const { log } = await openAndRecover(temporaryDirectory());
+  const { log } = await openAndRecover(createTempDirectory());
   for (const slot of range(1, 40)) await append(log, [vote(slot, 1, 12_000)]);
   const reading = log.read(1, 40, 1e9);
   for (const slot of range(41, 80)) {
@@ -197,7 +197,9 @@ test('a read that is under way keeps its segments, whatever is truncated meanwhi
     await append(log, [vote(slot, 1, 12_000)]);
   }
   const values = await reading;
-  expect(values.map(shapeOfStored)).toEqual(range(1, 40).map((n) => shapeOf(vote(n, 1, 12_000))));
+  expect(values.map(shapeOfStored)).toEqual(
+    range(1, 40).map((n) => formatRecord(vote(n, 1, 12_000))),
+  );
   await log.close();
-  expect(await recordsOf(log).catch(() => [])).toBeDefined();
+  expect(await recoverRecords(log).catch(() => [])).toBeDefined();
 });

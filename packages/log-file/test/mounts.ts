@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll } from 'vitest';
-import { temporaryDirectory } from './stage.ts';
+import { createTempDirectory } from './fixture.ts';
 
-export const cannotMount = 'mounting a file system needs root on Linux';
+export const mountSkipReason = 'mounting a file system needs root on Linux';
 
 const mounts: string[] = [];
 const immutables: string[] = [];
@@ -25,22 +25,22 @@ function mountAt(at: string, given: readonly string[]): string | undefined {
   return at;
 }
 
-export const tmpfs = (options: string): string | undefined =>
-  mountAt(temporaryDirectory(), ['-t', 'tmpfs', '-o', options, 'tmpfs']);
+export const mountTmpfs = (options: string): string | undefined =>
+  mountAt(createTempDirectory(), ['-t', 'tmpfs', '-o', options, 'tmpfs']);
 
 /** Has no `O_DIRECT`. */
-export const ramfs = (): string | undefined =>
-  mountAt(temporaryDirectory(), ['-t', 'ramfs', 'ramfs']);
+export const mountRamfs = (): string | undefined =>
+  mountAt(createTempDirectory(), ['-t', 'ramfs', 'ramfs']);
 
 /** The same directory again, which can be read only there. */
-export function readOnly(directory: string): string | undefined {
-  const at = mountAt(temporaryDirectory(), ['--bind', directory]);
+export function mountReadOnly(directory: string): string | undefined {
+  const at = mountAt(createTempDirectory(), ['--bind', directory]);
   if (at !== undefined) spawnSync('mount', ['-o', 'remount,bind,ro', at]);
   return at;
 }
 
 /** An empty directory in which nothing can be made, on a file system that knows that. */
-export function immutable(): string | undefined {
+export function createImmutableDirectory(): string | undefined {
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'rsl-log-'));
   const { status } = spawnSync('chattr', ['+i', directory]);
   if (status === 0) {
@@ -51,6 +51,6 @@ export function immutable(): string | undefined {
   return undefined;
 }
 
-export function resize(at: string, size: string): void {
+export function resizeMount(at: string, size: string): void {
   spawnSync('mount', ['-o', `remount,size=${size}`, at]);
 }

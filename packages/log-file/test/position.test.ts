@@ -1,28 +1,28 @@
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { CrashFiles } from './crash-files.ts';
+import { CrashFileSystem } from './crash-file-system.ts';
 import {
   append,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
   smallOptions,
-  temporaryDirectory,
-  ticking,
+  createTempDirectory,
+  createManualTimers,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 const standings = (position: number): LogRecord => ({
-  kind: 'standings',
-  standings: [
+  kind: 'store-versions',
+  storeVersions: [
     { store: '0123456789abcdef', count: 2, nonce: 2 ** 48 - 1, position },
     { store: 'fedcba9876543210', count: 1, nonce: 0, position: 0 },
   ],
 });
 
 test('the position grows with what is durable, and never goes back', async () => {
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
   let before = 0;
   const told: number[] = [];
   for (const start of range(0, 3)) {
@@ -45,8 +45,8 @@ test('the position grows with what is durable, and never goes back', async () =>
   }
   // Wherever a crash comes, nobody is below the position that was told last.
   for (let at = 0; at <= files.steps.length; at += 3) {
-    const image = temporaryDirectory();
-    const note = files.image(
+    const image = createTempDirectory();
+    const note = files.writeCrashImage(
       image,
       at,
       () => false,
@@ -59,26 +59,26 @@ test('the position grows with what is durable, and never goes back', async () =>
 });
 
 test('an older copy is at an older position', async () => {
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
   const { log } = await openAndRecover(directory, smallOptions, files);
   await append(log, [vote(1)]);
   const at = files.steps.length;
   await append(log, [vote(2)]);
   const { position } = log.info();
   await log.close();
-  const copy = temporaryDirectory();
-  files.image(
+  const copy = createTempDirectory();
+  files.writeCrashImage(
     copy,
     at,
     () => false,
     () => true,
   );
-  const { context, pass } = ticking();
-  const older = await openFiles(copy, smallOptions, undefined, context);
+  const { context, fireTimers } = createManualTimers();
+  const older = await openFileLog(copy, smallOptions, undefined, context);
   // Also when the mark that an opened log gets is written before anybody looks: it stores nothing,
   // so a copy that is opened again and again does not outgrow what it has forgotten.
-  pass();
+  fireTimers();
   await append(older, []);
   expect(older.info().position).toBe(position - 1);
   const found = await older.recover(() => {});
@@ -87,7 +87,7 @@ test('an older copy is at an older position', async () => {
 });
 
 test('the newest standings outlive their segment, and a renewal', async () => {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   await append(log, [standings(1)]);
   await append(log, [standings(2)]);
@@ -97,6 +97,6 @@ test('the newest standings outlive their segment, and a renewal', async () => {
   await append(log, []);
   await log.close();
   const { log: again, records } = await openAndRecover(directory);
-  expect(records.filter((record) => record.kind === 'standings')).toEqual([standings(2)]);
+  expect(records.filter((record) => record.kind === 'store-versions')).toEqual([standings(2)]);
   await again.close();
 });

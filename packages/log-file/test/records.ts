@@ -10,7 +10,7 @@ export const testClock: Clock = {
     const timer = setInterval(tick, periodMs);
     return () => clearInterval(timer);
   },
-  soon: (run) => void setImmediate(run),
+  defer: (run) => void setImmediate(run),
 };
 
 /** mulberry32. */
@@ -22,10 +22,10 @@ export function seededRandom(seed: number): Random {
     t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
     return (t ^ (t >>> 14)) >>> 0;
   };
-  return { below: (limit) => Math.floor((word() / 2 ** 32) * limit) };
+  return { nextInt: (limit) => Math.floor((word() / 2 ** 32) * limit) };
 }
 
-export const contextOf = (change: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (change: Partial<PortContext> = {}): PortContext => ({
   group: 'test',
   self: 1,
   limits: defaultLimits,
@@ -35,7 +35,7 @@ export const contextOf = (change: Partial<PortContext> = {}): PortContext => ({
   ...change,
 });
 
-export async function recordsOf(log: LogStore): Promise<LogRecord[]> {
+export async function recoverRecords(log: LogStore): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
   await log.recover((record) => records.push(copyOf(record)));
   return records;
@@ -64,7 +64,7 @@ export function vote(slot: number, round = 1, length = 20): LogRecord {
 }
 
 /** With the value that a vote of round 77 has. */
-export function decided(slot: number, length = 30): LogRecord {
+export function decidedRecord(slot: number, length = 30): LogRecord {
   const record = vote(slot, 77, length);
   if (record.kind !== 'vote') throw new Error('a vote is a vote');
   return { kind: 'decided', slot, value: record.vote.value };
@@ -74,7 +74,7 @@ export const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
 /** A record in one line, with the checksum of the bytes that are there: quick to compare. */
-export function shapeOf(record: LogRecord): string {
+export function formatRecord(record: LogRecord): string {
   const value = record.kind === 'vote' ? record.vote.value : undefined;
   const shown = value ?? (record.kind === 'decided' ? record.value : undefined);
   if (shown === undefined) return JSON.stringify(record);
@@ -84,4 +84,4 @@ export function shapeOf(record: LogRecord): string {
   return `${record.kind} ${slot} ${ballot} ${bytes.length} ${checksum} ${crc32(bytes)}`;
 }
 
-export const shapesOf = (records: readonly LogRecord[]): string[] => records.map(shapeOf);
+export const formatRecords = (records: readonly LogRecord[]): string[] => records.map(formatRecord);

@@ -3,19 +3,19 @@ import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import type { FileLogStore } from '../src/file-log-store.ts';
-import { type Files, systemFiles } from '../src/files.ts';
-import { CrashFiles } from './crash-files.ts';
+import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
+import { CrashFileSystem } from './crash-file-system.ts';
 import {
   append,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
   seededRandom,
-  shapesOf,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 2 });
 const promise = (round: number): LogRecord => ({ kind: 'promise', ballot: ballot(round) });
@@ -38,7 +38,7 @@ const former: readonly (readonly LogRecord[])[] = [
 /** What is left of that for the renewed store. */
 const kept = [start, vote(1, 3), vote(2, 3), decided(9), through(2)];
 
-async function formerLog(directory: string, files?: Files): Promise<FileLogStore> {
+async function formerLog(directory: string, files?: FileSystem): Promise<FileLogStore> {
   const { log } = await openAndRecover(directory, smallOptions, files);
   for (const records of former) await append(log, records);
   return log;
@@ -49,7 +49,7 @@ const slotsOf = async (log: FileLogStore, from: number, to: number) =>
 
 describe('a store that takes a new name (S2)', () => {
   test('keeps what is decided; promises and other votes are nobody’s any more', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     const before = log.info().store;
     const store = await log.renew();
@@ -63,7 +63,7 @@ describe('a store that takes a new name (S2)', () => {
     for (const _ of range(1, 2)) {
       const again = await openAndRecover(directory);
       expect(again.log.info()).toMatchObject({ store, created: false, lastSlot: 9 });
-      expect(shapesOf(again.records)).toEqual(shapesOf(kept));
+      expect(formatRecords(again.records)).toEqual(formatRecords(kept));
       expect(await slotsOf(again.log, 1, 9)).toEqual([1, 2]);
       await again.log.close();
     }
@@ -71,7 +71,7 @@ describe('a store that takes a new name (S2)', () => {
 
   test('votes again, for what it gave up as well', async () => {
     // In a later configuration; a lower ballot than the old one must not be hidden by that.
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     const store = await log.renew();
     await append(log, [vote(3, 1, 50)]);
@@ -79,7 +79,7 @@ describe('a store that takes a new name (S2)', () => {
     await log.close();
     const again = await openAndRecover(directory);
     expect(again.log.info().store).toBe(store);
-    expect(shapesOf(again.records)).toEqual(shapesOf([...kept, vote(3, 1, 50)]));
+    expect(formatRecords(again.records)).toEqual(formatRecords([...kept, vote(3, 1, 50)]));
     expect((await again.log.read(1, 3, 1e9)).map(({ value }) => value.bytes.length)).toEqual([
       20, 20, 50,
     ]);
@@ -87,7 +87,7 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('carries no promise of its former life into new segments', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     await log.renew();
     for (const slot of range(10, 40)) await append(log, [vote(slot, 1, 9_000)]);
@@ -102,7 +102,7 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('appends in front of it are the old store’s, those behind it the new one’s', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     const order: string[] = [];
     await Promise.all([
@@ -114,12 +114,14 @@ describe('a store that takes a new name (S2)', () => {
     expect(order).toEqual(['old', 'renewed', 'new', 'barrier']);
     await log.close();
     const again = await openAndRecover(directory);
-    expect(shapesOf(again.records)).toEqual(shapesOf([vote(1, 5), through(1), vote(3, 1)]));
+    expect(formatRecords(again.records)).toEqual(
+      formatRecords([vote(1, 5), through(1), vote(3, 1)]),
+    );
     await again.log.close();
   });
 
   test('again and again, whether anything is stored between or not', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     const [, last] = await Promise.all([
       log.renew(),
@@ -152,7 +154,7 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('two that are asked for at once: the segment between them stays known', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     const [first, , second] = await Promise.all([
       log.renew(),
@@ -168,7 +170,7 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('a segment of a store that it never was is refused as ever', async () => {
-    const [directory, other] = [temporaryDirectory(), temporaryDirectory()];
+    const [directory, other] = [createTempDirectory(), createTempDirectory()];
     for (const one of [directory, other]) {
       const log = await formerLog(one);
       await log.renew();
@@ -176,11 +178,11 @@ describe('a store that takes a new name (S2)', () => {
     }
     const name = '0000000001.log';
     fs.copyFileSync(path.join(other, name), path.join(directory, name));
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   });
 
   test('lost values above what was decided are nobody’s; those below stay lost', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory);
     await log.close();
     const file = path.join(directory, '0000000001.log');
@@ -202,8 +204,8 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('a crash at every step leaves the old name or the new one', async () => {
-    const directory = temporaryDirectory();
-    const files = new CrashFiles(directory);
+    const directory = createTempDirectory();
+    const files = new CrashFileSystem(directory);
     const log = await formerLog(directory, files);
     const old = log.info().store;
     await append(log, []);
@@ -215,28 +217,32 @@ describe('a store that takes a new name (S2)', () => {
     files.note(2);
     await log.close();
     const random = seededRandom(3);
-    const some = () => random.below(2) === 0;
+    const some = () => random.nextInt(2) === 0;
     const seen = new Set<string>();
     for (let at = from; at <= files.steps.length; at++) {
       for (const survives of [() => false, () => true, some, some]) {
         for (const names of [() => false, () => true, some]) {
-          const image = temporaryDirectory();
-          const note = files.image(image, at, survives, names) ?? 0;
+          const image = createTempDirectory();
+          const note = files.writeCrashImage(image, at, survives, names) ?? 0;
           const again = await openAndRecover(image);
           const { store } = again.log.info();
           seen.add(store);
           const where = `crash at step ${at}, note ${note}`;
           expect([old, renewed], where).toContain(store);
           if (note >= 1) expect(store, where).toBe(renewed);
-          const found = shapesOf(again.records);
-          if (store === old) expect(found, where).toEqual(shapesOf(former.flat()));
-          else if (note === 2) expect(found, where).toEqual(shapesOf([...kept, vote(3, 1, 50)]));
-          else expect(found.slice(0, kept.length), where).toEqual(shapesOf(kept));
+          const found = formatRecords(again.records);
+          if (store === old) expect(found, where).toEqual(formatRecords(former.flat()));
+          else if (note === 2)
+            expect(found, where).toEqual(formatRecords([...kept, vote(3, 1, 50)]));
+          else expect(found.slice(0, kept.length), where).toEqual(formatRecords(kept));
           await append(again.log, [vote(20)]);
           await again.log.close();
           const last = await openAndRecover(image);
           expect(last.log.info().store, where).toBe(store);
-          expect(shapesOf(last.records), where).toEqual([...found, ...shapesOf([vote(20)])]);
+          expect(formatRecords(last.records), where).toEqual([
+            ...found,
+            ...formatRecords([vote(20)]),
+          ]);
           await last.log.close();
           fs.rmSync(image, { recursive: true });
         }
@@ -246,9 +252,9 @@ describe('a store that takes a new name (S2)', () => {
   });
 
   test('without room for it nothing changes', async () => {
-    const real = systemFiles('none');
+    const real = createFileSystem('none');
     let full = false;
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const log = await formerLog(directory, {
       ...real,
       write(fd, bytes, position) {
@@ -268,18 +274,18 @@ describe('a store that takes a new name (S2)', () => {
     await log.close();
     const again = await openAndRecover(directory);
     expect(again.log.info().store).toBe(store);
-    expect(shapesOf(again.records)).toEqual(shapesOf([...former.flat(), vote(4)]));
+    expect(formatRecords(again.records)).toEqual(formatRecords([...former.flat(), vote(4)]));
     await again.log.close();
   });
 
   test('when it fails the log stops, for it may have the one name or the other', async () => {
     for (const call of ['write', 'rename', 'syncDirectory'] as const) {
-      const real = systemFiles('none');
+      const real = createFileSystem('none');
       let failing = false;
       const fail = () => {
         if (failing) throw Object.assign(new Error('EIO'), { code: 'EIO' });
       };
-      const directory = temporaryDirectory();
+      const directory = createTempDirectory();
       const log = await formerLog(directory, {
         ...real,
         [call]: (...given: never[]) => {
@@ -296,13 +302,13 @@ describe('a store that takes a new name (S2)', () => {
       const again = await openAndRecover(directory);
       const isOld = again.log.info().store === store;
       expect(isOld, call).toBe(call !== 'syncDirectory');
-      expect(shapesOf(again.records)).toEqual(shapesOf(isOld ? former.flat() : kept));
+      expect(formatRecords(again.records)).toEqual(formatRecords(isOld ? former.flat() : kept));
       await again.log.close();
     }
   });
 
   test('a closed log is not renewed', async () => {
-    const log = await formerLog(temporaryDirectory());
+    const log = await formerLog(createTempDirectory());
     await log.close();
     await expect(log.renew()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { setEnvironmentData } from 'node:worker_threads';
 import { describe, expect, test } from 'vitest';
 import type { FileLogStore } from '../src/file-log-store.ts';
-import { ThreadWriter } from '../src/writer.ts';
+import { ThreadWriter } from '../src/write/writer.ts';
 import { gate } from './gate.ts';
 import {
   append,
@@ -10,12 +10,12 @@ import {
   KiB,
   openAndRecover,
   range,
-  shapesOf,
-  temporaryDirectory,
+  formatRecords,
+  createTempDirectory,
   vote,
-} from './stage.ts';
+} from './fixture.ts';
 
-const options = { sync: 'thread', segmentBytes: 256 * KiB, markAfterMs: 60_000 } as const;
+const options = { sync: 'thread', segmentBytes: 256 * KiB, syncMarkerDelayMs: 60_000 } as const;
 const failed = { code: 'RSL_STORAGE_FAILED' };
 
 interface Gated {
@@ -30,7 +30,7 @@ async function gated(): Promise<Gated> {
   const words = new Int32Array(new SharedArrayBuffer(8));
   setEnvironmentData('gate', words.buffer);
   const writer = new ThreadWriter('durable', new URL('./gated-thread.ts', import.meta.url));
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const { log } = await openAndRecover(directory, options, undefined, undefined, writer);
   // The spare segment is there: from now on only groups are written.
   await append(log, [vote(1)]);
@@ -68,7 +68,9 @@ describe('a write that takes long', () => {
     expect(order).toEqual([2, 3, 4, 5, 0]);
     await log.close();
     const again = await openAndRecover(directory);
-    expect(shapesOf(again.records)).toEqual(shapesOf(range(1, 5).map((slot) => vote(slot))));
+    expect(formatRecords(again.records)).toEqual(
+      formatRecords(range(1, 5).map((slot) => vote(slot))),
+    );
     await again.log.close();
   });
 
@@ -115,7 +117,7 @@ describe('a writer thread that ends', () => {
 
   test('while nothing is asked of it: the next append fails', async () => {
     const writer = new ThreadWriter('durable');
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, options, undefined, undefined, writer);
     await append(log, [vote(1)]);
     await writer.terminate();
@@ -141,7 +143,7 @@ describe('a writer thread that ends', () => {
 
   test('by an exception of its own, such as a thread that cannot be loaded', async () => {
     const writer = new ThreadWriter('durable', new URL('data:text/javascript,throw 1'));
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, options, undefined, undefined, writer);
     await expect(append(log, [vote(1)])).rejects.toMatchObject(failed);
     await log.close();

@@ -6,12 +6,12 @@ namespace rsl::layout {
 constexpr std::uint64_t formatVersion = 1;
 constexpr std::uint64_t magic = 0x474f4c564e4c5352;
 constexpr std::uint64_t superblockAAt = 0;
-constexpr std::uint64_t wordAAt = 4096;
+constexpr std::uint64_t commitWordAAt = 4096;
 constexpr std::uint64_t header0At = 8192;
 constexpr std::uint64_t header1At = 12288;
-constexpr std::uint64_t wordBAt = 16384;
+constexpr std::uint64_t commitWordBAt = 16384;
 constexpr std::uint64_t superblockBAt = 20480;
-constexpr std::uint64_t keptAt = 24576;
+constexpr std::uint64_t retainedAt = 24576;
 constexpr std::uint64_t lineBytes = 64;
 constexpr std::uint64_t blockBytes = 4096;
 constexpr std::uint64_t positionAt = 0;

@@ -1,6 +1,6 @@
 // The log on byte-addressable persistent memory. Nothing that recovery reads is ever overwritten:
 // a commit writes behind the tail and into the header that is not in use, waits until that is
-// durable, and then lets one word of eight bytes name the new header. See docs/nvm-format.md.
+// durable, and then lets one word of eight bytes name the new header. See docs/reference/nvm-format.md.
 //
 // After "PoWER Never Corrupts" (OSDI '25) and its multilog.
 #pragma once
@@ -127,7 +127,7 @@ class Log {
   }
 
   bool readKept(std::uint8_t* to) const {
-    if (!medium_.load(keptAt(now_.keptArea), to, now_.keptLength)) return false;
+    if (!medium_.load(retainedAt(now_.keptArea), to, now_.keptLength)) return false;
     return Crc64::of(to, now_.keptLength, superblock_.id) == now_.keptChecksum;
   }
 
@@ -136,11 +136,11 @@ class Log {
 
  private:
   static constexpr std::uint64_t superblocksAt[] = {layout::superblockAAt, layout::superblockBAt};
-  static constexpr std::uint64_t wordsAt[] = {layout::wordAAt, layout::wordBAt};
+  static constexpr std::uint64_t wordsAt[] = {layout::commitWordAAt, layout::commitWordBAt};
 
   static std::uint64_t headerAt(int i) { return i == 0 ? layout::header0At : layout::header1At; }
-  std::uint64_t keptAt(std::uint64_t area) const {
-    return layout::keptAt + area * superblock_.keptBytes;
+  std::uint64_t retainedAt(std::uint64_t area) const {
+    return layout::retainedAt + area * superblock_.keptBytes;
   }
 
   Outcome fail() {
@@ -211,7 +211,7 @@ class Log {
     next.keptArea = 1 - now_.keptArea;
     next.keptLength = change.keptLength;
     next.keptChecksum = Crc64::of(change.kept, change.keptLength, superblock_.id);
-    write(keptAt(next.keptArea), change.kept, roundUp(change.keptLength, 8));
+    write(retainedAt(next.keptArea), change.kept, roundUp(change.keptLength, 8));
   }
 
   void sealRecords(const Change& change) {
@@ -235,7 +235,7 @@ class Log {
   /** A range of the ring is one part of the medium, or two where it begins anew. */
   template <class Visit>
   bool eachPart(std::uint64_t position, std::uint64_t length, Visit visit) const {
-    const std::uint64_t ringAt = keptAt(2);
+    const std::uint64_t ringAt = retainedAt(2);
     const std::uint64_t from = position % superblock_.ringBytes;
     const std::uint64_t first = std::min(length, superblock_.ringBytes - from);
     if (first > 0 && !visit(ringAt + from, std::uint64_t{0}, first)) return false;

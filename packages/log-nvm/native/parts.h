@@ -47,7 +47,7 @@ struct Superblock {
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && keptBytes < bytesMax;
   }
 
-  std::uint64_t fileBytes() const { return layout::keptAt + 2 * keptBytes + ringBytes; }
+  std::uint64_t fileBytes() const { return layout::retainedAt + 2 * keptBytes + ringBytes; }
   bool operator==(const Superblock& other) const {
     return std::memcmp(this, &other, sizeof other) == 0;
   }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
 // `rsl-log-nvm-build`: builds the native addon on this machine.
-import { buildCommand } from '@rsl/addon/build';
+import { runBuildCommand } from '@rsl/addon/build';
 
-buildCommand('@rsl/log-nvm', import.meta.url);
+runBuildCommand('@rsl/log-nvm', import.meta.url);

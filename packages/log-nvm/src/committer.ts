@@ -4,23 +4,28 @@
  * comes meanwhile.
  */
 import type { Clock, RslError } from '@rsl/core';
-import { type Memory, memoryOf, roundUp } from '@rsl/log-parts';
-import { keptTooLarge, noRoom, storageFailed, tooMuch } from './failures.ts';
-import type { Identity } from './identity.ts';
-import { encodeKept, keptBytesMax } from './kept-area.ts';
+import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
+import {
+  retainedAreaFullError,
+  logFullError,
+  commitFailedError,
+  appendLimitError,
+} from './errors.ts';
+import type { NvmIdentity } from './identity.ts';
+import { encodeRetainedArea, retainedBytesMax } from './retained-area.ts';
 import { layout } from './layout.ts';
-import type { NativeLog, Outcome } from './native-log.ts';
-import { type Packed, spanOf, writePacked, writeValue } from './record.ts';
-import { type Beginning, type RingState, withoutPromise } from './ring-state.ts';
-import { eachStored } from './scan.ts';
+import type { NativeLog, NativeStatus } from './native-log.ts';
+import { type PackedRecords, recordBytesOf, writePacked, writeValue } from './record.ts';
+import { type RingHead, type RingState, withoutPromise } from './ring-state.ts';
+import { forEachRecord } from './scan.ts';
 
-export type Done = (error?: RslError) => void;
+export type AppendCallback = (error?: RslError) => void;
 
 interface Waiting {
-  readonly packed: Packed;
-  readonly done: Done;
+  readonly packed: PackedRecords;
+  readonly done: AppendCallback;
   /** Begins another life once all in front is durable (S2). */
-  readonly renewal?: () => Identity;
+  readonly renewal?: () => NvmIdentity;
 }
 
 /** More is several commits, unless it is one append. */
@@ -28,7 +33,7 @@ const commitBytesMax = 8 * 1024 * 1024;
 /** Appended and not yet durable: beyond it the log stops. */
 const waitingBytesMax = 256 * 1024 * 1024;
 const noBytes = new Uint8Array(0);
-const nothing: Packed = { records: [], values: [], bytes: 0 };
+const nothing: PackedRecords = { records: [], values: [], bytes: 0 };
 
 export class Committer {
   readonly #path: string;
@@ -36,7 +41,7 @@ export class Committer {
   readonly #state: RingState;
   readonly #clock: Clock;
   readonly #isPersistent: boolean;
-  #staging: Memory = memoryOf(noBytes);
+  #staging: ByteView = byteViewOf(noBytes);
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   #scheduled = false;
@@ -60,21 +65,21 @@ export class Committer {
     return this.#waitingBytes;
   }
 
-  append(packed: Packed, done: Done): void {
+  append(packed: PackedRecords, done: AppendCallback): void {
     this.#waitingBytes += packed.bytes;
     if (this.#waitingBytes > waitingBytesMax)
-      this.#failure ??= tooMuch(this.#path, waitingBytesMax);
+      this.#failure ??= appendLimitError(this.#path, waitingBytesMax);
     this.#waiting.push({ packed, done });
     this.#schedule();
   }
 
-  renew(renewal: () => Identity, done: Done): void {
+  renew(renewal: () => NvmIdentity, done: AppendCallback): void {
     this.#waiting.push({ packed: nothing, done, renewal });
     this.#schedule();
   }
 
   /** The first slot is durable soon, and no later than what is appended from now on. */
-  truncated(): void {
+  onTruncate(): void {
     this.#schedule();
   }
 
@@ -89,7 +94,7 @@ export class Committer {
   #schedule(): void {
     if (this.#scheduled || this.#committing) return;
     this.#scheduled = true;
-    this.#clock.soon(() => {
+    this.#clock.defer(() => {
       this.#scheduled = false;
       this.#run();
       this.#rest();
@@ -106,11 +111,11 @@ export class Committer {
     const [first] = this.#waiting;
     if (first?.renewal !== undefined) return this.#renew(first.renewal);
     const count = this.#countFitting();
-    const beginning = this.#state.beginning();
+    const beginning = this.#state.findCompactedHead();
     if (count === 0 && first !== undefined) {
       // What can be given back is free for the commit after this one.
       if (beginning.from > this.#state.head && this.#commit(0, beginning)) return;
-      return this.#finish(this.#waiting.length, noRoom(this.#path, first.packed.bytes));
+      return this.#finish(this.#waiting.length, logFullError(this.#path, first.packed.bytes));
     }
     const bytes = this.#stage(count);
     const isHalfFull = this.#state.tail + bytes - this.#state.head > this.#state.ringBytes / 2;
@@ -147,41 +152,42 @@ export class Committer {
     const used = waiting.reduce((sum, { packed }) => sum + packed.bytes, 0);
     const bytes = this.#padded(used);
     if (bytes > this.#staging.bytes.length)
-      this.#staging = memoryOf(new Uint8Array(roomFor(bytes)));
+      this.#staging = byteViewOf(new Uint8Array(roomFor(bytes)));
     let at = 0;
     for (const { packed } of waiting) at = writePacked(this.#staging, at, packed);
     const pad = bytes - used;
-    if (pad > 0) writeValue(this.#staging, used, layout.padKind, new Uint8Array(pad - spanOf(0)));
+    if (pad > 0)
+      writeValue(this.#staging, used, layout.padKind, new Uint8Array(pad - recordBytesOf(0)));
     return bytes;
   }
 
-  #renew(renewal: () => Identity): void {
+  #renew(renewal: () => NvmIdentity): void {
     const identity = renewal();
-    const { from, kept } = this.#state.present();
-    const beginning = { from, kept: withoutPromise(kept) };
+    const { from, retained } = this.#state.currentHead();
+    const beginning = { from, retained: withoutPromise(retained) };
     const began = this.#commit(1, beginning, 0, identity);
-    if (!began) this.#finish(1, keptTooLarge(this.#path, keptBytesMax));
+    if (!began) this.#finish(1, retainedAreaFullError(this.#path, retainedBytesMax));
   }
 
   /** False if what is to be kept has no room; then nothing was done. */
-  #commit(count: number, to?: Beginning, bytes = 0, identity = this.#state.identity): boolean {
-    const kept = to && encodeKept(identity, to.kept);
-    if (kept !== undefined && kept.length > keptBytesMax) return false;
+  #commit(count: number, to?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
+    const kept = to && encodeRetainedArea(identity, to.retained);
+    if (kept !== undefined && kept.length > retainedBytesMax) return false;
     const head = to?.from ?? this.#state.head;
     const { firstSlot } = this.#state;
-    const finish = (outcome: Outcome) => {
+    const finish = (outcome: NativeStatus) => {
       if (outcome === 'ok') {
         this.#firstSlot = firstSlot;
         this.#stored(head, bytes);
-        if (identity !== this.#state.identity) this.#state.beginLife(identity);
+        if (identity !== this.#state.identity) this.#state.beginIncarnation(identity);
         this.#finish(count);
       } else {
-        this.#failure = storageFailed(this.#path, outcome);
+        this.#failure = commitFailedError(this.#path, outcome);
         this.#finish(this.#waiting.length, this.#failure);
       }
     };
     const given = [this.#staging.bytes, bytes, head, firstSlot, kept, kept?.length ?? 0] as const;
-    if (this.#isPersistent) finish(this.#native.commit(...given) as Outcome);
+    if (this.#isPersistent) finish(this.#native.commit(...given) as NativeStatus);
     else {
       this.#committing = true;
       this.#native.commit(...given, (outcome) => {
@@ -196,12 +202,12 @@ export class Committer {
   /** Memory learns from what was written, as it does from what is read when the log is opened. */
   #stored(head: number, bytes: number): void {
     const { tail } = this.#state;
-    this.#state.beginAt(head);
+    this.#state.advanceHead(head);
     this.#state.tail = tail + bytes;
-    eachStored(this.#staging, bytes, tail, (memory, stored, position) => {
-      this.#state.take(memory, stored, position);
+    forEachRecord(this.#staging, bytes, tail, (memory, stored, position) => {
+      this.#state.applyRecord(memory, stored, position);
     });
-    if (this.#staging.bytes.length > commitBytesMax) this.#staging = memoryOf(noBytes);
+    if (this.#staging.bytes.length > commitBytesMax) this.#staging = byteViewOf(noBytes);
   }
 
   #finish(count: number, error?: RslError): void {

@@ -6,8 +6,8 @@ import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
-import { originOf } from '@rsl/log-parts';
-import { keptBytesMax } from './kept-area.ts';
+import { statOrigin } from '@rsl/storage';
+import { retainedBytesMax } from './retained-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 
@@ -15,7 +15,7 @@ const pieceBytes = 4 * 1024 * 1024;
 const draftEnding = /^\.[0-9a-f-]{36}\.new$/;
 
 /** `finish` makes a log of the draft, and names it. It is open and locked then. */
-export async function throughDraft(
+export async function createViaDraft(
   file: string,
   ringBytes: number,
   openNative: (path: string) => NativeLog,
@@ -23,7 +23,7 @@ export async function throughDraft(
 ): Promise<NativeLog> {
   const draft = `${file}.${randomUUID()}.new`;
   try {
-    await writeZeros(draft, layout.keptAt + 2 * keptBytesMax + ringBytes);
+    await writeZeros(draft, layout.retainedAt + 2 * retainedBytesMax + ringBytes);
     const log = openNative(draft);
     try {
       finish(log, draft);
@@ -62,10 +62,10 @@ export function removeDrafts(file: string): void {
   }
 }
 
-export function originOfFile(file: string): ReturnType<typeof originOf> {
+export function statFileOrigin(file: string): ReturnType<typeof statOrigin> {
   const fd = fs.openSync(file, 'r');
   try {
-    return originOf(fd);
+    return statOrigin(fd);
   } finally {
     fs.closeSync(fd);
   }

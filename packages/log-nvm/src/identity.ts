@@ -3,9 +3,9 @@
  * and in which file it was made (S2a).
  */
 import type { PortContext, Slot, StoreId } from '@rsl/core/protocol';
-import type { Origin } from '@rsl/log-parts';
+import type { FileOrigin } from '@rsl/storage';
 
-export interface Identity {
+export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
   readonly store: StoreId;
@@ -13,16 +13,16 @@ export interface Identity {
   readonly lifeFrom: number;
   /** Up to here the votes of former lives are decided; those above are nobody's any more. */
   readonly formerThrough: Slot;
-  readonly origin: Origin;
+  readonly origin: FileOrigin;
 }
 
-export const identityOf = (
+export const createIdentity = (
   { group, self }: PortContext,
   store: StoreId,
-  origin: Origin,
-): Identity => ({ group, replica: self, store, lifeFrom: 0, formerThrough: 0, origin });
+  origin: FileOrigin,
+): NvmIdentity => ({ group, replica: self, store, lifeFrom: 0, formerThrough: 0, origin });
 
-export function encodeIdentity({ origin, ...rest }: Identity): Uint8Array {
+export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {
   const { device, inode, birthNs } = origin;
   return Buffer.from(
     JSON.stringify({ ...rest, origin: [device, inode, birthNs].map((part) => String(part)) }),
@@ -30,9 +30,9 @@ export function encodeIdentity({ origin, ...rest }: Identity): Uint8Array {
 }
 
 /** Its bytes were checked: whoever wrote them was this package, of this format. */
-export function decodeIdentity(bytes: Uint8Array): Identity {
+export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
   const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as Omit<
-    Identity,
+    NvmIdentity,
     'origin'
   > & { readonly origin: readonly [string, string, string] };
   const [device, inode, birthNs] = origin;

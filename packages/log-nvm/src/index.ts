@@ -12,5 +12,10 @@
  * @module @rsl/log-nvm
  */
 export { type NvmLogArguments, nvmLog, remoteNvmLog } from './nvm-log.ts';
-export { growNvmLog, type NvmLogDamage, type Verification, verifyNvmLog } from './offline.ts';
+export {
+  growNvmLog,
+  type NvmLogDamage,
+  type VerifyNvmLogOptions,
+  verifyNvmLog,
+} from './offline.ts';
 export type { NvmLogOptions } from './options.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { layoutHeader } from './layout.ts';
+import { generateLayoutHeader } from './layout.ts';
 
 test('C++ has the same layout', () => {
   const header = readFileSync(new URL('../native/layout.h', import.meta.url), 'utf8');
-  expect(header).toBe(layoutHeader());
+  expect(header).toBe(generateLayoutHeader());
 });

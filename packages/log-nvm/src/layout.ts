@@ -1,6 +1,6 @@
 /**
  * Where everything is in the file, and in a record: the only place that says so. `native/layout.h`
- * is written from it, and a test compares them; docs/nvm-format.md describes it.
+ * is written from it, and a test compares them; docs/reference/nvm-format.md describes it.
  */
 export const layout = {
   formatVersion: 1,
@@ -9,12 +9,12 @@ export const layout = {
 
   // One page each, so that no sector and no stripe of modules holds two of them.
   superblockAAt: 0x0000,
-  wordAAt: 0x1000,
+  commitWordAAt: 0x1000,
   header0At: 0x2000,
   header1At: 0x3000,
-  wordBAt: 0x4000,
+  commitWordBAt: 0x4000,
   superblockBAt: 0x5000,
-  keptAt: 0x6000,
+  retainedAt: 0x6000,
 
   /** A line of the processor's cache: everything in the ring begins at a multiple of it. */
   lineBytes: 64,
@@ -40,7 +40,7 @@ export const layout = {
 } as const;
 
 /** The same for C++. */
-export function layoutHeader(): string {
+export function generateLayoutHeader(): string {
   const lines = Object.entries(layout).map(([name, value]) => {
     const digits = typeof value === 'bigint' ? `0x${value.toString(16)}` : String(value);
     return `constexpr std::uint64_t ${name} = ${digits};`;

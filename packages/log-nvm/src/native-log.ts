@@ -1,13 +1,13 @@
 import { loadAddon } from '@rsl/addon';
 
 /** Why something was not done; `ok` if it was. */
-export type Outcome = 'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'truncated' | 'corrupt';
+export type NativeStatus = 'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'truncated' | 'corrupt';
 
 /** The log in C++ (`native/addon.cc`). It keeps the file's lock until it is closed. */
 export interface NativeLog {
   /** Positions go on from `position`. */
-  create(id: bigint, ringBytes: number, keptBytes: number, position: number): Outcome;
-  open(): Outcome;
+  create(id: bigint, ringBytes: number, keptBytes: number, position: number): NativeStatus;
+  open(): NativeStatus;
   /** Writes head, tail, firstSlot, bytes of the ring and bytes for what is kept. */
   now(into: Float64Array): void;
   /** Undefined if it is damaged. */
@@ -20,8 +20,8 @@ export interface NativeLog {
     firstSlot: number,
     kept: Uint8Array | undefined,
     keptLength: number,
-    done?: (outcome: Outcome) => void,
-  ): Outcome | undefined;
+    done?: (outcome: NativeStatus) => void,
+  ): NativeStatus | undefined;
   /**
    * Copies whole records from `from` on, flagged if their value is lost; returns their bytes. If
    * not one fits, the bytes it needs, negative; 0 if what is there is no record.

@@ -11,15 +11,15 @@ import {
   type StoredValue,
   type StoreId,
 } from '@rsl/core/protocol';
-import { type Copied, drawStoreId } from '@rsl/log-parts';
+import { type CopyStatus, generateStoreId } from '@rsl/storage';
 import { Committer } from './committer.ts';
-import { originOfFile } from './draft.ts';
+import { statFileOrigin } from './draft.ts';
 import { openNativeLog, type NativeLog } from './native-log.ts';
-import { openLog, type OpenedLog, type OpenNative } from './open-log.ts';
-import type { CompleteOptions } from './options.ts';
-import { ballotOf, isOfSlot, pack, readRecord } from './record.ts';
+import { openLog, type OpenLogResult, type NativeLogFactory } from './open-log.ts';
+import type { ResolvedOptions } from './options.ts';
+import { ballotOf, isSlotRecord, packRecords, readRecord } from './record.ts';
 import type { RingState } from './ring-state.ts';
-import { scan } from './scan.ts';
+import { scanRing } from './scan.ts';
 
 export class NvmLogStore implements LogStore {
   readonly #path: string;
@@ -29,14 +29,14 @@ export class NvmLogStore implements LogStore {
   readonly #committer: Committer;
   readonly #created: boolean;
   readonly #mode: string;
-  #copied: Copied;
+  #copied: CopyStatus;
   #closing: Promise<void> | undefined;
 
   private constructor(
     path: string,
-    { assumePmem }: CompleteOptions,
+    { assumePmem }: ResolvedOptions,
     context: PortContext,
-    { native, state, created, copied }: OpenedLog,
+    { native, state, created, copied }: OpenLogResult,
   ) {
     this.#path = path;
     this.#context = context;
@@ -51,9 +51,9 @@ export class NvmLogStore implements LogStore {
   /** A test may put another addon in the place of ours. */
   static async open(
     path: string,
-    options: CompleteOptions,
+    options: ResolvedOptions,
     context: PortContext,
-    openNative: OpenNative = openNativeLog,
+    openNative: NativeLogFactory = openNativeLog,
   ): Promise<NvmLogStore> {
     const opened = await openLog(path, options, context, openNative);
     const log = new NvmLogStore(path, options, context, opened);
@@ -71,7 +71,7 @@ export class NvmLogStore implements LogStore {
       if (raised !== undefined && isHigher(raised, promise)) promise = raised;
       visit(record);
     };
-    for (const record of this.#state.present().kept) visitNoting(record);
+    for (const record of this.#state.currentHead().retained) visitNoting(record);
     this.#visitRing(visitNoting);
     // A vote raises the promise (P1), also one whose slot is forgotten, or whose value is lost.
     const highest = this.#state.promise;
@@ -83,14 +83,14 @@ export class NvmLogStore implements LogStore {
 
   #visitRing(visit: (record: LogRecord) => void): void {
     const state = this.#state;
-    scan(this.#path, this.#native, state.head, state.tail, (memory, stored, position) => {
+    scanRing(this.#path, this.#native, state.head, state.tail, (memory, stored, position) => {
       const ballot = ballotOf(memory, stored);
-      const ofSlot = isOfSlot(stored);
+      const ofSlot = isSlotRecord(stored);
       if (ofSlot && stored.slot < state.firstSlot) return;
-      if (ofSlot && !state.counts(position, stored.slot, ballot)) return;
+      if (ofSlot && !state.isValueValid(position, stored.slot, ballot)) return;
       if (stored.isLost) {
         // It may have been lost since the log was opened.
-        state.lose(stored.slot, ballot, position);
+        state.markLost(stored.slot, ballot, position);
         return;
       }
       const record = readRecord(memory, stored);
@@ -100,7 +100,7 @@ export class NvmLogStore implements LogStore {
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    if (this.#closing === undefined) this.#committer.append(pack(records), done);
+    if (this.#closing === undefined) this.#committer.append(packRecords(records), done);
     else queueMicrotask(() => done(closed()));
   }
 
@@ -134,14 +134,14 @@ export class NvmLogStore implements LogStore {
   truncate(before: Slot): void {
     if (before <= this.#state.firstSlot) return;
     this.#state.truncate(before);
-    if (this.#closing === undefined) this.#committer.truncated();
+    if (this.#closing === undefined) this.#committer.onTruncate();
   }
 
   /** What the old store has stored stays as far as it is decided; see the port. */
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closed());
-    const store = drawStoreId(this.#context.random);
-    const renewal = () => this.#state.nextLife(store, originOfFile(this.#path));
+    const store = generateStoreId(this.#context.random);
+    const renewal = () => this.#state.nextIncarnation(store, statFileOrigin(this.#path));
     return new Promise((resolve, reject) => {
       this.#committer.renew(renewal, (error) => {
         if (error !== undefined) return reject(error);
@@ -153,7 +153,7 @@ export class NvmLogStore implements LogStore {
 
   info(): LogInfo {
     const { identity, firstSlot, lastSlot, tail, lost, ringBytes } = this.#state;
-    const bytesUsed = tail - this.#state.beginning().from;
+    const bytesUsed = tail - this.#state.findCompactedHead().from;
     return {
       store: identity.store,
       created: this.#created,
@@ -161,7 +161,7 @@ export class NvmLogStore implements LogStore {
       lastSlot,
       bytesUsed,
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
-      damaged: lost.damaged(firstSlot),
+      damaged: lost.damagedSlots(firstSlot),
       position: tail,
       copied: this.#copied,
       mode: this.#mode,

@@ -1,6 +1,6 @@
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
-import { completeOptions, type NvmLogOptions } from './options.ts';
+import { resolveOptions, type NvmLogOptions } from './options.ts';
 
 /** What `remoteNvmLog` takes: survives structured cloning. */
 export interface NvmLogArguments {
@@ -10,7 +10,7 @@ export interface NvmLogArguments {
 
 /** A log in the file `path`, which is made if it is not there; its folder must be. */
 export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore> {
-  const complete = completeOptions(path, options);
+  const complete = resolveOptions(path, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: (context) => NvmLogStore.open(path, complete, context),

@@ -3,16 +3,16 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
-import { compareOrigins, type Memory } from '@rsl/log-parts';
-import { begin } from './create.ts';
-import { originOfFile, throughDraft } from './draft.ts';
-import { notOpened, systemError } from './failures.ts';
-import { decodeKept, encodeKept, type KeptArea } from './kept-area.ts';
+import { compareOrigins, type ByteView } from '@rsl/storage';
+import { initializeLog } from './create.ts';
+import { statFileOrigin, createViaDraft } from './draft.ts';
+import { openFailedError, toStorageError } from './errors.ts';
+import { decodeRetainedArea, encodeRetainedArea, type RetainedArea } from './retained-area.ts';
 import { layout } from './layout.ts';
 import { openNativeLog, type NativeLog } from './native-log.ts';
-import { completeOptions } from './options.ts';
-import { ballotOf, readRecord, type Stored } from './record.ts';
-import { eachStored, pieces } from './scan.ts';
+import { resolveOptions } from './options.ts';
+import { ballotOf, readRecord, type RecordHeader } from './record.ts';
+import { forEachRecord, readChunks } from './scan.ts';
 
 /** What cannot be read of a log. */
 export interface NvmLogDamage {
@@ -23,7 +23,7 @@ export interface NvmLogDamage {
 }
 
 /** What `verifyNvmLog` does besides. */
-export interface Verification {
+export interface VerifyNvmLogOptions {
   /**
    * Gets every record that verifies, in the order in which they were stored, also of a log that is
    * refused because one between them is damaged. Values are views: whoever keeps one copies it.
@@ -38,18 +38,18 @@ export interface Verification {
  * @throws RSL_STORAGE_LOCKED while a replica has it open; RSL_LOG_CORRUPT if what says where the
  * log begins and ends is damaged, so that no record can be found.
  */
-export function verifyNvmLog(path: string, { visit }: Verification = {}): NvmLogDamage {
+export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}): NvmLogDamage {
   return using(path, (log, now) => {
     const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
     let bytes = 0;
-    const take = (memory: Memory, stored: Stored): void => {
+    const take = (memory: ByteView, stored: RecordHeader): void => {
       if (stored.isLost) values.push({ slot: stored.slot, ballot: ballotOf(memory, stored) });
       const record = stored.isLost ? undefined : readRecord(memory, stored);
       if (record !== undefined) visit?.(record);
     };
-    for (const piece of pieces(log, now.head, now.tail)) {
+    for (const piece of readChunks(log, now.head, now.tail)) {
       if (piece.memory === undefined) bytes += piece.bytes;
-      else eachStored(piece.memory, piece.bytes, piece.position, take);
+      else forEachRecord(piece.memory, piece.bytes, piece.position, take);
     }
     return { values, bytes };
   });
@@ -62,22 +62,22 @@ export function verifyNvmLog(path: string, { visit }: Verification = {}): NvmLog
  * @throws as `verifyNvmLog`, and RSL_INVALID_OPTION if `bytes` is less than it has.
  */
 export async function growNvmLog(path: string, bytes: number): Promise<void> {
-  completeOptions(path, { bytes });
+  resolveOptions(path, { bytes });
   await using(path, async (log, now, kept) => {
     if (bytes < now.ringBytes) {
       throw new InvalidOptionError('bytes', `the log has ${now.ringBytes}, which is more`);
     }
-    const grown = await throughDraft(path, bytes, openOnDisk, (larger, draft) => {
-      begin(larger, draft, bytes, randomBytes(8).readBigUInt64LE(), now.head);
+    const grown = await createViaDraft(path, bytes, openOnDisk, (larger, draft) => {
+      initializeLog(larger, draft, bytes, randomBytes(8).readBigUInt64LE(), now.head);
       copy(path, log, larger, now);
       // A copy stays one: whoever has the original may vote with it (S2a).
-      const isCopy = compareOrigins(kept.identity.origin, originOfFile(path)) === 'files';
-      const origin = isCopy ? kept.identity.origin : originOfFile(draft);
+      const isCopy = compareOrigins(kept.identity.origin, statFileOrigin(path)) === 'files';
+      const origin = isCopy ? kept.identity.origin : statFileOrigin(draft);
       const identity = { ...kept.identity, origin };
-      const again = encodeKept(identity, kept.records);
+      const again = encodeRetainedArea(identity, kept.records);
       const { head, firstSlot } = now;
       const outcome = larger.commit(noBytes, 0, head, firstSlot, again, again.length);
-      if (outcome !== 'ok') throw notOpened(draft, outcome ?? 'failed');
+      if (outcome !== 'ok') throw openFailedError(draft, outcome ?? 'failed');
       fs.renameSync(draft, path);
     });
     grown.close();
@@ -88,16 +88,16 @@ const noBytes = new Uint8Array(0);
 const openOnDisk = (path: string): NativeLog => openNativeLog(path, false);
 
 function copy(path: string, from: NativeLog, to: NativeLog, { head, tail }: Now): void {
-  for (const { memory, bytes, position } of pieces(from, head, tail)) {
+  for (const { memory, bytes, position } of readChunks(from, head, tail)) {
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'a record is damaged; such a log does not grow');
     }
     // A value that is lost stays lost: its checksum is copied with it.
-    eachStored(memory, bytes, position, (_, { at }) => {
+    forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
     const outcome = to.commit(memory.bytes, bytes, head, 1, undefined, 0);
-    if (outcome !== 'ok') throw notOpened(path, outcome ?? 'failed');
+    if (outcome !== 'ok') throw openFailedError(path, outcome ?? 'failed');
   }
 }
 
@@ -108,7 +108,7 @@ interface Now {
   readonly ringBytes: number;
 }
 
-type Use<T> = (log: NativeLog, now: Now, kept: KeptArea) => T;
+type Use<T> = (log: NativeLog, now: Now, kept: RetainedArea) => T;
 
 /** Opens the log for as long as `use` takes. */
 function using<T>(path: string, use: Use<T>): T {
@@ -116,13 +116,13 @@ function using<T>(path: string, use: Use<T>): T {
   try {
     log = openOnDisk(path);
   } catch (error) {
-    throw systemError(path, error);
+    throw toStorageError(path, error);
   }
   let isWaiting = false;
   try {
     const outcome = log.open();
-    if (outcome !== 'ok') throw notOpened(path, outcome);
-    const kept = decodeKept(log.kept() ?? noBytes);
+    if (outcome !== 'ok') throw openFailedError(path, outcome);
+    const kept = decodeRetainedArea(log.kept() ?? noBytes);
     if (kept === undefined) throw new CorruptionError(path, 0, 'what the log keeps is damaged');
     const state = new Float64Array(5);
     log.now(state);

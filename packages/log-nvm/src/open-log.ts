@@ -2,38 +2,38 @@
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { PortContext } from '@rsl/core/protocol';
-import { compareOrigins, type Copied } from '@rsl/log-parts';
+import { compareOrigins, type CopyStatus } from '@rsl/storage';
 import { createLog } from './create.ts';
-import { originOfFile, removeDrafts } from './draft.ts';
-import { noPersistentMemory, notOpened, systemError } from './failures.ts';
-import type { Identity } from './identity.ts';
-import { decodeKept, encodeKept } from './kept-area.ts';
+import { statFileOrigin, removeDrafts } from './draft.ts';
+import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
+import type { NvmIdentity } from './identity.ts';
+import { decodeRetainedArea, encodeRetainedArea } from './retained-area.ts';
 import type { NativeLog } from './native-log.ts';
-import type { CompleteOptions } from './options.ts';
+import type { ResolvedOptions } from './options.ts';
 import { RingState } from './ring-state.ts';
-import { brokenAt, scan } from './scan.ts';
+import { corruptRecordError, scanRing } from './scan.ts';
 
-export type OpenNative = (path: string, assumePersistent: boolean) => NativeLog;
+export type NativeLogFactory = (path: string, assumePersistent: boolean) => NativeLog;
 
-export interface OpenedLog {
+export interface OpenLogResult {
   readonly native: NativeLog;
   readonly state: RingState;
   readonly created: boolean;
-  readonly copied: Copied;
+  readonly copied: CopyStatus;
 }
 
 export async function openLog(
   path: string,
-  options: CompleteOptions,
+  options: ResolvedOptions,
   context: PortContext,
-  openNative: OpenNative,
-): Promise<OpenedLog> {
+  openNative: NativeLogFactory,
+): Promise<OpenLogResult> {
   const openIt = (file: string): NativeLog => {
     const native = openNative(file, options.assumePmem);
     if (!options.requirePmem || native.flushing !== '') return native;
     const { refusal } = native;
     native.close();
-    throw noPersistentMemory(path, refusal);
+    throw noPersistentMemoryError(path, refusal);
   };
   try {
     if (!fs.existsSync(path)) refuseTooSmall(options.bytes, context);
@@ -49,38 +49,38 @@ export async function openLog(
       throw error;
     }
   } catch (error) {
-    throw systemError(path, error);
+    throw toStorageError(path, error);
   }
 }
 
 function recovered(
   path: string,
   native: NativeLog,
-  { moved }: CompleteOptions,
+  { moved }: ResolvedOptions,
   context: PortContext,
-): { readonly state: RingState; readonly copied: Copied } {
+): { readonly state: RingState; readonly copied: CopyStatus } {
   const outcome = native.open();
-  if (outcome !== 'ok') throw notOpened(path, outcome);
+  if (outcome !== 'ok') throw openFailedError(path, outcome);
   const bytes = native.kept();
-  const kept = bytes && decodeKept(bytes);
+  const kept = bytes && decodeRetainedArea(bytes);
   if (kept === undefined) throw new CorruptionError(path, 0, 'what the log keeps is damaged');
   refuseOthers(path, kept.identity, context);
   const now = new Float64Array(5);
   native.now(now);
   const state = new RingState(kept.identity, now, kept.records);
   refuseTooSmall(state.ringBytes, context);
-  scan(path, native, state.head, state.tail, (memory, stored, position) => {
-    if (!state.take(memory, stored, position)) throw brokenAt(path, position);
+  scanRing(path, native, state.head, state.tail, (memory, stored, position) => {
+    if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
   });
-  const origin = originOfFile(path);
+  const origin = statFileOrigin(path);
   const copied = compareOrigins(kept.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
   // Where the operator has put it is where it belongs from now on.
   state.identity = { ...kept.identity, origin };
-  const again = encodeKept(state.identity, kept.records);
+  const again = encodeRetainedArea(state.identity, kept.records);
   const { head, firstSlot } = state;
   const written = native.commit(new Uint8Array(0), 0, head, firstSlot, again, again.length);
-  if (written !== 'ok') throw notOpened(path, written ?? 'failed');
+  if (written !== 'ok') throw openFailedError(path, written ?? 'failed');
   return { state, copied: 'no' };
 }
 
@@ -92,7 +92,7 @@ function refuseTooSmall(ringBytes: number, { limits }: PortContext): void {
   throw new InvalidOptionError('bytes', `${why}, not ${ringBytes}`);
 }
 
-function refuseOthers(path: string, identity: Identity, { group, self }: PortContext): void {
+function refuseOthers(path: string, identity: NvmIdentity, { group, self }: PortContext): void {
   const differs = (what: string, theirs: unknown, ours: unknown) =>
     new StorageError(
       'RSL_WRONG_STORE',

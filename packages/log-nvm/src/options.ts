@@ -24,9 +24,9 @@ export interface NvmLogOptions {
   readonly moved?: boolean;
 }
 
-export type CompleteOptions = Required<NvmLogOptions>;
+export type ResolvedOptions = Required<NvmLogOptions>;
 
-const defaultOptions: CompleteOptions = {
+const defaultOptions: ResolvedOptions = {
   bytes: 256 * MiB,
   requirePmem: false,
   assumePmem: false,
@@ -37,7 +37,7 @@ const bytesMin = MiB;
 const bytesMax = MiB * MiB;
 const bytesStep = 4096;
 
-export function completeOptions(path: string, given: NvmLogOptions): CompleteOptions {
+export function resolveOptions(path: string, given: NvmLogOptions): ResolvedOptions {
   if (typeof path !== 'string' || path === '' || path.includes('\0')) {
     throw new InvalidOptionError('path', `a path is needed, not ${JSON.stringify(path)}`);
   }

@@ -6,13 +6,13 @@ import { crc32 } from 'node:zlib';
 import { type LogRecord, membershipFromJson, membershipToJson } from '@rsl/core/protocol';
 import type { Ballot, Slot } from '@rsl/core/protocol';
 import {
-  decodeStandings,
-  encodeStandings,
+  decodeStoreVersions,
+  encodeStoreVersions,
   getUint53,
-  type Memory,
+  type ByteView,
   roundUp,
   setUint53,
-} from '@rsl/log-parts';
+} from '@rsl/storage';
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
@@ -28,7 +28,7 @@ const kinds: readonly LogRecord['kind'][] = [
   'configuration',
   'bootstrap',
   'start',
-  'standings',
+  'store-versions',
   'lease',
 ];
 const voteKind = 2;
@@ -37,19 +37,23 @@ const decidedKind = 3;
 export const identityKind = 10;
 
 /** Records of one append, with the values that they are stored with. */
-export interface Packed {
+export interface PackedRecords {
   readonly records: readonly LogRecord[];
   readonly values: readonly Uint8Array[];
   readonly bytes: number;
 }
 
-export function pack(records: readonly LogRecord[]): Packed {
+export function packRecords(records: readonly LogRecord[]): PackedRecords {
   const values = records.map(valueOf);
-  return { records, values, bytes: values.reduce((sum, value) => sum + spanOf(value.length), 0) };
+  return {
+    records,
+    values,
+    bytes: values.reduce((sum, value) => sum + recordBytesOf(value.length), 0),
+  };
 }
 
 /** What a record with such a value takes. */
-export const spanOf = (length: number): number => lineBytes + roundUp(length, lineBytes);
+export const recordBytesOf = (length: number): number => lineBytes + roundUp(length, lineBytes);
 
 function valueOf(record: LogRecord): Uint8Array {
   switch (record.kind) {
@@ -60,15 +64,15 @@ function valueOf(record: LogRecord): Uint8Array {
     case 'configuration':
     case 'bootstrap':
       return membershipToJson(record.membership);
-    case 'standings':
-      return encodeStandings(record.standings);
+    case 'store-versions':
+      return encodeStoreVersions(record.storeVersions);
     default:
       return noBytes;
   }
 }
 
 /** Returns where the next one goes. */
-export function writePacked(to: Memory, at: number, { records, values }: Packed): number {
+export function writePacked(to: ByteView, at: number, { records, values }: PackedRecords): number {
   let next = at;
   for (const [i, record] of records.entries()) {
     const value = values[i] as Uint8Array;
@@ -80,9 +84,9 @@ export function writePacked(to: Memory, at: number, { records, values }: Packed)
 }
 
 /** All of a record but what its kind adds to the header. */
-export function writeValue(to: Memory, at: number, kind: number, value: Uint8Array): number {
+export function writeValue(to: ByteView, at: number, kind: number, value: Uint8Array): number {
   const { bytes, view } = to;
-  const next = at + spanOf(value.length);
+  const next = at + recordBytesOf(value.length);
   bytes.fill(0, at, at + lineBytes);
   view.setUint32(at + layout.lengthAt, value.length, true);
   view.setUint8(at + layout.kindAt, kind);
@@ -129,7 +133,7 @@ function writeBallot(view: DataView, at: number, ballot: Ballot): void {
 }
 
 /** A record in memory: its header was checked, and its value if that is not lost. */
-export interface Stored {
+export interface RecordHeader {
   readonly kind: number;
   readonly slot: Slot;
   readonly length: number;
@@ -139,7 +143,7 @@ export interface Stored {
   readonly at: number;
 }
 
-export function storedAt({ view }: Memory, at: number): Stored {
+export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
   return {
     kind: view.getUint8(at + layout.kindAt),
     slot: getUint53(view, at + layout.slotAt),
@@ -151,10 +155,11 @@ export function storedAt({ view }: Memory, at: number): Stored {
 }
 
 /** Has it a value of a slot? */
-export const isOfSlot = ({ kind }: Stored): boolean => kind === voteKind || kind === decidedKind;
+export const isSlotRecord = ({ kind }: RecordHeader): boolean =>
+  kind === voteKind || kind === decidedKind;
 
 /** Undefined for a learned value, which no ballot belongs to. */
-export const ballotOf = ({ view }: Memory, { kind, at }: Stored): Ballot | undefined =>
+export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>
   kind === voteKind ? readBallot(view, at) : undefined;
 
 const readBallot = (view: DataView, at: number): Ballot => ({
@@ -164,7 +169,7 @@ const readBallot = (view: DataView, at: number): Ballot => ({
 });
 
 /** Undefined if it is none of these kinds, or cannot be parsed. A value is a view of the memory. */
-export function readRecord(memory: Memory, stored: Stored): LogRecord | undefined {
+export function readRecord(memory: ByteView, stored: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = stored;
   const bytes = valueAt(memory, stored);
@@ -188,9 +193,9 @@ export function readRecord(memory: Memory, stored: Stored): LogRecord | undefine
       const nonce = low + view.getUint32(at + layout.roundAt, true) * two32;
       return { kind, count: slot, nonce };
     }
-    case 'standings': {
-      const standings = decodeStandings(bytes);
-      return standings && { kind, standings };
+    case 'store-versions': {
+      const storeVersions = decodeStoreVersions(bytes);
+      return storeVersions && { kind, storeVersions };
     }
     case 'lease':
       return { kind, leaseMs: slot };
@@ -199,5 +204,5 @@ export function readRecord(memory: Memory, stored: Stored): LogRecord | undefine
   }
 }
 
-export const valueAt = ({ bytes }: Memory, { at, length }: Stored): Uint8Array =>
+export const valueAt = ({ bytes }: ByteView, { at, length }: RecordHeader): Uint8Array =>
   bytes.subarray(at + lineBytes, at + lineBytes + length);

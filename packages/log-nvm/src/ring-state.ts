@@ -1,8 +1,14 @@
 /** What memory knows of the ring: built by one pass when it is opened, kept up by every commit. */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
-import { type Indexed, Kept, LostValues, type Memory, SlotIndex } from '@rsl/log-parts';
-import type { Identity } from './identity.ts';
-import { ballotOf, isOfSlot, readRecord, type Stored } from './record.ts';
+import {
+  type SlotIndexEntry,
+  RetainedRecords,
+  LostValues,
+  type ByteView,
+  SlotIndex,
+} from '@rsl/storage';
+import type { NvmIdentity } from './identity.ts';
+import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
 
 const two32 = 2 ** 32;
 /** Room is given back in so many parts. */
@@ -14,14 +20,14 @@ interface Span {
   /** The highest slot that it has a value of; 0 if none. */
   maxSlot: Slot;
   /** What everything in front of it says that must outlive it. */
-  kept: readonly LogRecord[];
+  retained: readonly LogRecord[];
 }
 
 /** Where the log may begin, and what has to be kept of what is in front. */
-export type Beginning = Pick<Span, 'from' | 'kept'>;
+export type RingHead = Pick<Span, 'from' | 'retained'>;
 
 export class RingState {
-  identity: Identity;
+  identity: NvmIdentity;
   /** As they are on the medium. */
   head: number;
   tail: number;
@@ -30,16 +36,16 @@ export class RingState {
   readonly lost = new LostValues();
 
   readonly #index = new SlotIndex();
-  readonly #kept = new Kept();
+  readonly #kept = new RetainedRecords();
   #spans: Span[] = [];
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
 
   /** `now` as the addon gives it. What was kept and then the ring are to be taken in. */
-  constructor(identity: Identity, now: Float64Array, kept: readonly LogRecord[]) {
+  constructor(identity: NvmIdentity, now: Float64Array, kept: readonly LogRecord[]) {
     this.identity = identity;
     [this.head = 0, this.tail = 0, this.firstSlot = 1, this.ringBytes = 0] = now;
-    for (const record of kept) this.#kept.take(record);
+    for (const record of kept) this.#kept.apply(record);
   }
 
   get lastSlot(): Slot {
@@ -53,29 +59,29 @@ export class RingState {
   }
 
   /** False for what a former life voted for and was not decided as far as that life knew (S2). */
-  counts(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
+  isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
     const { lifeFrom, formerThrough } = this.identity;
     return ballot === undefined || position >= lifeFrom || slot <= formerThrough;
   }
 
   /** False if it is no record that can be. */
-  take(memory: Memory, stored: Stored, position: number): boolean {
+  applyRecord(memory: ByteView, stored: RecordHeader, position: number): boolean {
     const span = this.#spanAt(position);
-    if (isOfSlot(stored)) {
+    if (isSlotRecord(stored)) {
       this.#takeValue(span, memory, stored, position);
       return true;
     }
     const record = stored.isLost ? undefined : readRecord(memory, stored);
     if (record === undefined) return false;
     // Promises of a former life are nobody's any more.
-    if (record.kind !== 'promise' || position >= this.identity.lifeFrom) this.#kept.take(record);
+    if (record.kind !== 'promise' || position >= this.identity.lifeFrom) this.#kept.apply(record);
     return true;
   }
 
-  #takeValue(span: Span, memory: Memory, stored: Stored, position: number): void {
+  #takeValue(span: Span, memory: ByteView, stored: RecordHeader, position: number): void {
     const { slot, length, checksum, isLost } = stored;
     const ballot = ballotOf(memory, stored);
-    if (!this.counts(position, slot, ballot)) return;
+    if (!this.isValueValid(position, slot, ballot)) return;
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else {
       this.#voteMax = Math.max(this.#voteMax, slot);
@@ -84,10 +90,10 @@ export class RingState {
     span.maxSlot = Math.max(span.maxSlot, slot);
     if (slot < this.firstSlot) return;
     if (isLost) {
-      this.lose(slot, ballot, position);
+      this.markLost(slot, ballot, position);
       return;
     }
-    this.lost.hold(slot, ballot);
+    this.lost.markPresent(slot, ballot);
     const known = this.#index.find(slot);
     // A decided value wins over any vote (P11).
     if (known !== undefined && known.ballot === undefined && ballot !== undefined) return;
@@ -96,64 +102,65 @@ export class RingState {
   }
 
   /** What is there cannot be read; another value of the slot may do in its place (S3). */
-  lose(slot: Slot, ballot: Ballot | undefined, position: number): void {
+  markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const known = this.find(slot);
-    this.lost.lose(slot, ballot);
-    if (known !== undefined && known.position !== position) this.lost.hold(slot, known.ballot);
+    this.lost.markLost(slot, ballot);
+    if (known !== undefined && known.position !== position)
+      this.lost.markPresent(slot, known.ballot);
   }
 
   #spanAt(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.from < this.ringBytes / spansMax) return last;
-    const span = { from: position, maxSlot: 0, kept: this.#kept.records() };
+    const span = { from: position, maxSlot: 0, retained: this.#kept.records() };
     this.#spans.push(span);
     return span;
   }
 
   /** Where the newest value of the slot is, or the decided one. */
-  find(slot: Slot): (Indexed & { readonly position: number }) | undefined {
+  find(slot: Slot): (SlotIndexEntry & { readonly position: number }) | undefined {
     const found = this.#index.find(slot);
     return found && { ...found, position: found.segment * two32 + found.offset };
   }
 
   truncate(before: Slot): void {
     this.firstSlot = before;
-    this.#index.forget(before, () => {});
+    this.#index.dropBefore(before, () => {});
   }
 
   /** The oldest place that something stands behind which is not forgotten. */
-  beginning(): Beginning {
+  findCompactedHead(): RingHead {
     const needed = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return needed ?? { from: this.tail, kept: this.#kept.records() };
+    return needed ?? { from: this.tail, retained: this.#kept.records() };
   }
 
   /** The same as it is now. */
-  present(): Beginning {
+  currentHead(): RingHead {
     const [first] = this.#spans;
-    return { from: this.head, kept: first?.kept ?? this.#kept.records() };
+    return { from: this.head, retained: first?.retained ?? this.#kept.records() };
   }
 
   /** What is in front of `head` is there no more. */
-  beginAt(head: number): void {
+  advanceHead(head: number): void {
     this.head = head;
     this.#spans = this.#spans.filter(({ from }) => from >= head);
   }
 
   /** Of what was stored so far only what is decided counts (S2); the name of the next life. */
-  nextLife(store: StoreId, origin: Identity['origin']): Identity {
+  nextIncarnation(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
     const formerThrough = this.#kept.decidedThrough;
     return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };
   }
 
   /** Once that is durable. */
-  beginLife(identity: Identity): void {
+  beginIncarnation(identity: NvmIdentity): void {
     const { formerThrough } = identity;
     this.identity = identity;
     this.#voteMax = Math.min(this.#voteMax, formerThrough);
-    this.#kept.forgetPromise();
-    for (const span of this.#spans) span.kept = withoutPromise(span.kept);
+    this.#kept.clearPromise();
+    for (const span of this.#spans) span.retained = withoutPromise(span.retained);
     this.#index.dropVotesAbove(formerThrough, () => {});
-    this.lost.forgetVotesAbove(formerThrough);
+    this.lost.dropVotesAbove(formerThrough);
   }
 }
 

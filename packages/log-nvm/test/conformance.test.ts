@@ -3,8 +3,8 @@ import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
 import { type NativeLog, openNativeLog } from '../src/native-log.ts';
 import { NvmLogStore } from '../src/nvm-log-store.ts';
-import { completeOptions, type NvmLogOptions } from '../src/options.ts';
-import { contextOf, MiB, temporaryFile, withCommit } from './stage.ts';
+import { resolveOptions, type NvmLogOptions } from '../src/options.ts';
+import { createContext, MiB, createTempFilePath, withCommit } from './fixture.ts';
 
 const modes: Record<string, NvmLogOptions> = {
   'taken for persistent memory': { assumePmem: true, bytes: 16 * MiB },
@@ -15,8 +15,8 @@ for (const [mode, options] of Object.entries(modes)) {
   describe(mode, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
-        const file = temporaryFile();
-        return run(() => nvmLog(file, options).open(contextOf()));
+        const file = createTempFilePath();
+        return run(() => nvmLog(file, options).open(createContext()));
       });
     }
 
@@ -24,9 +24,9 @@ for (const [mode, options] of Object.entries(modes)) {
       test(name, () =>
         run(async () => {
           let isFailing = false;
-          const file = temporaryFile();
-          const complete = completeOptions(file, options);
-          const log = await NvmLogStore.open(file, complete, contextOf(), (path, assume) => {
+          const file = createTempFilePath();
+          const complete = resolveOptions(file, options);
+          const log = await NvmLogStore.open(file, complete, createContext(), (path, assume) => {
             const native = openNativeLog(path, assume);
             const commit: NativeLog['commit'] = (...given) => {
               if (!isFailing) return native.commit(...given);
@@ -45,7 +45,9 @@ for (const [mode, options] of Object.entries(modes)) {
     for (const { name, run } of fullLogStoreCases) {
       test(name, () =>
         run(async () => {
-          const log = await nvmLog(temporaryFile(), { ...options, bytes: MiB }).open(contextOf());
+          const log = await nvmLog(createTempFilePath(), { ...options, bytes: MiB }).open(
+            createContext(),
+          );
           // It has the room that it was made with, until something is forgotten.
           return { log, fill: () => {}, free: () => log.truncate(log.info().lastSlot) };
         }),

@@ -1,12 +1,21 @@
 import { expect, test } from 'vitest';
 import { layout } from '../src/layout.ts';
-import { append, flip, MiB, openLog, recordsOf, ringAt, temporaryFile, vote } from './stage.ts';
+import {
+  append,
+  flipBit,
+  MiB,
+  openLog,
+  recoverRecords,
+  ringAt,
+  createTempFilePath,
+  vote,
+} from './fixture.ts';
 
 /** A vote of 20 bytes takes two lines: its header and its value. */
 const voteBytes = 2 * layout.lineBytes;
 
 async function closedLog(slots: number): Promise<string> {
-  const file = temporaryFile();
+  const file = createTempFilePath();
   const log = await openLog(file);
   for (let slot = 1; slot <= slots; slot += 1) await append(log, [vote(slot, 3)]);
   await log.close();
@@ -15,11 +24,11 @@ async function closedLog(slots: number): Promise<string> {
 
 test('a value that is lost is known by slot and ballot, until it is there again (S3)', async () => {
   const file = await closedLog(3);
-  flip(file, ringAt + voteBytes + layout.lineBytes + 7);
+  flipBit(file, ringAt + voteBytes + layout.lineBytes + 7);
   const log = await openLog(file);
   const ballot = { configuration: 1, round: 3, proposer: 2 };
   expect(log.info().damaged).toEqual(new Map([[2, ballot]]));
-  expect(await recordsOf(log)).toEqual([vote(1, 3), vote(3, 3)]);
+  expect(await recoverRecords(log)).toEqual([vote(1, 3), vote(3, 3)]);
   await expect(log.read(1, 3, MiB)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   expect(await log.read(3, 3, MiB)).toHaveLength(1);
 
@@ -37,7 +46,7 @@ test('a value that is lost is known by slot and ballot, until it is there again 
 
 test('a damaged header of a record: the log is refused, for more may be lost', async () => {
   const file = await closedLog(3);
-  flip(file, ringAt + voteBytes + layout.slotAt);
+  flipBit(file, ringAt + voteBytes + layout.slotAt);
   await expect(openLog(file)).rejects.toMatchObject({
     code: 'RSL_LOG_CORRUPT',
     offset: voteBytes,
@@ -46,10 +55,15 @@ test('a damaged header of a record: the log is refused, for more may be lost', a
 
 test('one copy of each thing that steers recovery may rot: the next opening mends it', async () => {
   const file = await closedLog(3);
-  for (const at of [layout.superblockAAt, layout.wordAAt, layout.wordBAt, layout.superblockBAt]) {
-    flip(file, at + 3);
+  for (const at of [
+    layout.superblockAAt,
+    layout.commitWordAAt,
+    layout.commitWordBAt,
+    layout.superblockBAt,
+  ]) {
+    flipBit(file, at + 3);
     const log = await openLog(file);
-    expect(await recordsOf(log)).toHaveLength(3);
+    expect(await recoverRecords(log)).toHaveLength(3);
     await log.close();
   }
 });

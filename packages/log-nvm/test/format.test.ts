@@ -2,14 +2,22 @@ import fs from 'node:fs';
 import { SeededRandom } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { layout } from '../src/layout.ts';
-import { append, contextOf, openLog, options, ringAt, temporaryFile, vote } from './stage.ts';
+import {
+  append,
+  createContext,
+  openLog,
+  testOptions,
+  ringAt,
+  createTempFilePath,
+  vote,
+} from './fixture.ts';
 
 const halfLine = layout.lineBytes / 2;
 
-/** Bytes as docs/nvm-format.md describes them: logs that are out there have to be read for ever. */
+/** Bytes as docs/reference/nvm-format.md describes them: logs that are out there have to be read for ever. */
 test('the bytes of a superblock and of records never change', async () => {
-  const file = temporaryFile();
-  const log = await openLog(file, options, contextOf({ random: new SeededRandom(7) }));
+  const file = createTempFilePath();
+  const log = await openLog(file, testOptions, createContext({ random: new SeededRandom(7) }));
   await append(log, [vote(5, 2, 3), { kind: 'start', count: 3, nonce: 2 ** 40 + 9 }]);
   await log.close();
   const bytes = fs.readFileSync(file);
@@ -47,7 +55,7 @@ function crc64(bytes: Uint8Array): bigint {
 }
 
 test('a log of a later version is refused, and stays as it is (S8)', async () => {
-  const file = temporaryFile();
+  const file = createTempFilePath();
   const log = await openLog(file);
   await append(log, [vote(1)]);
   await log.close();

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { compareBallots, type LogRecord, type LogStore, noOp } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { append, MiB, openLog, recordsOf, temporaryFile, vote } from './stage.ts';
+import { append, MiB, openLog, recoverRecords, createTempFilePath, vote } from './fixture.ts';
 
 /** A log in memory, as simple as can be. Full when the ring would be. */
 class Model {
@@ -75,7 +75,7 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 
 /** The log and the model, in which slots are counted from the first that is not forgotten. */
 class Run {
-  readonly #file = temporaryFile();
+  readonly #file = createTempFilePath();
   readonly #model = new Model();
   readonly #assumePmem: boolean;
   log!: LogStore;
@@ -86,7 +86,7 @@ class Run {
 
   async open(): Promise<void> {
     this.log = await openLog(this.#file, { bytes: MiB, assumePmem: this.#assumePmem });
-    const records = await recordsOf(this.log);
+    const records = await recoverRecords(this.log);
     const ofSlots = records.filter(({ kind }) => kind === 'vote' || kind === 'decided');
     expect(ofSlots.map(shapeOf)).toEqual(this.#model.ofSlots().map(shapeOf));
     const highest = records.reduce(

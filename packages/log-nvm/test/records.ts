@@ -7,12 +7,12 @@ import { nvmLog, type NvmLogOptions } from '../src/index.ts';
 
 export const MiB = 1024 * 1024;
 
-export const options: NvmLogOptions = { assumePmem: true, bytes: MiB };
+export const testOptions: NvmLogOptions = { assumePmem: true, bytes: MiB };
 
 export const openLog = (
   file: string,
-  chosen: NvmLogOptions = options,
-  context: PortContext = contextOf(),
+  chosen: NvmLogOptions = testOptions,
+  context: PortContext = createContext(),
 ): Promise<LogStore> => nvmLog(file, chosen).open(context);
 
 export const testClock: Clock = {
@@ -22,10 +22,10 @@ export const testClock: Clock = {
     const timer = setInterval(tick, periodMs);
     return () => clearInterval(timer);
   },
-  soon: (run) => void setImmediate(run),
+  defer: (run) => void setImmediate(run),
 };
 
-export const contextOf = (change: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (change: Partial<PortContext> = {}): PortContext => ({
   group: 'test',
   self: 1,
   limits: { ...defaultLimits, logReserveBytes: 64 * 1024 },
@@ -48,7 +48,7 @@ export function vote(slot: number, round = 1, length = 20): LogRecord {
 }
 
 /** With values of their own. */
-export async function recordsOf(log: LogStore): Promise<LogRecord[]> {
+export async function recoverRecords(log: LogStore): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
   await log.recover((record) => {
     if (record.kind !== 'vote') return void records.push(record);

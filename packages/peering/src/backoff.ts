@@ -20,9 +20,9 @@ export class Backoff {
   }
 
   /** The next wait. */
-  next(): number {
+  nextDelayMs(): number {
     const half = Math.floor(this.#delayMs / 2);
-    const drawn = this.#delayMs - this.#random.below(half + 1);
+    const drawn = this.#delayMs - this.#random.nextInt(half + 1);
     this.#delayMs = Math.min(this.#delayMs * 2, this.#delayMsMax);
     ensures(
       () => drawn > 0 && drawn <= this.#delayMsMax,

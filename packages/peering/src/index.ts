@@ -5,11 +5,15 @@
  * @module @rsl/peering
  */
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
-export { tickMs } from './awake-time.ts';
+export { tickMs } from './connection/pause-tolerant-clock.ts';
 export { Backoff } from './backoff.ts';
-export type { Carrier, Greeter, PeerListener } from './carrier.ts';
-export { Connection, type HelloReader, type Speech } from './connection.ts';
-export type { ConnectionOwner } from './connection-owner.ts';
+export type {
+  TransportBackend,
+  HandshakeHandler,
+  PeerListener,
+} from './connection/transport-backend.ts';
+export { Connection, type HelloReader, type ConnectionProtocol } from './connection/connection.ts';
+export type { ConnectionOwner } from './connection/connection-owner.ts';
 export {
   type ControlType,
   envelopeBytes,
@@ -17,8 +21,13 @@ export {
   FrameSplitter,
   groupBytesMax,
   writeEnvelope,
-} from './framing.ts';
-export { decodeGreeting, encodeGreeting, type Greeting, refusals } from './handshake.ts';
+} from './connection/framing.ts';
+export {
+  decodeHandshake,
+  encodeHandshake,
+  type Handshake,
+  refusalReasons,
+} from './connection/handshake.ts';
 export {
   decodeJoin,
   decodeJoined,
@@ -26,25 +35,25 @@ export {
   encodeJoin,
   encodeJoined,
   encodeRefused,
-} from './joining.ts';
-export type { LivenessSettings } from './liveness.ts';
-export { Lobby } from './lobby.ts';
+} from './link/join-codec.ts';
+export type { LivenessSettings } from './connection/liveness.ts';
+export { PendingHandshakes } from './connection/pending-handshakes.ts';
 export {
-  guardPeering,
-  mustNotExceed,
-  numbersOf,
+  validatePeeringSettings,
+  validateNotGreater,
+  parseNumericOptions,
   type PeeringOptions,
   peeringRanges,
   type PeeringSettings,
 } from './options.ts';
-export type { SendQueue } from './outgoing.ts';
-export { PeerTransport } from './peer-transport.ts';
-export { PieceQueue, SlabPool } from './piece-queue.ts';
+export type { SendQueue } from './connection/write-scheduler.ts';
+export { PeerTransport } from './transport/peer-transport.ts';
+export { ChunkQueue, SlabPool } from './connection/chunk-queue.ts';
 export {
-  type ConnectionSurroundings,
-  type ListenerSurroundings,
-  type Surroundings,
-  clientSurroundingsOf,
-  surroundingsOf,
-} from './surroundings.ts';
-export type { Wire } from './wire.ts';
+  type ConnectionContext,
+  type ListenerContext,
+  type TransportContext,
+  createClientConnectionContext,
+  createConnectionContext,
+} from './connection/context.ts';
+export type { SocketLike } from './connection/socket-like.ts';

@@ -21,37 +21,37 @@ export interface PeeringOptions {
 
 /** Every number: what it is unless given, and its range. */
 export const peeringRanges = {
-  connectionsMax: { otherwise: 256, from: 2, through: 65_536 },
-  handshakesMax: { otherwise: 64, from: 1, through: 65_536 },
-  handshakeTimeoutMs: { otherwise: 5_000, from: 50, through: 600_000 },
-  pingIntervalMs: { otherwise: 1_000, from: 25, through: 600_000 },
-  deadAfterMs: { otherwise: 3_000, from: 50, through: 3_600_000 },
-  probeTimeoutMs: { otherwise: 1_500, from: 25, through: 600_000 },
-  reconnectDelayMsMin: { otherwise: 50, from: 1, through: 3_600_000 },
-  reconnectDelayMsMax: { otherwise: 5_000, from: 1, through: 3_600_000 },
+  connectionsMax: { default: 256, min: 2, max: 65_536 },
+  handshakesMax: { default: 64, min: 1, max: 65_536 },
+  handshakeTimeoutMs: { default: 5_000, min: 50, max: 600_000 },
+  pingIntervalMs: { default: 1_000, min: 25, max: 600_000 },
+  deadAfterMs: { default: 3_000, min: 50, max: 3_600_000 },
+  probeTimeoutMs: { default: 1_500, min: 25, max: 600_000 },
+  reconnectDelayMsMin: { default: 50, min: 1, max: 3_600_000 },
+  reconnectDelayMsMax: { default: 5_000, min: 1, max: 3_600_000 },
 } as const;
 
-export interface Range {
-  readonly otherwise: number;
-  readonly from: number;
-  readonly through: number;
+export interface OptionRange {
+  readonly default: number;
+  readonly min: number;
+  readonly max: number;
 }
 
 /** The options, checked and complete. */
 export type PeeringSettings = { readonly [K in keyof typeof peeringRanges]: number };
 
 /** Throws RSL_INVALID_OPTION if two of them contradict each other. */
-export function guardPeering(numbers: PeeringSettings): void {
-  mustNotExceed(numbers, 'pingIntervalMs', 'deadAfterMs');
-  mustNotExceed(numbers, 'reconnectDelayMsMin', 'reconnectDelayMsMax');
+export function validatePeeringSettings(numbers: PeeringSettings): void {
+  validateNotGreater(numbers, 'pingIntervalMs', 'deadAfterMs');
+  validateNotGreater(numbers, 'reconnectDelayMsMin', 'reconnectDelayMsMax');
 }
 
 /**
  * Every number of `ranges`, given or not; `others` are the names of what is no number. Throws
  * RSL_INVALID_OPTION.
  */
-export function numbersOf<Name extends string>(
-  ranges: Readonly<Record<Name, Range>>,
+export function parseNumericOptions<Name extends string>(
+  ranges: Readonly<Record<Name, OptionRange>>,
   options: object,
   others: readonly string[],
 ): { readonly [K in Name]: number } {
@@ -66,18 +66,22 @@ export function numbersOf<Name extends string>(
   return Object.fromEntries(numbers) as { [K in Name]: number };
 }
 
-function numberOf(name: string, given: unknown, { otherwise, from, through }: Range): number {
+function numberOf(
+  name: string,
+  given: unknown,
+  { default: otherwise, min, max }: OptionRange,
+): number {
   const value: unknown = given ?? otherwise;
-  if (typeof value === 'number' && Number.isInteger(value) && value >= from && value <= through) {
+  if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) {
     return value;
   }
   throw new InvalidOptionError(
     name,
-    `must be a whole number of ${from} … ${through}, not ${String(value)}`,
+    `must be a whole number of ${min} … ${max}, not ${String(value)}`,
   );
 }
 
-export function mustNotExceed<Name extends string>(
+export function validateNotGreater<Name extends string>(
   numbers: { readonly [K in Name]: number },
   lesser: Name,
   greater: Name,

@@ -1,6 +1,6 @@
 import type { Clock } from '@rsl/core';
 import { expect, test } from 'vitest';
-import { Flusher } from '../src/surroundings.ts';
+import { Flusher } from '../src/connection/context.ts';
 
 function stage() {
   const atEndOfTurn: (() => void)[] = [];
@@ -9,7 +9,7 @@ function stage() {
     nowMs: () => 0,
     wallMs: () => 0,
     everyMs: () => () => {},
-    soon: (run) => void atEndOfTurn.push(run),
+    defer: (run) => void atEndOfTurn.push(run),
   };
   return { atEndOfTurn, sooner, flusher: new Flusher(clock, (run) => void sooner.push(run)) };
 }

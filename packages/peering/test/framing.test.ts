@@ -1,22 +1,22 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Counters } from '../src/counters.ts';
+import { Counters } from '../src/connection/counters.ts';
 import {
   envelopeBytes,
   envelopeTypes,
   FrameSplitter,
   WireViolation,
   writeEnvelope,
-} from '../src/framing.ts';
-import { Outgoing } from '../src/outgoing.ts';
+} from '../src/connection/framing.ts';
+import { WriteScheduler } from '../src/connection/write-scheduler.ts';
 import {
   firstSlabBytes,
-  passThroughBytes,
-  PieceQueue,
+  zeroCopyBytesMin,
+  ChunkQueue,
   SlabPool,
   slabBytes,
-} from '../src/piece-queue.ts';
+} from '../src/connection/chunk-queue.ts';
 
 const golden = (name: string): Buffer =>
   Buffer.from(
@@ -25,8 +25,8 @@ const golden = (name: string): Buffer =>
   );
 
 /** What a queue puts on the wire, in one piece. */
-function wireOf(fill: (queue: PieceQueue) => void): Buffer {
-  const queue = new PieceQueue(new SlabPool());
+function wireOf(fill: (queue: ChunkQueue) => void): Buffer {
+  const queue = new ChunkQueue(new SlabPool());
   fill(queue);
   const { bytes: all } = queue;
   const wire = Buffer.concat(queue.takeAll().map(({ bytes }) => Uint8Array.from(bytes)));
@@ -90,7 +90,7 @@ test('an envelope on the wire is what the golden bytes say', () => {
 test('any frames, in any parts, come out of any chunks as they went in', () => {
   const part = fc.oneof(
     { weight: 8, arbitrary: fc.uint8Array({ maxLength: 200 }) },
-    { weight: 1, arbitrary: fc.nat(3 * passThroughBytes).map((n) => new Uint8Array(n).fill(n)) },
+    { weight: 1, arbitrary: fc.nat(3 * zeroCopyBytesMin).map((n) => new Uint8Array(n).fill(n)) },
   );
   const frame = fc
     .array(part, { minLength: 1, maxLength: 4 })
@@ -103,7 +103,7 @@ test('any frames, in any parts, come out of any chunks as they went in', () => {
       const wire = wireOf((queue) => {
         for (const parts of sent) queue.pushFrame(1, parts, Buffer.concat(parts).length);
       });
-      const { frames, splitter } = cutter(4 * 3 * passThroughBytes);
+      const { frames, splitter } = cutter(4 * 3 * zeroCopyBytesMin);
       // Each chunk is overwritten after use, as a receive buffer is.
       let at = 0;
       for (const size of cuts) {
@@ -115,7 +115,7 @@ test('any frames, in any parts, come out of any chunks as they went in', () => {
       }
       expect(frames.map(({ length }) => length)).toEqual(sent.map((p) => Buffer.concat(p).length));
       expect(Buffer.concat(frames).equals(Buffer.concat(sent.flat()))).toBe(true);
-      expect(splitter.heldBytes).toBe(0);
+      expect(splitter.bufferedBytes).toBe(0);
     }),
     { numRuns: 200 },
   );
@@ -206,8 +206,8 @@ test('whoever stops in the middle of a chunk gets no more frames', () => {
 });
 
 test('small frames share a slab; large parts are passed through where they lie', () => {
-  const queue = new PieceQueue(new SlabPool());
-  const large = new Uint8Array(passThroughBytes);
+  const queue = new ChunkQueue(new SlabPool());
+  const large = new Uint8Array(zeroCopyBytesMin);
   for (let i = 0; i < 100; i++) queue.pushFrame(1, [Buffer.from('small')], 5);
   queue.pushFrame(1, [Buffer.from('header'), large], 6 + large.length);
   queue.pushFrame(1, [Buffer.from('small')], 5);
@@ -219,11 +219,11 @@ test('small frames share a slab; large parts are passed through where they lie',
 
 test('a channel that fills slab after slab gives whole frames, about a turn of them', () => {
   // Whole, or frames of another channel would come in the middle of one.
-  const sizes = [1, 100, 5_000, 15_000, passThroughBytes, 40_000, 200_000];
+  const sizes = [1, 100, 5_000, 15_000, zeroCopyBytesMin, 40_000, 200_000];
   const frame = fc.array(fc.constantFrom(...sizes), { minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, about) => {
-      const queue = new PieceQueue(new SlabPool(), firstSlabBytes);
+      const queue = new ChunkQueue(new SlabPool(), firstSlabBytes);
       for (const parts of sent) {
         const filled = parts.map((size) => new Uint8Array(size).fill(size));
         queue.pushFrame(1, filled, Buffer.concat(filled).length);
@@ -231,13 +231,13 @@ test('a channel that fills slab after slab gives whole frames, about a turn of t
       const largest = Math.max(0, ...sent.map((parts) => parts.reduce((a, b) => a + b, 8)));
       let frames = 0;
       while (queue.bytes > 0) {
-        const pieces = queue.takeAbout(about);
+        const pieces = queue.takeFrames(about);
         const bytes = Buffer.concat(pieces.map((piece) => Uint8Array.from(piece.bytes)));
         expect(bytes.length).toBeLessThan(about + largest + slabBytes);
-        expect(pieces.reduce((sum, { counted }) => sum + counted, 0)).toBe(bytes.length);
+        expect(pieces.reduce((sum, { frameBytes }) => sum + frameBytes, 0)).toBe(bytes.length);
         const cut = cutter(1 << 24);
         cut.splitter.push(bytes);
-        expect(cut.splitter.heldBytes).toBe(0);
+        expect(cut.splitter.bufferedBytes).toBe(0);
         frames += cut.frames.length;
       }
       expect(frames).toBe(sent.length);
@@ -248,19 +248,19 @@ test('a channel that fills slab after slab gives whole frames, about a turn of t
 
 test('slabs are used again once they are written, and only then', () => {
   const slabs = new SlabPool();
-  const outgoing = new Outgoing(
+  const outgoing = new WriteScheduler(
     { frameBytesMax: 100, sendQueueBytesMax: 1_000 },
     { slabs, counters: new Counters() },
     () => {},
   );
-  const queue = outgoing.newQueue(1, () => {});
+  const queue = outgoing.createQueue(1, () => {});
   queue.send([Buffer.from('first')]);
-  const first = outgoing.next(undefined, undefined);
+  const first = outgoing.startWrite(undefined, undefined);
   queue.send([Buffer.from('second')]);
-  if (first !== undefined) outgoing.written(first);
-  const slab = first?.pieces[0]?.slab;
+  if (first !== undefined) outgoing.completeWrite(first);
+  const slab = first?.chunks[0]?.slab;
   expect(slab).toBeDefined();
-  const second = outgoing.next(undefined, undefined);
-  expect(second?.pieces[0]?.slab).not.toBe(slab);
-  expect(slabs.take(slabBytes)).toBe(slab);
+  const second = outgoing.startWrite(undefined, undefined);
+  expect(second?.chunks[0]?.slab).not.toBe(slab);
+  expect(slabs.acquire(slabBytes)).toBe(slab);
 });

@@ -3,14 +3,14 @@ import { FrameError } from '@rsl/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
-  decodeGreeting,
-  encodeGreeting,
-  type Greeting,
-  GreetingReader,
+  decodeHandshake,
+  encodeHandshake,
+  type Handshake,
+  HandshakeReader,
   handshakeBytesMax,
-  refusalOf,
-  refusals,
-} from '../src/handshake.ts';
+  refusalReasonOf,
+  refusalReasons,
+} from '../src/connection/handshake.ts';
 
 const golden = (name: string): Buffer =>
   Buffer.from(
@@ -18,7 +18,7 @@ const golden = (name: string): Buffer =>
     'hex',
   );
 
-const hello: Greeting = {
+const hello: Handshake = {
   kind: 'hello',
   versionMin: 1,
   versionMax: 1,
@@ -27,32 +27,32 @@ const hello: Greeting = {
   frameBytesMax: 8 * 1024 * 1024,
   link: 0x01020304,
   reason: 0,
-  process: '0123456789abcdef',
+  processId: '0123456789abcdef',
 };
 
 test('a hello on the wire is what the golden bytes say', () => {
   // Whoever changes this has changed the wire format: raise the version.
-  expect(encodeGreeting(hello).toString('hex')).toBe(golden('hello').toString('hex'));
-  expect(decodeGreeting(golden('hello'))).toEqual(hello);
+  expect(encodeHandshake(hello).toString('hex')).toBe(golden('hello').toString('hex'));
+  expect(decodeHandshake(golden('hello'))).toEqual(hello);
 });
 
 test('a refusal on the wire is what the golden bytes say', () => {
-  const refusal: Greeting = {
+  const refusal: Handshake = {
     ...hello,
     kind: 'refusal',
     lane: 'votes',
-    reason: refusals.connected.code,
+    reason: refusalReasons.connected.code,
   };
-  expect(encodeGreeting(refusal).toString('hex')).toBe(golden('refusal').toString('hex'));
-  expect(decodeGreeting(golden('refusal'))).toEqual(refusal);
+  expect(encodeHandshake(refusal).toString('hex')).toBe(golden('refusal').toString('hex'));
+  expect(decodeHandshake(golden('refusal'))).toEqual(refusal);
 });
 
 test('a hello of a later version that is longer than ours is understood', () => {
   const bytes = golden('hello-longer');
-  expect(decodeGreeting(bytes)).toEqual({ ...hello, versionMax: 2 });
+  expect(decodeHandshake(bytes)).toEqual({ ...hello, versionMax: 2 });
 });
 
-const greetings: fc.Arbitrary<Greeting> = fc.record({
+const greetings: fc.Arbitrary<Handshake> = fc.record({
   kind: fc.constantFrom('hello', 'welcome', 'refusal'),
   versionMin: fc.nat(255),
   versionMax: fc.nat(255),
@@ -61,20 +61,20 @@ const greetings: fc.Arbitrary<Greeting> = fc.record({
   frameBytesMax: fc.nat(0xffff_ffff),
   link: fc.nat(0xffff_ffff),
   reason: fc.nat(65_535),
-  process: fc.stringMatching(/^[0-9a-f]{16}$/),
+  processId: fc.stringMatching(/^[0-9a-f]{16}$/),
 });
 
 test('every greeting comes back, in any chunks, with what follows it', () => {
   fc.assert(
     fc.property(greetings, fc.nat(20), fc.array(fc.nat(100)), (greeting, more, cuts) => {
-      const wire = Buffer.concat([encodeGreeting(greeting), Buffer.alloc(more, 7)]);
-      const reader = new GreetingReader();
+      const wire = Buffer.concat([encodeHandshake(greeting), Buffer.alloc(more, 7)]);
+      const reader = new HandshakeReader();
       let at = 0;
       for (const cut of [...cuts, wire.length]) {
         const whole = reader.push(wire.subarray(at, at + cut));
         at += cut;
         if (whole === undefined) continue;
-        expect(whole.greeting).toEqual(greeting);
+        expect(whole.handshake).toEqual(greeting);
         const after = Buffer.concat([whole.rest, wire.subarray(at)]);
         expect(after.equals(Buffer.alloc(more, 7))).toBe(true);
         return;
@@ -89,21 +89,21 @@ test('a greeting with any one bit changed is no greeting', () => {
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const changed = Buffer.from(bytes);
     changed.writeUInt8(changed.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
-    expect(() => decodeGreeting(changed), `bit ${bit}`).toThrow(FrameError);
+    expect(() => decodeHandshake(changed), `bit ${bit}`).toThrow(FrameError);
   }
 });
 
 test('what is no greeting is known by its first byte, and never collected', () => {
-  expect(() => new GreetingReader().push(Buffer.from('G'))).toThrow(/magic/);
-  expect(() => new GreetingReader().push(Buffer.from('GET / HTTP/1.1'))).toThrow(/magic/);
+  expect(() => new HandshakeReader().push(Buffer.from('G'))).toThrow(/magic/);
+  expect(() => new HandshakeReader().push(Buffer.from('GET / HTTP/1.1'))).toThrow(/magic/);
   const long = Buffer.from(golden('hello'));
   long.writeUInt32LE(handshakeBytesMax + 1, 8);
-  expect(() => new GreetingReader().push(long)).toThrow(/length/);
+  expect(() => new HandshakeReader().push(long)).toThrow(/length/);
 });
 
 test('every refusal has its own code, and codes of later versions are survived', () => {
-  const codes = Object.values(refusals).map(({ code }) => code);
+  const codes = Object.values(refusalReasons).map(({ code }) => code);
   expect(new Set(codes).size).toBe(codes.length);
-  expect(refusalOf(refusals['wrong-id'].code)).toBe('wrong-id');
-  expect(refusalOf(60_000)).toBeUndefined();
+  expect(refusalReasonOf(refusalReasons['wrong-id'].code)).toBe('wrong-id');
+  expect(refusalReasonOf(60_000)).toBeUndefined();
 });

@@ -1,10 +1,15 @@
 import { EventEmitter } from 'node:events';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import { expect, test } from 'vitest';
-import { Connection, peeringRanges, surroundingsOf, type Wire } from '../src/index.ts';
+import {
+  Connection,
+  peeringRanges,
+  createConnectionContext,
+  type SocketLike,
+} from '../src/index.ts';
 
 /** Takes what is written, and has nobody at its other end. */
-class SlowWire extends EventEmitter implements Wire {
+class SlowWire extends EventEmitter implements SocketLike {
   readonly remoteAddress = '10.0.0.1';
   writableLength = 0;
 
@@ -26,31 +31,31 @@ test('a peer that takes what is written lives, however long one write takes', ()
     nowMs: () => nowMs,
     wallMs: () => nowMs,
     everyMs: () => () => {},
-    soon: (run) => run(),
+    defer: (run) => run(),
   };
   const settings = {
-    pingIntervalMs: peeringRanges.pingIntervalMs.otherwise,
-    deadAfterMs: peeringRanges.deadAfterMs.otherwise,
+    pingIntervalMs: peeringRanges.pingIntervalMs.default,
+    deadAfterMs: peeringRanges.deadAfterMs.default,
   };
-  const around = surroundingsOf(settings, clock, silentLogger);
+  const around = createConnectionContext(settings, clock, silentLogger);
   const wire = new SlowWire();
   let ended = '';
   const owner = {
-    greeted() {},
-    frame() {},
-    alive() {},
-    closed: (_: unknown, why: string) => void (ended = why),
+    onHandshake() {},
+    onFrame() {},
+    onAlive() {},
+    onClose: (_: unknown, why: string) => void (ended = why),
   };
-  const newReader = () => ({ push: () => undefined });
+  const createReader = () => ({ push: () => undefined });
   const connection = new Connection(
     wire,
     'a peer',
-    { limits: defaultLimits, newReader },
+    { limits: defaultLimits, createReader },
     around,
     owner,
   );
   connection.startFrames(defaultLimits.frameBytesMax, () => {});
-  connection.newQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
+  connection.createQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
   expect(wire.writableLength).toBeGreaterThan(1 << 20);
   const pass = (): void => {
     nowMs += 100;

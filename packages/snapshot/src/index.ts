@@ -4,13 +4,16 @@
  *
  * @module @rsl/snapshot
  */
-export { type CopySnapshot, copySnapshot } from './copy-snapshot.ts';
-export { fileSnapshots } from './file-snapshots.ts';
-export { defaultKeeperOptions, type KeeperOptions } from './keeper/keeper-options.ts';
-export type { Progress } from './keeper/progress.ts';
-export type { Saved } from './keeper/saver.ts';
-export { defaultLayerOptions, type LayerOptions } from './layer/layer-options.ts';
-export type { FileSnapshotsOptions } from './options.ts';
+export { type CopySnapshotOptions, copySnapshot } from './store/copy-snapshot.ts';
+export { fileSnapshots } from './store/file-snapshots.ts';
+export { defaultSaveOptions, type SaveOptions } from './service/save-options.ts';
+export type { SnapshotProgress } from './service/progress.ts';
+export type { SavedSnapshot } from './service/snapshot-saver.ts';
+export {
+  defaultProtocolOptions,
+  type SnapshotProtocolOptions,
+} from './protocol/protocol-options.ts';
+export type { FileSnapshotsOptions } from './store/store-options.ts';
 export { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
 export {
   remoteSnapshots,

@@ -13,7 +13,7 @@ let latestSave = 0;
 let runningSave = 0;
 
 /** The stamp for a change to a map. Changes that a save makes to its own scratch maps get none. */
-export const changeStamp = (): number => (runningSave === 0 ? latestSave : 0);
+export const currentChangeStamp = (): number => (runningSave === 0 ? latestSave : 0);
 
 /** Throws if a save is freezing a map that has changed since that save began. */
 export function checkFreeze(lastChange: number): void {
@@ -25,7 +25,7 @@ export function checkFreeze(lastChange: number): void {
 }
 
 /** Wraps the image of a save that has just begun, so that `checkFreeze` knows who is reading. */
-export function checkingFreezes(image: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
+export function withFreezeCheck(image: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
   latestSave += 1;
   const save = latestSave;
   const next = (): Promise<IteratorResult<Uint8Array>> => {

@@ -1,5 +1,5 @@
 import { ensures, invariant } from '@rsl/contracts';
-import { changeStamp, checkFreeze } from './late-freeze.ts';
+import { currentChangeStamp, checkFreeze } from './late-freeze.ts';
 
 /** One map of V8's holds at most 2^24 entries, and stands still for long before when it grows. */
 const entriesPerShard = 8_192;
@@ -54,7 +54,7 @@ export class SnapshotMap<K extends Key, V> {
     if (this.#views.size > 0) this.#keep(at, shard, key);
     const before = shard.size;
     shard.set(key, value);
-    this.#lastChange = changeStamp();
+    this.#lastChange = currentChangeStamp();
     if (shard.size !== before) {
       this.#size += 1;
       if (this.#size > this.#shards.length * entriesPerShard) this.#splitOne();
@@ -70,7 +70,7 @@ export class SnapshotMap<K extends Key, V> {
     if (this.#views.size > 0) this.#keep(at, shard, key);
     shard.delete(key);
     this.#size -= 1;
-    this.#lastChange = changeStamp();
+    this.#lastChange = currentChangeStamp();
     return true;
   }
 
@@ -80,7 +80,7 @@ export class SnapshotMap<K extends Key, V> {
     this.#split = 0;
     this.#level = 1;
     this.#size = 0;
-    this.#lastChange = changeStamp();
+    this.#lastChange = currentChangeStamp();
   }
 
   /** As it is when the walk begins, in the order of the keys' hashes. */

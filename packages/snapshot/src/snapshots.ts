@@ -1,6 +1,6 @@
 import { ClosedError, InvalidOptionError } from '@rsl/core';
 import type {
-  BesideLayer,
+  ApplicationLayer,
   EngineLayer,
   Layer,
   Port,
@@ -9,24 +9,24 @@ import type {
   SnapshotReader,
   SnapshotStore,
 } from '@rsl/core/protocol';
-import { Keeper } from './keeper/keeper.ts';
+import { SnapshotService } from './service/snapshot-service.ts';
 import {
-  completeKeeperOptions,
-  defaultKeeperOptions,
-  type KeeperOptions,
-} from './keeper/keeper-options.ts';
-import type { Saved } from './keeper/saver.ts';
-import { snapshotEngineLayer } from './layer/engine-layer.ts';
+  resolveSaveOptions,
+  defaultSaveOptions,
+  type SaveOptions,
+} from './service/save-options.ts';
+import type { SavedSnapshot } from './service/snapshot-saver.ts';
+import { createSnapshotEngineLayer } from './protocol/engine-layer.ts';
 import {
-  completeLayerOptions,
-  defaultLayerOptions,
-  type LayerOptions,
-  withinLimits,
-} from './layer/layer-options.ts';
-import { snapshotChannel } from './words.ts';
+  resolveProtocolOptions,
+  defaultProtocolOptions,
+  type SnapshotProtocolOptions,
+  clampToLimits,
+} from './protocol/protocol-options.ts';
+import { snapshotChannel } from './messages.ts';
 
-/** All but `store` may be left out; docs/limits.md has defaults and ranges. */
-export interface SnapshotsOptions extends Partial<KeeperOptions>, Partial<LayerOptions> {
+/** All but `store` may be left out; docs/reference/limits.md has defaults and ranges. */
+export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<SnapshotProtocolOptions> {
   /** Where they live: `fileSnapshots(directory)`. */
   readonly store: Port<SnapshotStore>;
 }
@@ -38,11 +38,11 @@ export interface Snapshots extends Layer {
    * once the snapshot is durable. RSL_CLOSED unless the replica runs; RSL_STORAGE_FULL and
    * RSL_STORAGE_FAILED, the replica goes on; RSL_OVERLOADED while 1,024 callers wait.
    */
-  saveNow(): Promise<Saved>;
+  saveNow(): Promise<SavedSnapshot>;
   /** Nothing is saved by policy until it is allowed again; what is being saved is given up. */
-  stopSaving(): void;
-  /** Undoes `stopSaving`: what is due is saved at once. */
-  allowSaving(): void;
+  pauseSaving(): void;
+  /** Undoes `pauseSaving`: what is due is saved at once. */
+  resumeSaving(): void;
   /** The committed ones, the newest first; none before the replica runs. */
   readonly list: readonly SnapshotMeta[];
   /**
@@ -62,32 +62,32 @@ export interface Snapshots extends Layer {
 export function snapshots({ store, ...given }: SnapshotsOptions): Snapshots {
   if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
   const { keeper, layer } = split(given);
-  const complete = completeKeeperOptions(keeper);
+  const complete = resolveSaveOptions(keeper);
   const copies = complete.followersOnly ? copiesLike(complete) : {};
-  return new OneReplicasSnapshots(store, complete, completeLayerOptions({ ...copies, ...layer }));
+  return new OneReplicasSnapshots(store, complete, resolveProtocolOptions({ ...copies, ...layer }));
 }
 
 /** A leader that saves nothing copies as often as it would save. */
-const copiesLike = ({ everyBytes, everySlots }: KeeperOptions): Partial<LayerOptions> => ({
+const copiesLike = ({ everyBytes, everySlots }: SaveOptions): Partial<SnapshotProtocolOptions> => ({
   copyAfterBytes: everyBytes,
-  copyAfterSlots: everySlots === 0 ? defaultKeeperOptions.everySlots : everySlots,
+  copyAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
 });
 
 /** The engine's half on another thread; see `Port.remote`. */
-export const remoteSnapshots = (options: LayerOptions): Port<EngineLayer> => ({
-  open: async ({ limits }) => snapshotEngineLayer(withinLimits(options, limits)),
+export const remoteSnapshots = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
+  open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 
 class OneReplicasSnapshots implements Snapshots {
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
   readonly engine: Port<EngineLayer>;
-  readonly beside: Port<BesideLayer>;
+  readonly application: Port<ApplicationLayer>;
   readonly #store: Port<SnapshotStore>;
-  readonly #options: KeeperOptions;
-  #keeper: Keeper | undefined;
+  readonly #options: SaveOptions;
+  #keeper: SnapshotService | undefined;
 
-  constructor(store: Port<SnapshotStore>, options: KeeperOptions, layer: LayerOptions) {
+  constructor(store: Port<SnapshotStore>, options: SaveOptions, layer: SnapshotProtocolOptions) {
     const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
     const module = new URL(file, import.meta.url).href;
     this.#store = store;
@@ -96,14 +96,14 @@ class OneReplicasSnapshots implements Snapshots {
       ...remoteSnapshots(layer),
       remote: { module, name: 'remoteSnapshots', options: layer },
     };
-    this.beside = { open: (context) => this.#open(context) };
+    this.application = { open: (context) => this.#open(context) };
   }
 
   get list(): readonly SnapshotMeta[] {
     return this.#keeper?.snapshots ?? [];
   }
 
-  async saveNow(): Promise<Saved> {
+  async saveNow(): Promise<SavedSnapshot> {
     return this.#running.saveNow();
   }
 
@@ -111,38 +111,38 @@ class OneReplicasSnapshots implements Snapshots {
     return this.#running.open(meta);
   }
 
-  stopSaving(): void {
-    this.#running.stopSaving();
+  pauseSaving(): void {
+    this.#running.pauseSaving();
   }
 
-  allowSaving(): void {
-    this.#running.allowSaving();
+  resumeSaving(): void {
+    this.#running.resumeSaving();
   }
 
-  get #running(): Keeper {
+  get #running(): SnapshotService {
     if (this.#keeper?.isRunning === true) return this.#keeper;
     throw new ClosedError('the replica of these snapshots does not run');
   }
 
-  async #open(context: PortContext): Promise<BesideLayer> {
+  async #open(context: PortContext): Promise<ApplicationLayer> {
     if (this.#keeper?.isRunning === true) {
       const why = 'these snapshots are another replica’s, which runs; each needs its own';
       throw new InvalidOptionError('layers', why);
     }
-    this.#keeper = new Keeper(await this.#store.open(context), this.#options, context);
+    this.#keeper = new SnapshotService(await this.#store.open(context), this.#options, context);
     return this.#keeper;
   }
 }
 
 /** Each option has one of the two halves as its own. */
 function split(given: Omit<SnapshotsOptions, 'store'>): {
-  keeper: Partial<KeeperOptions>;
-  layer: Partial<LayerOptions>;
+  keeper: Partial<SaveOptions>;
+  layer: Partial<SnapshotProtocolOptions>;
 } {
   const keeper: Record<string, unknown> = {};
   const layer: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(given)) {
-    if (Object.hasOwn(defaultLayerOptions, name)) layer[name] = value;
+    if (Object.hasOwn(defaultProtocolOptions, name)) layer[name] = value;
     else if (Object.hasOwn(keeperNames, name)) keeper[name] = value;
     else throw new InvalidOptionError(name, 'is no such option');
   }
@@ -150,7 +150,7 @@ function split(given: Omit<SnapshotsOptions, 'store'>): {
 }
 
 const keeperNames = {
-  ...defaultKeeperOptions,
+  ...defaultSaveOptions,
   followersOnly: false,
   onDiverged: 'stop',
   onProgress: undefined,

@@ -1,9 +1,9 @@
 // Story 3 of the package, on whole replicas: from far behind, while connections break and die.
 import type { Limits } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
-import { defaultLayerOptions } from '../src/index.ts';
+import { defaultProtocolOptions } from '../src/index.ts';
 import { Group, until } from './group.ts';
-import { KeyValues } from './key-values.ts';
+import { KeyValueMachine } from './key-value-machine.ts';
 
 let group: Group;
 
@@ -15,11 +15,11 @@ const keys = 300;
 const value = 'v'.repeat(8 * 1024);
 const command = (i: number): Uint8Array => Buffer.from(`key${i % keys}=${i} ${value}`);
 const contentOf = (id: number): string =>
-  JSON.stringify((group.machines.get(id) as KeyValues).entries);
+  JSON.stringify((group.machines.get(id) as KeyValueMachine).entries);
 
 async function expectEqualStates(id: number, other: number): Promise<void> {
   const hasCaughtUp = (): boolean =>
-    group.at(id).executedThrough >= group.at(other).executedThrough;
+    group.replica(id).executedThrough >= group.replica(other).executedThrough;
   await until('the replica has caught up', hasCaughtUp);
   // Not toBe: a diff of two strings of 2 MB takes minutes.
   expect(contentOf(id) === contentOf(other)).toBe(true);
@@ -30,9 +30,9 @@ const options = {
   everyBytes: 0,
   retainSlots: 5,
   spareSnapshots: 0,
-  askMs: 50,
-  gatherMs: 50,
-  askAgainMs: 50,
+  queryIntervalMs: 50,
+  offerWaitMs: 50,
+  chunkRetryMs: 50,
   stallMs: 100,
   giveUpMs: 2_000,
   chunkBytes: 16 * 1024,
@@ -45,10 +45,10 @@ const options = {
 async function farBehind(snapshots = options, more: Partial<Limits> = {}): Promise<number> {
   // A leader teaches from memory what its log has lost: here it remembers little.
   const limits = { cacheBytesMax: 64 * 1024, ...more };
-  const machine = (): KeyValues => new KeyValues();
-  group = await new Group({ machine, limits, snapshots }).formed();
+  const machine = (): KeyValueMachine => new KeyValueMachine();
+  group = await new Group({ machine, limits, snapshots }).bootstrap();
   const { id } = await group.follower();
-  const through = group.at(id).executedThrough;
+  const through = group.replica(id).executedThrough;
   await group.stop(id);
   const running = [...group.replicas.values()];
   for (let i = 0; i < 2 * keys; i += 1) await running[0]?.propose(command(i));
@@ -60,31 +60,31 @@ async function farBehind(snapshots = options, more: Partial<Limits> = {}): Promi
 
 test('from far behind it goes on after cuts, its restart and the death of a source', async () => {
   const id = await farBehind();
-  const here = (): number => group.shelf(id).left?.bytes.length ?? 0;
-  const copying = group.shelf(id);
+  const here = (): number => group.snapshotDisk(id).partialCopy?.bytes.length ?? 0;
+  const copying = group.snapshotDisk(id);
   await group.start(id);
   for (const bytes of [300_000, 600_000, 900_000]) {
     await until(`${bytes} bytes`, () => here() >= bytes);
-    const { left } = copying;
+    const { partialCopy } = copying;
     let lost = 0;
-    group.arrives = (from, to) => {
+    group.shouldDeliver = (from, to) => {
       const isCut = from === id || to === id;
       lost += isCut ? 1 : 0;
       return !isCut;
     };
     await until('its frames are missed', () => lost >= 10);
-    group.arrives = () => true;
-    expect(copying.left?.meta).toEqual(left?.meta);
+    group.shouldDeliver = () => true;
+    expect(copying.partialCopy?.meta).toEqual(partialCopy?.meta);
     expect(here()).toBeGreaterThanOrEqual(bytes);
   }
 
-  const left = copying.left?.meta;
+  const left = copying.partialCopy?.meta;
   const bytes = here();
   expect(bytes).toBeGreaterThan(0);
   await group.stop(id);
   await group.start(id);
   await until('it goes on', () => here() > bytes || copying.snapshots.size > 0);
-  if (copying.left !== undefined) expect(copying.left.meta).toEqual(left);
+  if (copying.partialCopy !== undefined) expect(copying.partialCopy.meta).toEqual(left);
   // If that was the only one to have it, another one is copied.
   const others = [...group.replicas.keys()].filter((other) => other !== id);
   await group.stop(others[0] as number);
@@ -94,8 +94,12 @@ test('from far behind it goes on after cuts, its restart and the death of a sour
 });
 
 test('a group whose frames are smaller than a chunk copies a snapshot all the same', async () => {
-  const { chunkBytes, windowChunks } = defaultLayerOptions;
-  const values = { commandBytesMax: 16 * 1024, batchBytesMax: 16 * 1024, partBytesMax: 16 * 1024 };
+  const { chunkBytes, windowChunks } = defaultProtocolOptions;
+  const values = {
+    commandBytesMax: 16 * 1024,
+    batchBytesMax: 16 * 1024,
+    replyValueBytesMax: 16 * 1024,
+  };
   const id = await farBehind(
     { ...options, chunkBytes, windowChunks, bytesPerSecondMax: 0 },
     { ...values, frameBytesMax: 128 * 1024 },

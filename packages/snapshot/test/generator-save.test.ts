@@ -1,14 +1,14 @@
 /** A `save()` written as a generator, as in the README, must capture the state of its own slot. */
 import { stateMachineCases } from '@rsl/core/conformance';
-import type { Batch, Results, StateMachine } from '@rsl/core/protocol';
-import { LoneMachine } from '@rsl/core/testing';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
+import { StandaloneMachine } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';
 import { writeSnapshot } from '../src/offline/write-snapshot.ts';
 import { SnapshotMap } from '../src/snapshot-map.ts';
-import { membershipOf } from './offline/decided.ts';
-import { temporaryDirectory } from './stage.ts';
+import { membershipOf } from './offline/decided-log.ts';
+import { createTempDirectory } from './store-fixture.ts';
 
 type Counts = SnapshotMap<string, number>;
 type Save = (counts: Counts) => ReturnType<StateMachine['save']>;
@@ -16,7 +16,7 @@ type Save = (counts: Counts) => ReturnType<StateMachine['save']>;
 /** Counts how often each command was executed, so a command that is applied twice shows. */
 function counter(save: Save, counts: Counts = new SnapshotMap()): StateMachine {
   return {
-    execute(batch: Batch, results: Results) {
+    execute(batch: Batch, results: BatchResults) {
       for (let i = 0; i < batch.count; i += 1) {
         const name = Buffer.from(batch.bytes.subarray(batch.start(i), batch.end(i))).toString();
         counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -48,13 +48,13 @@ describe.each([
   ['an async generator', asyncLines],
 ])('save() as %s', (_, save) => {
   test('excludes commands that execute before the first chunk is read', async () => {
-    const source = new LoneMachine(counter(save));
+    const source = new StandaloneMachine(counter(save));
     source.execute('alice');
     const image = source.state.save();
     source.execute('alice');
 
     const restored: Counts = new SnapshotMap();
-    await new LoneMachine(counter(save, restored)).state.load(1, image);
+    await new StandaloneMachine(counter(save, restored)).state.load(1, image);
     expect([...restored]).toEqual([['alice', 1]]);
   });
 
@@ -81,20 +81,24 @@ describe('a map that is frozen after the first chunk', () => {
     yield* lines(counts);
   }
 
-  function saveTo(directory: string, meanwhile: (source: LoneMachine) => void) {
-    const source = new LoneMachine(counter(headerFirst));
+  function saveTo(directory: string, meanwhile: (source: StandaloneMachine) => void) {
+    const source = new StandaloneMachine(counter(headerFirst));
     source.execute('alice');
-    const about = { slot: 1, membership: membershipOf('feedfacefeedface'), layout: imageLayout };
+    const descriptor = {
+      slot: 1,
+      membership: membershipOf('feedfacefeedface'),
+      layout: imageLayout,
+    };
     const image = () => {
       const saved = source.state.save();
       queueMicrotask(() => meanwhile(source));
       return saved;
     };
-    return writeSnapshot({ directory, group: 'tested', self: 1, about, image });
+    return writeSnapshot({ directory, group: 'tested', self: 1, descriptor, image });
   }
 
   test('fails the save if it has changed since, and leaves no snapshot', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await expect(saveTo(directory, (source) => source.execute('alice'))).rejects.toThrow(
       /Freeze every map before save\(\) yields its first chunk/,
     );
@@ -102,7 +106,7 @@ describe('a map that is frozen after the first chunk', () => {
   });
 
   test('is saved if it has not changed', async () => {
-    const { meta } = await saveTo(temporaryDirectory(), () => {});
+    const { meta } = await saveTo(createTempDirectory(), () => {});
     expect(meta.slot).toBe(1);
   });
 });

@@ -6,18 +6,23 @@ import {
   MemoryDisk,
   memoryLog,
   MemoryNetwork,
-  MemoryShelf,
+  MemorySnapshotDisk,
   memorySnapshots,
   memoryTransport,
   SeededRandom,
   SimulatedClock,
-  startReplicaBeside,
+  startReplicaWithInProcessWorker,
 } from '@rsl/core/testing';
 import { afterAll, assert, vi } from 'vitest';
-import { type Progress, type Snapshots, type SnapshotsOptions, snapshots } from '../src/index.ts';
+import {
+  type SnapshotProgress,
+  type Snapshots,
+  type SnapshotsOptions,
+  snapshots,
+} from '../src/index.ts';
 
 /** How replicas start: set by the files of `apart`. */
-export const mode: { isApart: boolean } = { isApart: false };
+export const mode: { useWorker: boolean } = { useWorker: false };
 
 export interface GroupOptions {
   readonly snapshots?: Omit<SnapshotsOptions, 'store'>;
@@ -32,15 +37,15 @@ const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } })
 export class Group {
   readonly #options: GroupOptions;
   /** Frames that get through. */
-  arrives: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
+  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
   readonly network = new MemoryNetwork({
-    fate: (from, to, lane) => (this.arrives(from, to, lane) ? [0] : []),
+    deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
   });
   readonly ids = [1, 2, 3];
   /** Of those that start from now on. */
-  onProgress: ((progress: Progress) => void) | undefined;
+  onProgress: ((progress: SnapshotProgress) => void) | undefined;
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
-  readonly shelves = new Map(this.ids.map((id) => [id, new MemoryShelf()]));
+  readonly snapshotDisks = new Map(this.ids.map((id) => [id, new MemorySnapshotDisk()]));
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, StateMachine>();
   readonly layers = new Map<number, Snapshots>();
@@ -51,7 +56,7 @@ export class Group {
 
   async start(id: number): Promise<Replica> {
     const disk = this.disks.get(id) as MemoryDisk;
-    const shelf = this.shelves.get(id) as MemoryShelf;
+    const shelf = this.snapshotDisks.get(id) as MemorySnapshotDisk;
     const store = this.#options.store?.(id) ?? memorySnapshots(shelf);
     const { onProgress } = this;
     const layer = snapshots({
@@ -62,7 +67,7 @@ export class Group {
     this.layers.set(id, layer);
     const stateMachine = this.#options.machine?.(id) ?? new DigestMachine();
     this.machines.set(id, stateMachine);
-    const start = mode.isApart ? startReplicaBeside : startReplica;
+    const start = mode.useWorker ? startReplicaWithInProcessWorker : startReplica;
     const replica = await start({
       group: 'tested',
       self: id,
@@ -79,19 +84,19 @@ export class Group {
     return replica;
   }
 
-  async formed(): Promise<this> {
+  async bootstrap(): Promise<this> {
     await Promise.all(this.ids.map((id) => this.start(id)));
-    await this.at(1).bootstrap(this.ids.map(memberAt));
+    await this.replica(1).bootstrap(this.ids.map(memberAt));
     await this.leader();
     return this;
   }
 
-  at(id: number): Replica {
+  replica(id: number): Replica {
     return this.replicas.get(id) as Replica;
   }
 
-  shelf(id: number): MemoryShelf {
-    return this.shelves.get(id) as MemoryShelf;
+  snapshotDisk(id: number): MemorySnapshotDisk {
+    return this.snapshotDisks.get(id) as MemorySnapshotDisk;
   }
 
   layer(id: number): Snapshots {
@@ -118,17 +123,17 @@ export class Group {
   }
 
   async stop(id: number): Promise<void> {
-    await this.at(id).close();
+    await this.replica(id).close();
     this.replicas.delete(id);
   }
 
   /** So many commands, one to a slot. */
-  async work(commands: number, bytes = 16): Promise<void> {
+  async proposeCommands(commands: number, bytes = 16): Promise<void> {
     for (let i = 0; i < commands; i += 1)
       await [...this.replicas.values()][0]?.propose(new Uint8Array(bytes).fill(i));
   }
 
-  async settled(): Promise<void> {
+  async waitForConvergence(): Promise<void> {
     const running = [...this.replicas.keys()];
     await this.until(
       'all are equal',

@@ -1,30 +1,38 @@
 import { createHash } from 'node:crypto';
-import { MemoryShelf, memorySnapshots, LoneMachine, DigestMachine } from '@rsl/core/testing';
+import {
+  MemorySnapshotDisk,
+  memorySnapshots,
+  StandaloneMachine,
+  DigestMachine,
+} from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { snapshots, type SnapshotsOptions } from '../src/snapshots.ts';
-import { membershipOf, TestClock, turn } from './keeper-stage.ts';
-import { contextOf } from './stage.ts';
+import { membershipOf, TestClock, nextTurn } from './service-fixture.ts';
+import { createPortContext } from './store-fixture.ts';
 
 type Options = Omit<SnapshotsOptions, 'store'>;
 
 const made = (options: Options = {}) =>
-  snapshots({ store: memorySnapshots(new MemoryShelf()), ...options });
+  snapshots({ store: memorySnapshots(new MemorySnapshotDisk()), ...options });
 
 async function stage(options: Options = {}) {
   const handle = made(options);
-  const lone = new LoneMachine(new DigestMachine());
+  const lone = new StandaloneMachine(new DigestMachine());
   const open = async () => {
-    const beside = await handle.beside.open({ ...contextOf(), clock: new TestClock() });
+    const beside = await handle.application.open({
+      ...createPortContext(),
+      clock: new TestClock(),
+    });
     const { group } = membershipOf(1);
     const nothing = () => {};
-    const told = { founding: undefined, founded: nothing, governed: nothing };
-    const heard = { answer: nothing, fail: nothing };
+    const told = { initialState: undefined, setInitialState: nothing, setMembership: nothing };
+    const heard = { respond: nothing, fail: nothing };
     const host = { state: lone.state, group, ...told, ...heard };
     await lone.start({
-      begin: (firstSlot) => beside.begin(host, firstSlot),
-      executed: (slot, value) => beside.executed(slot, value),
+      loadLatest: (firstSlot) => beside.start(host, firstSlot),
+      onExecuted: (slot, value) => beside.onExecuted(slot, value),
     });
-    beside.order({ kind: 'governs', from: 1, membership: membershipOf(1) });
+    beside.onRequest({ kind: 'membership-changed', fromSlot: 1, membership: membershipOf(1) });
     return beside;
   };
   return { lone, handle, open };
@@ -61,12 +69,12 @@ describe('the handle of an operator', () => {
   test('nothing is saved by itself while saving is stopped', async () => {
     const { lone, handle, open } = await stage({ everySlots: 1 });
     const beside = await open();
-    handle.stopSaving();
+    handle.pauseSaving();
     lone.execute('a');
-    for (let i = 0; i < 20; i += 1) await turn();
+    for (let i = 0; i < 20; i += 1) await nextTurn();
     expect(handle.list).toEqual([]);
-    handle.allowSaving();
-    for (let i = 0; i < 20; i += 1) await turn();
+    handle.resumeSaving();
+    for (let i = 0; i < 20; i += 1) await nextTurn();
     expect(handle.list.map(({ slot }) => slot)).toEqual([1]);
     await beside.close();
   });
@@ -79,7 +87,7 @@ describe('options', () => {
     { everyMs: Number.NaN },
     { keep: 0 },
     { keep: 65 },
-    { saveAgainMs: 0 },
+    { saveRetryMs: 0 },
     { readersMax: '3' },
     { followersOnly: 1 },
     { onProgress: {} },

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** What goes to and fro: `burst` frames, answered by as many. */
-export interface Traffic {
+export interface TrafficOptions {
   readonly kind: 'tcp' | 'rdma';
   readonly bytes: number;
   readonly burst: number;
@@ -16,7 +16,7 @@ export interface Traffic {
 }
 
 /** What a program counted of itself. */
-export interface Counted {
+export interface TrafficResult {
   /** Of the second half; the one in the middle. */
   readonly heapBytesPerRound: number;
   readonly counters: Readonly<Record<string, number>>;
@@ -40,7 +40,7 @@ function callsIn(trace: string): readonly { readonly name: string; readonly gave
   });
 }
 
-function measure(traffic: Traffic): Readonly<Record<string, number | string>> {
+function measure(traffic: TrafficOptions): Readonly<Record<string, number | string>> {
   const trace = join(folder, 'trace');
   const watched = [
     '-f',
@@ -55,7 +55,7 @@ function measure(traffic: Traffic): Readonly<Record<string, number | string>> {
   const node = [process.execPath, ...process.execArgv, ...heap, program];
   const args = [...watched, ...node, JSON.stringify(traffic)];
   const printed = execFileSync('strace', args, { encoding: 'utf8' });
-  const { heapBytesPerRound, counters } = JSON.parse(printed) as Counted;
+  const { heapBytesPerRound, counters } = JSON.parse(printed) as TrafficResult;
   const calls = callsIn(readFileSync(trace, 'utf8'));
   const frames = traffic.rounds * traffic.burst;
   const each = (count: number): number => Number((count / frames).toFixed(2));

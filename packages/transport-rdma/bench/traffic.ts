@@ -6,18 +6,18 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import type { Endpoint } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
-import { context } from '../test/context.ts';
-import { fakeVerbs } from '../test/fake-verbs.ts';
-import type { Counted, Traffic } from './messages.ts';
+import { createPortContext } from '../test/context.ts';
+import { buildFakeVerbs } from '../test/fake-verbs.ts';
+import type { TrafficResult, TrafficOptions } from './messages.ts';
 
-const traffic = (isMainThread ? JSON.parse(process.argv[2] ?? '') : workerData) as Traffic;
+const traffic = (isMainThread ? JSON.parse(process.argv[2] ?? '') : workerData) as TrafficOptions;
 const { kind, bytes, burst, rounds } = traffic;
 const listen = '127.0.0.1:0';
 const port =
   kind === 'tcp'
     ? tcp(listen)
-    : rdma({ listen, sharedKey: 'known to both sides', libraryFolder: fakeVerbs() });
-const transport = await port.open(context());
+    : rdma({ listen, sharedKey: 'known to both sides', libraryFolder: buildFakeVerbs() });
+const transport = await port.open(createPortContext());
 const frame = new Uint8Array(bytes);
 const id = isMainThread ? 1 : 2;
 let arrived = 0;
@@ -53,7 +53,7 @@ function play(): void {
     existsSync('/traffic-ends');
     const made = heaps.slice(1).map((heap, i) => heap - (heaps[i] ?? 0));
     const [heapBytes = 0] = made.sort((a, b) => a - b).slice(made.length / 2);
-    const counted: Counted = {
+    const counted: TrafficResult = {
       heapBytesPerRound: heapBytes / roundsEach,
       counters: transport.counters(),
     };
@@ -65,7 +65,7 @@ function play(): void {
 if (isMainThread) {
   const peer = new Worker(new URL(import.meta.url), { workerData: traffic });
   peer.on('message', (address: string) => {
-    endpoint.peers([{ id: 2, addresses: { [kind]: address } }]);
+    endpoint.setPeers([{ id: 2, addresses: { [kind]: address } }]);
   });
 } else {
   whole = send;

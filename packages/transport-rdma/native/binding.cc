@@ -207,7 +207,7 @@ class Network : public Napi::ObjectWrap<Network> {
     object.Set("messagesOut", static_cast<double>(counts.messages_out));
     object.Set("creditMessages", static_cast<double>(counts.credit_messages));
     object.Set("stalls", static_cast<double>(counts.stalls));
-    object.Set("refusedForRoom", static_cast<double>(counts.refused_for_room));
+    object.Set("refusedNoFreeLane", static_cast<double>(counts.refused_for_room));
     return object;
   }
 

@@ -7,24 +7,24 @@ import { FrameError } from '@rsl/core';
  * With a shared key the answer carries a proof of it, over what both have said, and the first
  * message of who dialed is another one. No byte goes up before it.
  */
-export interface Hello {
+export interface RdmaHello {
   /** Messages that its sender has slots for, and their size. */
   readonly credits: number;
   readonly slotBytes: number;
-  readonly security: Security;
+  readonly security: SecurityMode;
   readonly bytes: Uint8Array;
 }
 
 /** What both sides have to agree on. */
-export type Security = 'none' | 'authenticated' | 'sealed';
+export type SecurityMode = 'none' | 'authenticated' | 'sealed';
 
 const magic = Buffer.from('RSLR');
 const version = 1;
 export const helloBytes = 28;
 export const proofBytes = 32;
-const securities: readonly Security[] = ['none', 'authenticated', 'sealed'];
+const securities: readonly SecurityMode[] = ['none', 'authenticated', 'sealed'];
 
-export function newHello(credits: number, slotBytes: number, security: Security): Hello {
+export function createHello(credits: number, slotBytes: number, security: SecurityMode): RdmaHello {
   const bytes = Buffer.concat([magic, Buffer.alloc(8), randomBytes(16)]);
   bytes[4] = version;
   bytes[5] = securities.indexOf(security);
@@ -36,7 +36,7 @@ export function newHello(credits: number, slotBytes: number, security: Security)
 /**
  * Throws FrameError. What follows the hello is not looked at: it always arrives with more bytes.
  */
-export function readHello(from: Buffer): Hello {
+export function decodeHello(from: Buffer): RdmaHello {
   if (from.length < helloBytes || from.compare(magic, 0, 4, 0, 4) !== 0) {
     throw new FrameError('handshake: not of an RSL transport');
   }
@@ -56,10 +56,10 @@ export function readHello(from: Buffer): Hello {
 export const slotBytesMin = 256;
 
 /** One side's proof that it has the key; `dialed` and `answered` are both hellos, in that order. */
-export function proofOf(
+export function computeProof(
   key: string,
   side: 'dialed' | 'answered',
-  hellos: readonly [dialed: Hello, answered: Hello],
+  hellos: readonly [dialed: RdmaHello, answered: RdmaHello],
 ): Buffer {
   const mac = createHmac('sha256', key).update(`rsl rdma ${side}`);
   for (const { bytes } of hellos) mac.update(bytes);
@@ -67,17 +67,17 @@ export function proofOf(
 }
 
 /** Throws FrameError. */
-export function guardProof(given: Uint8Array, expected: Buffer): void {
+export function verifyProof(given: Uint8Array, expected: Buffer): void {
   if (given.length !== proofBytes || !timingSafeEqual(given, expected)) {
     throw new FrameError('handshake: the other side has another key (sharedKey)');
   }
 }
 
 /** The key of what one side sends, of this connection alone. */
-export function sealKey(
+export function deriveSealKey(
   key: string,
   side: 'dialed' | 'answered',
-  hellos: readonly [dialed: Hello, answered: Hello],
+  hellos: readonly [dialed: RdmaHello, answered: RdmaHello],
 ): Buffer {
   const salt = Buffer.concat(hellos.map(({ bytes }) => bytes));
   return Buffer.from(hkdfSync('sha256', key, salt, `rsl rdma seal ${side}`, 32));

@@ -7,12 +7,17 @@ import type { Port, ProcessContext } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
-import type { Addon } from './native.ts';
-import { type RdmaOptions, settingsOf } from './options.ts';
-import { RdmaCarrier } from './rdma-carrier.ts';
+import type { RdmaAddon } from './native.ts';
+import { type RdmaOptions, parseRdmaOptions } from './options.ts';
+import { RdmaBackend } from './rdma-backend.ts';
 
 export type { RdmaOptions } from './options.ts';
-export { probeRdma, type RdmaDevice, type RdmaFault, type RdmaProbe } from './probe.ts';
+export {
+  probeRdma,
+  type RdmaDevice,
+  type RdmaProbeErrorCode,
+  type RdmaProbeResult,
+} from './probe.ts';
 
 /** Between replicas. */
 export interface RdmaTransport extends Transport {
@@ -26,15 +31,15 @@ export interface RdmaTransport extends Transport {
  * says what is missing, or RSL_LISTEN_FAILED.
  */
 export function rdma(options: RdmaOptions): Port<RdmaTransport, ProcessContext> {
-  const settings = settingsOf(options);
+  const settings = parseRdmaOptions(options);
   return {
     open: async (context) => {
-      const addon = loadAddon<Addon>('@rsl/transport-rdma', import.meta.url);
+      const addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
       return PeerTransport.open(
-        { ...settings, carrier: new RdmaCarrier(addon, settings) },
+        { ...settings, backend: new RdmaBackend(addon, settings) },
         context,
       );
     },
-    remote: { module: import.meta.url, name: 'rdma', options: settings.given },
+    remote: { module: import.meta.url, name: 'rdma', options: settings.rawOptions },
   };
 }

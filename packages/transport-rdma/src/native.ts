@@ -1,5 +1,5 @@
 /** What the addon gives: an endpoint of queue pairs on one device. See native/binding.cc. */
-export interface Network {
+export interface NativeNetwork {
   /** Four numbers for each event; `hear` is told how many there are. See `happenings`. */
   readonly events: Uint32Array;
   /** Where messages are while they are told of, or kept. */
@@ -23,7 +23,7 @@ export interface Network {
   close(): void;
 }
 
-export interface NetworkOptions {
+export interface NativeNetworkOptions {
   /** Where libibverbs and librdmacm are; empty: where the loader looks. */
   readonly libraryFolder: string;
   /** Empty for `probe` if it is not to listen. */
@@ -46,27 +46,30 @@ export interface DevicePort {
   readonly addresses: readonly string[];
 }
 
-export interface Addon {
-  readonly Network: new (options: NetworkOptions, hear: (events: number) => void) => Network;
+export interface RdmaAddon {
+  readonly Network: new (
+    options: NativeNetworkOptions,
+    hear: (events: number) => void,
+  ) => NativeNetwork;
   /** Every port. Throws an Error whose code says what such a network would lack. */
-  readonly probe: (options: NetworkOptions) => readonly DevicePort[];
+  readonly probe: (options: NativeNetworkOptions) => readonly DevicePort[];
 }
 
 /** The first number of an event; EventKind in native/endpoint.h. */
-export const happenings = {
-  asked: 1,
-  opened: 2,
+export const eventKinds = {
+  connectRequest: 1,
+  established: 2,
   message: 3,
-  kept: 4,
-  room: 5,
-  ended: 6,
+  retained: 4,
+  writable: 5,
+  remoteEnded: 6,
   finished: 7,
   closed: 8,
-  gone: 9,
+  deviceRemoved: 9,
 } as const;
 
 /** Why a lane is closed; Why in native/endpoint.h. */
-export const whyClosed = [
+export const closeReasons = [
   'unknown',
   'refused: nobody listens there, or it has no room',
   'cannot be reached',
@@ -75,4 +78,4 @@ export const whyClosed = [
   'what came is no message',
   'the device was removed',
 ] as const;
-export const disconnected = 3;
+export const closeReasonDisconnected = 3;

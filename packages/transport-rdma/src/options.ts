@@ -1,15 +1,15 @@
 import { isIP } from 'node:net';
 import { InvalidOptionError } from '@rsl/core';
 import {
-  guardPeering,
+  validatePeeringSettings,
   type HostPort,
-  numbersOf,
+  parseNumericOptions,
   parseAddress,
   type PeeringSettings,
   peeringRanges,
 } from '@rsl/peering';
-import { type Security, slotBytesMin } from './hello.ts';
-import type { NetworkOptions } from './native.ts';
+import { type SecurityMode, slotBytesMin } from './hello.ts';
+import type { NativeNetworkOptions } from './native.ts';
 
 /** How to open a transport over RDMA. Survives structured cloning. */
 export interface RdmaOptions {
@@ -63,13 +63,13 @@ export interface RdmaOptions {
 const ranges = {
   ...peeringRanges,
   // Each holds a lane, and there are few.
-  handshakesMax: { ...peeringRanges.handshakesMax, otherwise: 8 },
-  credits: { otherwise: 32, from: 8, through: 4_096 },
-  slotBytes: { otherwise: 4_096, from: slotBytesMin, through: 65_536 },
-  lanesMax: { otherwise: 24, from: 2, through: 4_096 },
-  ackTimeout: { otherwise: 14, from: 8, through: 22 },
-  retries: { otherwise: 4, from: 1, through: 7 },
-  spinMicroseconds: { otherwise: 0, from: 0, through: 1_000_000 },
+  handshakesMax: { ...peeringRanges.handshakesMax, default: 8 },
+  credits: { default: 32, min: 8, max: 4_096 },
+  slotBytes: { default: 4_096, min: slotBytesMin, max: 65_536 },
+  lanesMax: { default: 24, min: 2, max: 4_096 },
+  ackTimeout: { default: 14, min: 8, max: 22 },
+  retries: { default: 4, min: 1, max: 7 },
+  spinMicroseconds: { default: 0, min: 0, max: 1_000_000 },
 } as const;
 const others = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
 const keyBytesMin = 16;
@@ -79,19 +79,19 @@ export interface RdmaSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
   readonly lanes: { readonly [K in keyof typeof ranges]: number };
-  readonly security: Security;
+  readonly security: SecurityMode;
   readonly sharedKey: string;
   readonly libraryFolder: string;
-  readonly given: RdmaOptions;
+  readonly rawOptions: RdmaOptions;
 }
 
 /** Throws RSL_INVALID_OPTION; the message says what to write instead. */
-export function settingsOf(options: RdmaOptions): RdmaSettings {
+export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "give { listen: '10.9.0.1:7001', sharedKey: '…' }");
   }
-  const lanes = numbersOf(ranges, options, others);
-  guardPeering(lanes);
+  const lanes = parseNumericOptions(ranges, options, others);
+  validatePeeringSettings(lanes);
   const { sharedKey = '', libraryFolder = '' } = options;
   return {
     listen: listenAddress(options.listen),
@@ -100,15 +100,15 @@ export function settingsOf(options: RdmaOptions): RdmaSettings {
     security: securityOf(options),
     sharedKey,
     libraryFolder,
-    given: { ...options },
+    rawOptions: { ...options },
   };
 }
 
 /** Those of an endpoint; without `listen` it has no host. Throws RSL_INVALID_OPTION. */
-export function networkOptionsOf(options: Partial<RdmaOptions>): NetworkOptions {
+export function parseNetworkOptions(options: Partial<RdmaOptions>): NativeNetworkOptions {
   const { listen, libraryFolder = '' } = options;
   const address = listen === undefined ? { host: '', port: 0 } : listenAddress(listen);
-  return { ...numbersOf(ranges, options, others), ...address, libraryFolder };
+  return { ...parseNumericOptions(ranges, options, others), ...address, libraryFolder };
 }
 
 function listenAddress(listen: string): HostPort {
@@ -122,7 +122,7 @@ function listenAddress(listen: string): HostPort {
   );
 }
 
-function securityOf({ sharedKey, allowUnauthenticated, seal }: RdmaOptions): Security {
+function securityOf({ sharedKey, allowUnauthenticated, seal }: RdmaOptions): SecurityMode {
   if (sharedKey === undefined) {
     if (seal === true) throw new InvalidOptionError('seal', 'needs a sharedKey');
     if (allowUnauthenticated === true) return 'none';

@@ -1,7 +1,7 @@
 import { loadAddon } from '@rsl/addon';
 import { DeviceUnavailableError } from '@rsl/core';
-import type { Addon, DevicePort, NetworkOptions } from './native.ts';
-import { networkOptionsOf, type RdmaOptions } from './options.ts';
+import type { RdmaAddon, DevicePort, NativeNetworkOptions } from './native.ts';
+import { parseNetworkOptions, type RdmaOptions } from './options.ts';
 
 /** One port of an RDMA device. */
 export interface RdmaDevice {
@@ -16,7 +16,7 @@ export interface RdmaDevice {
 }
 
 /** The first thing that is missing. */
-export type RdmaFault =
+export type RdmaProbeErrorCode =
   | 'unsupported-platform'
   | 'no-addon'
   | 'no-library'
@@ -28,9 +28,9 @@ export type RdmaFault =
   | 'locked-memory';
 
 /** Whether a transport would open; `message` says what is missing, and what to do. */
-export type RdmaProbe =
+export type RdmaProbeResult =
   | { readonly ok: true; readonly devices: readonly RdmaDevice[] }
-  | { readonly ok: false; readonly code: RdmaFault; readonly message: string };
+  | { readonly ok: false; readonly code: RdmaProbeErrorCode; readonly message: string };
 
 const remedies = {
   'no-library': 'install it: apt-get install libibverbs1 librdmacm1 ibverbs-providers',
@@ -63,20 +63,20 @@ const states: readonly RdmaDevice['state'][] = [
  * With `listen` also whether that address is one of a device. Never throws for what is missing, on
  * any platform; RSL_INVALID_OPTION for an option that is wrong.
  */
-export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbe {
-  const wanted = networkOptionsOf(options);
-  let addon: Addon;
+export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
+  const wanted = parseNetworkOptions(options);
+  let addon: RdmaAddon;
   try {
-    addon = loadAddon<Addon>('@rsl/transport-rdma', import.meta.url);
+    addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
   } catch (error) {
     if (!(error instanceof DeviceUnavailableError)) throw error;
     const code = process.platform === 'linux' ? 'no-addon' : 'unsupported-platform';
     return { ok: false, code, message: error.message };
   }
-  return probeWith(addon, wanted);
+  return probeWithAddon(addon, wanted);
 }
 
-export function probeWith(addon: Addon, wanted: NetworkOptions): RdmaProbe {
+export function probeWithAddon(addon: RdmaAddon, wanted: NativeNetworkOptions): RdmaProbeResult {
   try {
     return { ok: true, devices: addon.probe(wanted).map(deviceOf) };
   } catch (error) {

@@ -2,24 +2,24 @@ import { FrameError } from '@rsl/core';
 import {
   Backoff,
   formatAddress,
-  type Greeter,
-  type Greeting,
+  type HandshakeHandler,
+  type Handshake,
   type HostPort,
-  Lobby,
+  PendingHandshakes,
   type PeerListener,
-  type Surroundings,
+  type TransportContext,
 } from '@rsl/peering';
-import type { Introductions } from './introductions.ts';
-import { Lanes } from './lanes.ts';
-import type { Addon } from './native.ts';
+import type { Authenticator } from './authenticator.ts';
+import { LaneManager } from './lane-manager.ts';
+import type { RdmaAddon } from './native.ts';
 import type { RdmaSettings } from './options.ts';
-import { RdmaWire } from './rdma-wire.ts';
+import { RdmaSocket } from './rdma-socket.ts';
 
 /** What both who dials and who listens need. */
-export interface RdmaParts {
-  readonly addon: Addon;
+export interface RdmaDeps {
+  readonly addon: RdmaAddon;
   readonly settings: RdmaSettings;
-  readonly introductions: Introductions;
+  readonly authenticator: Authenticator;
 }
 
 /**
@@ -27,27 +27,27 @@ export interface RdmaParts {
  * is let go; then the address is tried, after growing waits, until a device has it again.
  */
 export class RdmaListener implements PeerListener {
-  readonly #parts: RdmaParts;
-  readonly #around: Surroundings;
-  readonly #lobby: Lobby<Greeting>;
+  readonly #parts: RdmaDeps;
+  readonly #around: TransportContext;
+  readonly #lobby: PendingHandshakes<Handshake>;
   readonly #backoff: Backoff;
   /** Those of a device that was removed stay until there are others: nobody can be dialed. */
-  #lanes: Lanes | undefined;
+  #lanes: LaneManager | undefined;
   /** The port is what was taken first: peers know it. */
   #address: HostPort | undefined;
   #triesAgainMs = Infinity;
   #countsBefore: Readonly<Record<string, number>> = {};
   #isClosed = false;
 
-  constructor(parts: RdmaParts, around: Surroundings, greeter: Greeter<Greeting>) {
+  constructor(parts: RdmaDeps, around: TransportContext, greeter: HandshakeHandler<Handshake>) {
     this.#parts = parts;
     this.#around = around;
-    this.#lobby = new Lobby(around, greeter);
+    this.#lobby = new PendingHandshakes(around, greeter);
     const { reconnectDelayMsMin, reconnectDelayMsMax } = around.settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, around.random);
   }
 
-  get lanes(): Lanes {
+  get lanes(): LaneManager {
     if (this.#lanes === undefined) throw new Error('dialed before it listened');
     return this.#lanes;
   }
@@ -71,28 +71,28 @@ export class RdmaListener implements PeerListener {
   }
 
   /** What all devices and their lanes have counted; nothing before it listens. */
-  counts(): Readonly<Record<string, number>> {
-    return sumOf(this.#countsBefore, this.#lanes?.counts() ?? {});
+  counters(): Readonly<Record<string, number>> {
+    return sumOf(this.#countsBefore, this.#lanes?.counters() ?? {});
   }
 
-  #open(address: HostPort): Lanes {
+  #open(address: HostPort): LaneManager {
     const { addon, settings } = this.#parts;
-    return new Lanes(addon, address, settings, {
-      asked: (lane) => this.#asked(lane),
-      gone: () => this.#gone(),
+    return new LaneManager(addon, address, settings, {
+      onConnectRequest: (lane) => this.#asked(lane),
+      onDeviceRemoved: () => this.#gone(),
     });
   }
 
   #gone(): void {
     const { counters, log, time } = this.#around;
-    counters.add('deviceRemovals');
-    log.quietly(
+    counters.increment('deviceRemovals');
+    log.rateLimited(
       'warn',
       'device',
       { address: this.#listensOn },
       'the RDMA device was removed; listening again once there is one',
     );
-    this.#triesAgainMs = time.nowMs + this.#backoff.next();
+    this.#triesAgainMs = time.nowMs + this.#backoff.nextDelayMs();
   }
 
   #listenAgain(): void {
@@ -100,17 +100,17 @@ export class RdmaListener implements PeerListener {
     if (this.#address === undefined) return;
     try {
       const lanes = this.#open(this.#address);
-      this.#countsBefore = this.counts();
+      this.#countsBefore = this.counters();
       this.#lanes = lanes;
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      log.quietly('warn', 'no device', { why }, 'there is no RDMA device yet; trying again');
-      this.#triesAgainMs = time.nowMs + this.#backoff.next();
+      log.rateLimited('warn', 'no device', { why }, 'there is no RDMA device yet; trying again');
+      this.#triesAgainMs = time.nowMs + this.#backoff.nextDelayMs();
       return;
     }
     this.#triesAgainMs = Infinity;
     this.#backoff.reset();
-    counters.add('deviceReturns');
+    counters.increment('deviceReturns');
     log.info({ address: this.#listensOn }, 'listening on an RDMA device again');
   }
 
@@ -123,16 +123,16 @@ export class RdmaListener implements PeerListener {
       return;
     }
     const remote = network.remote(lane);
-    const wire = new RdmaWire(network, remote.slice(0, remote.lastIndexOf(':')));
-    lanes.hold(wire, lane);
-    const connection = this.#lobby.enter(wire, remote);
+    const wire = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
+    lanes.register(wire, lane);
+    const connection = this.#lobby.admit(wire, remote);
     if (connection === undefined) return;
     wire.reader = connection;
     try {
-      this.#parts.introductions.asked(wire, network, lane);
+      this.#parts.authenticator.acceptInbound(wire, network, lane);
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
-      connection.violation(error);
+      connection.reportViolation(error);
     }
   }
 

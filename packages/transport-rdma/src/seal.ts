@@ -4,7 +4,7 @@ import { FrameError } from '@rsl/core';
 const algorithm = 'aes-256-gcm';
 const nonceBytes = 12;
 /** What sealing adds to each message. */
-export const sealBytes = 16;
+export const authTagBytes = 16;
 
 /** Counts the messages of one direction: the number is the nonce, so none passes twice. */
 class Nonce {
@@ -44,7 +44,7 @@ export class Opener {
 
   /** Throws FrameError. */
   open(sealed: Uint8Array): Uint8Array {
-    const end = sealed.length - sealBytes;
+    const end = sealed.length - authTagBytes;
     if (end <= 0) throw new FrameError('a sealed message is too short');
     const decipher = createDecipheriv(algorithm, this.#key, this.#nonce.next());
     decipher.setAuthTag(sealed.subarray(end));

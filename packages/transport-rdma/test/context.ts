@@ -9,7 +9,7 @@ export const realClock: Clock = {
     const timer = setInterval(tick, periodMs);
     return () => clearInterval(timer);
   },
-  soon: (run) => void setImmediate(run),
+  defer: (run) => void setImmediate(run),
 };
 
 /** The same numbers for the same seed. */
@@ -19,7 +19,7 @@ export function seededRandom(seed: number): Random {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return state / 2 ** 32;
   };
-  return { below: (limit) => Math.floor(next() * limit) };
+  return { nextInt: (limit) => Math.floor(next() * limit) };
 }
 
 export interface LogLine {
@@ -34,7 +34,7 @@ export function recordingLogger(lines: LogLine[]): Logger {
   return { debug: line('debug'), info: line('info'), warn: line('warn'), error: line('error') };
 }
 
-export function context(
+export function createPortContext(
   given: {
     readonly limits?: Partial<Limits>;
     readonly clock?: Clock;

@@ -13,7 +13,7 @@ const sources = ['fake-verbs.cc', 'fake-device.h', 'fake-manager.h'].map((name) 
  * The folder of libraries that behave like verbs within one process, compiled if it is not there:
  * everything but the device is real. See native/test/fake-verbs.cc.
  */
-export function fakeVerbs(flags: readonly string[] = []): string {
+export function buildFakeVerbs(flags: readonly string[] = []): string {
   const hash = createHash('sha256').update(flags.join(' '));
   for (const source of sources) hash.update(readFileSync(source));
   const place = join(folder('prebuilds'), `fake-${hash.digest('hex').slice(0, 16)}`);
@@ -35,16 +35,16 @@ export function fakeVerbs(flags: readonly string[] = []): string {
 /** Removes the device that all in this process have, and gives it back. */
 export interface FakeDevice {
   remove(): void;
-  giveBack(): void;
+  restore(): void;
 }
 
-/** That of `fakeVerbs()`; see native/test/fake-switch.cc. */
-export function fakeDevice(): FakeDevice {
-  const output = join(fakeVerbs(), 'switch.node');
+/** That of `buildFakeVerbs()`; see native/test/fake-switch.cc. */
+export function loadFakeDevice(): FakeDevice {
+  const output = join(buildFakeVerbs(), 'switch.node');
   compile({
     sources: [join(folder('native/test'), 'fake-switch.cc')],
     output,
-    flags: [...addonFlags({ folder: folder('') }), join(fakeVerbs(), 'libibverbs.so.1')],
+    flags: [...addonFlags({ folder: folder('') }), join(buildFakeVerbs(), 'libibverbs.so.1')],
   });
   const module = { exports: {} as FakeDevice };
   process.dlopen(module, output);

@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { probeRdma, rdma } from '../src/index.ts';
-import { context } from './context.ts';
-import { fakeVerbs } from './fake-verbs.ts';
+import { createPortContext } from './context.ts';
+import { buildFakeVerbs } from './fake-verbs.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
 let libraryFolder: string;
-beforeEach(() => void (libraryFolder = fakeVerbs()));
+beforeEach(() => void (libraryFolder = buildFakeVerbs()));
 
 const command = fileURLToPath(new URL('../src/probe-command.ts', import.meta.url));
 
@@ -33,7 +33,7 @@ test('what is missing is told apart, with what to do; an opening says the same',
     const found = probeRdma({ libraryFolder });
     expect(found).toEqual({ ok: false, code, message: expect.stringMatching(remedy) });
     const options = { libraryFolder, listen: '127.0.0.1:0', sharedKey: 'known to all members' };
-    await expect(rdma(options).open(context()), lacking).rejects.toMatchObject({
+    await expect(rdma(options).open(createPortContext()), lacking).rejects.toMatchObject({
       code: 'RSL_DEVICE_UNAVAILABLE',
       message: `no RDMA on 127.0.0.1:0: ${found.ok ? '' : found.message}`,
     });

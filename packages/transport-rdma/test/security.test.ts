@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest';
 import { type RdmaTransport, rdma } from '../src/index.ts';
-import { context } from './context.ts';
-import { fakeVerbs } from './fake-verbs.ts';
-import { Member, sharedKey } from './member.ts';
+import { createPortContext } from './context.ts';
+import { buildFakeVerbs } from './fake-verbs.ts';
+import { TestPeer, sharedKey } from './test-peer.ts';
 import { securityCases } from './security-cases.ts';
 import { until } from './until.ts';
 
@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 for (const scene of securityCases) {
-  test(scene.name, () => scene.run({ host: '127.0.0.1', libraryFolder: fakeVerbs() }));
+  test(scene.name, () => scene.run({ host: '127.0.0.1', libraryFolder: buildFakeVerbs() }));
 }
 
 test('without a key nothing opens, unless that is asked for', () => {
@@ -29,23 +29,23 @@ test('without a key nothing opens, unless that is asked for', () => {
 });
 
 test('a port that is in use is no fault of the device', async () => {
-  const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: fakeVerbs() };
-  const { transport } = await Member.open(1, options);
+  const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: buildFakeVerbs() };
+  const { transport } = await TestPeer.open(1, options);
   opened.push(transport);
-  const again = rdma({ ...options, listen: transport.address }).open(context());
+  const again = rdma({ ...options, listen: transport.address }).open(createPortContext());
   await expect(again).rejects.toMatchObject({ code: 'RSL_LISTEN_FAILED' });
 });
 
 test('once a transport is closed its address is free, whatever it was told last', async () => {
-  const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: fakeVerbs() };
-  const one = await Member.open(1, options);
+  const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: buildFakeVerbs() };
+  const one = await TestPeer.open(1, options);
   opened.push(one.transport);
   let listen = options.listen;
   for (let life = 0; life < 5; life++) {
-    const two = await Member.open(2, { ...options, listen });
+    const two = await TestPeer.open(2, { ...options, listen });
     opened.push(two.transport);
     listen = two.transport.address;
-    two.knows(1, one.transport.address);
+    two.addPeer(1, one.transport.address);
     await until('they are connected', () => two.up.has(1));
     await two.close();
   }

@@ -10,7 +10,7 @@ const ids = [1, 2, 3] as const;
 const timeoutMs = 60_000;
 
 /** What carries a replica's frames; `both`: votes over RDMA, commands over TCP. */
-export type Carriers = 'tcp' | 'both' | 'rdma';
+export type TransportChoice = 'tcp' | 'both' | 'rdma';
 
 interface Seat {
   readonly disk: MemoryDisk;
@@ -50,7 +50,7 @@ export class ThreeReplicas {
     return { rdma: `${this.#host}:${port}`, tcp: `${this.#host}:${port + ids.length}` };
   }
 
-  #transport(id: number, carriers: Carriers): Port<Transport, ProcessContext> {
+  #transport(id: number, carriers: TransportChoice): Port<Transport, ProcessContext> {
     const addresses = this.#addressesOf(id);
     const reconnectDelayMsMax = 200;
     const votes = rdma({ ...this.#options, listen: addresses.rdma, reconnectDelayMsMax });
@@ -59,7 +59,7 @@ export class ThreeReplicas {
     return carriers === 'tcp' ? bulk : votes;
   }
 
-  async start(id: number, carriers: Carriers = 'rdma'): Promise<Replica> {
+  async start(id: number, carriers: TransportChoice = 'rdma'): Promise<Replica> {
     const seat = this.#at(id);
     const executed: string[] = [];
     seat.executed = executed;
@@ -75,13 +75,13 @@ export class ThreeReplicas {
     return seat.replica;
   }
 
-  async bootstrap(carriers?: Carriers): Promise<void> {
+  async bootstrap(carriers?: TransportChoice): Promise<void> {
     await Promise.all(ids.map((id) => this.start(id, carriers)));
     await this.#running[0]?.bootstrap(this.#members);
   }
 
   /** Every replica that runs proposes so many commands at once. */
-  async serve(commands: number): Promise<void> {
+  async proposeOnAll(commands: number): Promise<void> {
     const command = Buffer.from('a command');
     const proposed = this.#running.flatMap((replica) =>
       Array.from({ length: commands }, () => replica.propose(command, { timeoutMs })),
@@ -102,7 +102,7 @@ export class ThreeReplicas {
   }
 
   /** A replica has executed what another one has by now. */
-  async caughtUp(id: number, other: number): Promise<void> {
+  async waitForCatchUp(id: number, other: number): Promise<void> {
     const { length } = this.executedBy(other);
     await until(`replica ${id} has caught up`, () => this.executedBy(id).length >= length);
   }
@@ -112,7 +112,7 @@ export class ThreeReplicas {
     return this.#at(id).executed;
   }
 
-  async leader(): Promise<number> {
+  async waitForLeader(): Promise<number> {
     let leader: number | undefined;
     await until('a leader', () => {
       leader = ids.find((id) => this.#at(id).replica?.status().state === 'leader');
@@ -122,7 +122,7 @@ export class ThreeReplicas {
   }
 
   /** All that run have executed the same, and as many slots. */
-  async agree(): Promise<void> {
+  async waitForConvergence(): Promise<void> {
     const digests = (): readonly number[] =>
       ids
         .filter((id) => this.#at(id).replica !== undefined)
@@ -146,24 +146,24 @@ export class ThreeReplicas {
 }
 
 /** They elect, serve, lose their leader, go on, and take it back. */
-export async function playThreeReplicas(
+export async function runFailoverScenario(
   replicas: ThreeReplicas,
   say: (step: string) => void = () => {},
 ): Promise<void> {
   try {
     await replicas.bootstrap();
     say('formed a group');
-    await replicas.serve(50);
+    await replicas.proposeOnAll(50);
     say('served');
-    await replicas.agree();
-    const first = await replicas.leader();
+    await replicas.waitForConvergence();
+    const first = await replicas.waitForLeader();
     await replicas.stop(first);
     say(`replica ${first}, which led, has gone`);
-    await replicas.serve(50);
-    say(`replica ${await replicas.leader()} leads, and serves`);
+    await replicas.proposeOnAll(50);
+    say(`replica ${await replicas.waitForLeader()} leads, and serves`);
     await replicas.start(first);
-    await replicas.serve(10);
-    await replicas.agree();
+    await replicas.proposeOnAll(10);
+    await replicas.waitForConvergence();
     say(`replica ${first} is back, and has caught up`);
   } finally {
     await replicas.close();

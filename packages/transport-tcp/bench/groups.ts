@@ -22,9 +22,9 @@ const context: ProcessContext = {
       const timer = setInterval(() => tick(), periodMs);
       return () => clearInterval(timer);
     },
-    soon: (run) => void setImmediate(() => run()),
+    defer: (run) => void setImmediate(() => run()),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
   logger: silentLogger,
 };
 
@@ -106,7 +106,7 @@ async function send(): Promise<void> {
       peer: () => void (up += 1),
       drain: () => pump(endpoint),
     });
-    endpoint.peers([{ id: 2, addresses: { tcp: address } }]);
+    endpoint.setPeers([{ id: 2, addresses: { tcp: address } }]);
     return endpoint;
   });
   while (up < groups) await pause(1);

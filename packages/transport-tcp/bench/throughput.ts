@@ -23,9 +23,9 @@ const context: PortContext = {
       const timer = setInterval(() => tick(), periodMs);
       return () => clearInterval(timer);
     },
-    soon: (run) => void setImmediate(() => run()),
+    defer: (run) => void setImmediate(() => run()),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
   logger: silentLogger,
 };
 
@@ -55,7 +55,7 @@ async function receive(): Promise<void> {
     },
     drain: () => {},
   });
-  if (dialer === 'receiver') endpoint.peers([{ id: 1, addresses: { tcp: senderAddress } }]);
+  if (dialer === 'receiver') endpoint.setPeers([{ id: 1, addresses: { tcp: senderAddress } }]);
   process.send?.(transport.address);
 }
 
@@ -80,7 +80,7 @@ async function send(): Promise<void> {
     drain: pump,
   });
   const [address] = (await once(receiver, 'message')) as [string];
-  if (dialer === 'sender') endpoint.peers([{ id: 2, addresses: { tcp: address } }]);
+  if (dialer === 'sender') endpoint.setPeers([{ id: 2, addresses: { tcp: address } }]);
   const [{ frames, ms, cpuMs }] = (await once(receiver, 'message')) as [Received];
   const cpu = process.cpuUsage();
   console.log(

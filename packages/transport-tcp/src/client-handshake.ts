@@ -44,7 +44,7 @@ export class ClientHelloReader implements HelloReader<ClientHello> {
   readonly #bytes = Buffer.alloc(clientHelloBytes);
   #had = 0;
 
-  push(chunk: Uint8Array): { greeting: ClientHello; rest: Uint8Array } | undefined {
+  push(chunk: Uint8Array): { handshake: ClientHello; rest: Uint8Array } | undefined {
     const taken = Math.min(chunk.length, clientHelloBytes - this.#had);
     this.#bytes.set(chunk.subarray(0, taken), this.#had);
     this.#had += taken;
@@ -53,6 +53,6 @@ export class ClientHelloReader implements HelloReader<ClientHello> {
       throw new FrameError('handshake: neither a client nor a port for clients');
     }
     if (this.#had < clientHelloBytes) return undefined;
-    return { greeting: decodeClientHello(this.#bytes), rest: chunk.subarray(taken) };
+    return { handshake: decodeClientHello(this.#bytes), rest: chunk.subarray(taken) };
   }
 }

@@ -5,8 +5,13 @@ import {
   InvalidOptionError,
   type Logger,
 } from '@rsl/core';
-import { envelopeBytes, type HostPort, mustNotExceed, numbersOf } from '@rsl/peering';
-import { listenAddress } from './options.ts';
+import {
+  envelopeBytes,
+  type HostPort,
+  validateNotGreater,
+  parseNumericOptions,
+} from '@rsl/peering';
+import { parseListenAddress } from './options.ts';
 
 /** What both sides of a connection between a client and a replica may bound. */
 export interface TcpClientOptions {
@@ -42,15 +47,15 @@ const GiB = 1024 ** 3;
 
 /** Every number of a client's side: what it is unless given, and its range. */
 const connectorRanges = {
-  handshakeTimeoutMs: { otherwise: 5_000, from: 50, through: 600_000 },
-  pingIntervalMs: { otherwise: 1_000, from: 25, through: 600_000 },
-  deadAfterMs: { otherwise: 5_000, from: 50, through: 3_600_000 },
-  frameBytesMax: { otherwise: defaultLimits.frameBytesMax, from: 1, through: GiB },
-  sendQueueBytesMax: { otherwise: defaultLimits.sendQueueBytesMax, from: 1, through: 4 * GiB },
+  handshakeTimeoutMs: { default: 5_000, min: 50, max: 600_000 },
+  pingIntervalMs: { default: 1_000, min: 25, max: 600_000 },
+  deadAfterMs: { default: 5_000, min: 50, max: 3_600_000 },
+  frameBytesMax: { default: defaultLimits.frameBytesMax, min: 1, max: GiB },
+  sendQueueBytesMax: { default: defaultLimits.sendQueueBytesMax, min: 1, max: 4 * GiB },
 } as const;
 
 const listenerRanges = {
-  connectionsMax: { otherwise: 1_024, from: 1, through: 65_536 },
+  connectionsMax: { default: 1_024, min: 1, max: 65_536 },
   ...connectorRanges,
 } as const;
 
@@ -60,40 +65,43 @@ export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: 
 /** Those of a replica's side. What bounds frames is known only when it is opened. */
 export interface ListenerSettings {
   readonly listen: HostPort;
-  complete(limits: ClientTransportLimits): ListenerNumbers;
+  resolve(limits: ClientTransportLimits): ResolvedListenerSettings;
 }
 
-export type ListenerNumbers = { readonly [K in keyof typeof listenerRanges]: number };
+export type ResolvedListenerSettings = { readonly [K in keyof typeof listenerRanges]: number };
 
 /** Throws RSL_INVALID_OPTION. */
-export function listenerSettingsOf(address: string, options: TcpListenerOptions): ListenerSettings {
+export function parseListenerOptions(
+  address: string,
+  options: TcpListenerOptions,
+): ListenerSettings {
   const { allowPlaintext } = options;
   const wanted = allowPlaintext === undefined ? {} : { allowPlaintext };
-  const complete = (limits: ClientTransportLimits): ListenerNumbers => {
+  const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
     // A replica's own queue may be as long as a frame without its envelope.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
     const ranges = {
       ...listenerRanges,
-      frameBytesMax: { ...listenerRanges.frameBytesMax, otherwise: frameBytesMax },
-      sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, otherwise: sendQueueBytesMax },
+      frameBytesMax: { ...listenerRanges.frameBytesMax, default: frameBytesMax },
+      sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, default: sendQueueBytesMax },
     };
-    return agreeing(numbersOf(ranges, options, ['allowPlaintext']));
+    return agreeing(parseNumericOptions(ranges, options, ['allowPlaintext']));
   };
   // What is wrong whatever the replica's limits are is said at once.
-  complete({ frameBytesMax: 1, sendQueueBytesMax: 1 });
-  const listen = listenAddress({ listen: address, ...wanted }, 'tcpListener');
-  return { listen, complete };
+  resolve({ frameBytesMax: 1, sendQueueBytesMax: 1 });
+  const listen = parseListenAddress({ listen: address, ...wanted }, 'tcpListener');
+  return { listen, resolve };
 }
 
 /** Throws RSL_INVALID_OPTION. */
-export function connectorSettingsOf(options: TcpConnectorOptions): ConnectorSettings {
-  return agreeing(numbersOf(connectorRanges, options, ['clock', 'logger']));
+export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSettings {
+  return agreeing(parseNumericOptions(connectorRanges, options, ['clock', 'logger']));
 }
 
 function agreeing<Numbers extends ConnectorSettings>(numbers: Numbers): Numbers {
   const settings: ConnectorSettings = numbers;
-  mustNotExceed(settings, 'pingIntervalMs', 'deadAfterMs');
+  validateNotGreater(settings, 'pingIntervalMs', 'deadAfterMs');
   const { frameBytesMax, sendQueueBytesMax } = settings;
   if (sendQueueBytesMax < frameBytesMax + envelopeBytes) {
     throw new InvalidOptionError(

@@ -2,10 +2,10 @@ import { connect } from 'node:net';
 import {
   Connection,
   type ConnectionOwner,
-  type ConnectionSurroundings,
+  type ConnectionContext,
   formatAddress,
   type HostPort,
-  type Speech,
+  type ConnectionProtocol,
 } from '@rsl/peering';
 
 /** One static buffer for each dialed connection: half the cost of a buffer for each read. */
@@ -19,8 +19,8 @@ export const keepAliveInitialDelay = 10_000;
  */
 export function dial<Hello>(
   address: HostPort,
-  speech: Speech<Hello>,
-  around: ConnectionSurroundings,
+  speech: ConnectionProtocol<Hello>,
+  around: ConnectionContext,
   owner: ConnectionOwner<Connection<Hello>, Hello>,
   connected: (connection: Connection<Hello>) => void,
 ): Connection<Hello> {
@@ -33,7 +33,7 @@ export function dial<Hello>(
     onread: {
       buffer: new Uint8Array(receiveBytes),
       callback(length, buffer) {
-        connection.received(length === buffer.length ? buffer : buffer.subarray(0, length));
+        connection.receive(length === buffer.length ? buffer : buffer.subarray(0, length));
         return true;
       },
     },

@@ -1,10 +1,10 @@
 import { InvalidOptionError } from '@rsl/core';
 import {
   formatAddress,
-  guardPeering,
+  validatePeeringSettings,
   type HostPort,
   isLoopback,
-  numbersOf,
+  parseNumericOptions,
   parseAddress,
   type PeeringSettings,
   peeringRanges,
@@ -34,26 +34,29 @@ export interface TcpOptions {
 }
 
 /** The options, checked and complete. */
-export interface Settings {
+export interface TcpSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
-  readonly given: TcpOptions;
+  readonly rawOptions: TcpOptions;
 }
 
 /** Throws RSL_INVALID_OPTION; the message says what to write instead. */
-export function settingsOf(given: string | TcpOptions): Settings {
+export function parseTcpOptions(given: string | TcpOptions): TcpSettings {
   const options: TcpOptions = typeof given === 'string' ? { listen: given } : given;
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "give an address such as '127.0.0.1:7001'");
   }
-  const settings = numbersOf(peeringRanges, options, ['listen', 'allowPlaintext']);
-  const listen = listenAddress(options, 'tcp');
-  guardPeering(settings);
-  return { settings, listen, given: { ...options } };
+  const settings = parseNumericOptions(peeringRanges, options, ['listen', 'allowPlaintext']);
+  const listen = parseListenAddress(options, 'tcp');
+  validatePeeringSettings(settings);
+  return { settings, listen, rawOptions: { ...options } };
 }
 
 /** Parsed; beyond loopback only if that is asked for. `opener` is the function to write. */
-export function listenAddress({ listen, allowPlaintext }: TcpOptions, opener: string): HostPort {
+export function parseListenAddress(
+  { listen, allowPlaintext }: TcpOptions,
+  opener: string,
+): HostPort {
   const address = typeof listen === 'string' ? parseAddress(listen) : undefined;
   if (address === undefined) {
     throw new InvalidOptionError(

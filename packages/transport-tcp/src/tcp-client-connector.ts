@@ -9,14 +9,14 @@ import {
 } from '@rsl/core';
 import {
   type HostPort,
-  type ListenerSurroundings,
+  type ListenerContext,
   parseAddress,
-  clientSurroundingsOf,
+  createClientConnectionContext,
   tickMs,
 } from '@rsl/peering';
-import { type ClientConnectionKeeper, TcpClientConnection } from './client-connection.ts';
+import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { ClientHelloReader, encodeClientHello } from './client-handshake.ts';
-import { connectorSettingsOf, type TcpConnectorOptions } from './client-options.ts';
+import { parseConnectorOptions, type TcpConnectorOptions } from './client-options.ts';
 import { dial } from './dial.ts';
 
 const machineClock: Clock = {
@@ -26,7 +26,7 @@ const machineClock: Clock = {
     const timer = setInterval(tick, periodMs);
     return () => clearInterval(timer);
   },
-  soon: (run) => void setImmediate(run),
+  defer: (run) => void setImmediate(run),
 };
 
 interface Dialed extends ClientConnectionEvents {
@@ -34,8 +34,8 @@ interface Dialed extends ClientConnectionEvents {
 }
 
 /** Dials replicas over TCP. Holds a timer only while it has connections. */
-export class TcpClientConnector implements ClientConnector, ClientConnectionKeeper {
-  readonly around: ListenerSurroundings;
+export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
+  readonly context: ListenerContext;
   readonly limits: ClientTransportLimits;
   readonly #clock: Clock;
   readonly #clients = new Set<TcpClientConnection>();
@@ -44,15 +44,19 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionKeep
   #stopTicking: (() => void) | undefined;
 
   constructor(options: TcpConnectorOptions) {
-    const settings = connectorSettingsOf(options);
+    const settings = parseConnectorOptions(options);
     this.limits = settings;
     this.#clock = options.clock ?? machineClock;
-    this.around = clientSurroundingsOf(settings, this.#clock, options.logger ?? silentLogger);
+    this.context = createClientConnectionContext(
+      settings,
+      this.#clock,
+      options.logger ?? silentLogger,
+    );
   }
 
   connect(address: string, on: Dialed): ClientConnection {
     const client = new TcpClientConnection(address, this);
-    client.tell(on);
+    client.setEventHandlers(on);
     this.#clients.add(client);
     const target = parseAddress(address);
     if (target === undefined || target.port === 0) this.#refuse(client, address);
@@ -62,52 +66,52 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionKeep
 
   /** What happened since it was made, by name; see the README. */
   counters(): Readonly<Record<string, number>> {
-    return this.around.counters.read();
+    return this.context.counters.read();
   }
 
   #refuse(client: TcpClientConnection, address: string): void {
     const what = `must be host:port or [IPv6]:port with a port of 1 … 65535, not '${address}'`;
-    this.#clock.soon(() => client.fail(new InvalidOptionError('address', what)));
+    this.#clock.defer(() => client.fail(new InvalidOptionError('address', what)));
   }
 
   #dial(client: TcpClientConnection, target: HostPort, on: Dialed): void {
-    const { around, limits } = this;
-    const { time, counters, settings } = around;
+    const { context, limits } = this;
+    const { time, counters, settings } = context;
     this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
     this.#dialing.set(client, { on, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
-    counters.add('dials');
-    const speech = { limits, newReader: () => new ClientHelloReader() };
-    const wire = dial(target, speech, around, client, (connected) => {
-      connected.greet(encodeClientHello(limits));
+    counters.increment('dials');
+    const speech = { limits, createReader: () => new ClientHelloReader() };
+    const wire = dial(target, speech, context, client, (connected) => {
+      connected.sendHandshake(encodeClientHello(limits));
     });
-    client.dials(wire);
+    client.markDialing(wire);
   }
 
   // What a connection tells its keeper.
 
-  answered(client: TcpClientConnection): void {
+  onClientConnected(client: TcpClientConnection): void {
     const dialing = this.#dialing.get(client);
     this.#dialing.delete(client);
     dialing?.on.open();
   }
 
-  over(client: TcpClientConnection): void {
+  onClientClosed(client: TcpClientConnection): void {
     this.#clients.delete(client);
     this.#dialing.delete(client);
   }
 
   #tick(): void {
-    const { time, wires, counters, settings } = this.around;
+    const { time, sockets, counters, settings } = this.context;
     time.tick();
     for (const [client, { deadlineMs }] of this.#dialing) {
       if (time.nowMs < deadlineMs) continue;
-      counters.add('handshakesTimedOut');
+      counters.increment('handshakesTimedOut');
       const { handshakeTimeoutMs } = settings;
       client.fail(new Error(`${client.remote}: no connection within ${handshakeTimeoutMs} ms`));
     }
     for (const client of this.#clients) client.tick();
-    wires.tick(time.nowMs);
-    if (wires.size > 0) return;
+    sockets.tick(time.nowMs);
+    if (sockets.size > 0) return;
     this.#stopTicking?.();
     this.#stopTicking = undefined;
   }

@@ -9,43 +9,43 @@ import { InvalidOptionError } from '@rsl/core';
 import {
   type Connection,
   formatAddress,
-  type Greeter,
-  type ListenerSurroundings,
-  clientSurroundingsOf,
+  type HandshakeHandler,
+  type ListenerContext,
+  createClientConnectionContext,
   tickMs,
 } from '@rsl/peering';
-import { type ClientConnectionKeeper, TcpClientConnection } from './client-connection.ts';
+import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { type ClientHello, ClientHelloReader, encodeClientHello } from './client-handshake.ts';
-import type { ListenerNumbers, ListenerSettings } from './client-options.ts';
-import { Listener } from './listener.ts';
+import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
+import { SocketListener } from './socket-listener.ts';
 
 type Accept = (connection: ClientConnection) => ClientConnectionEvents;
 
 /** Takes clients in over TCP. */
 export class TcpClientListener
-  implements ClientListener, Greeter<ClientHello>, ClientConnectionKeeper
+  implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
-  readonly around: ListenerSurroundings;
+  readonly context: ListenerContext;
   readonly limits: ClientTransportLimits;
   readonly #connectionsMax: number;
-  readonly #listener: Listener<ClientHello>;
+  readonly #listener: SocketListener<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   readonly #stopTicking: () => void;
   #accept: Accept | undefined;
   #address = '';
   #closing: Promise<void> | undefined;
 
-  private constructor(numbers: ListenerNumbers, { clock, logger }: PortContext) {
+  private constructor(numbers: ResolvedListenerSettings, { clock, logger }: PortContext) {
     this.limits = numbers;
-    this.around = clientSurroundingsOf(numbers, clock, logger);
+    this.context = createClientConnectionContext(numbers, clock, logger);
     this.#connectionsMax = numbers.connectionsMax;
-    this.#listener = new Listener(this.around, this);
+    this.#listener = new SocketListener(this.context, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
   /** RSL_LISTEN_FAILED if the address cannot be listened on; RSL_INVALID_OPTION. */
   static async open(settings: ListenerSettings, context: PortContext): Promise<TcpClientListener> {
-    const listener = new TcpClientListener(settings.complete(context.limits), context);
+    const listener = new TcpClientListener(settings.resolve(context.limits), context);
     try {
       listener.#address = formatAddress(await listener.#listener.listen(settings.listen));
       return listener;
@@ -66,7 +66,7 @@ export class TcpClientListener
 
   /** What happened since it was opened, by name; see the README. */
   counters(): Readonly<Record<string, number>> {
-    return this.around.counters.read();
+    return this.context.counters.read();
   }
 
   close(): Promise<void> {
@@ -76,46 +76,46 @@ export class TcpClientListener
 
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([this.#listener.close(), this.around.wires.none()]);
+    await Promise.all([this.#listener.close(), this.context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
   }
 
   // What the listener asks whoever greets.
 
   /** Reads what a new connection says first. */
-  newReader(): ClientHelloReader {
+  createReader(): ClientHelloReader {
     return new ClientHelloReader();
   }
 
-  whyFull(): string | undefined {
+  refusalReason(): string | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const full = this.around.wires.size >= this.#connectionsMax;
+    const full = this.context.sockets.size >= this.#connectionsMax;
     return full ? 'too-many-connections' : undefined;
   }
 
   /** It has said who it is: it stands from now on, and `accept` hears of it. */
-  greeted(connection: Connection<ClientHello>, hello: ClientHello): void {
+  onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     const client = new TcpClientConnection(connection.remote, this);
     this.#clients.add(client);
-    connection.greet(encodeClientHello(this.limits));
-    client.stands(connection, hello);
+    connection.sendHandshake(encodeClientHello(this.limits));
+    client.markOpen(connection, hello);
     const on = this.#accept?.(client);
-    if (on !== undefined) client.tell(on);
+    if (on !== undefined) client.setEventHandlers(on);
   }
 
   // What a connection tells its keeper.
 
-  answered(): void {}
+  onClientConnected(): void {}
 
-  over(client: TcpClientConnection): void {
+  onClientClosed(client: TcpClientConnection): void {
     this.#clients.delete(client);
   }
 
   #tick(): void {
-    const { time, wires } = this.around;
+    const { time, sockets } = this.context;
     time.tick();
     this.#listener.tick();
     for (const client of this.#clients) client.tick();
-    wires.tick(time.nowMs);
+    sockets.tick(time.nowMs);
   }
 }

@@ -48,7 +48,7 @@ test('a hello is read whatever pieces it comes in, and what follows it is kept',
     const first = reader.push(bytes.subarray(0, cut));
     const whole = first ?? reader.push(bytes.subarray(cut));
     expect(first === undefined).toBe(cut < 16);
-    expect(whole?.greeting).toEqual({ frameBytesMax: 1 << 20 });
+    expect(whole?.handshake).toEqual({ frameBytesMax: 1 << 20 });
     expect(whole?.rest.length).toBe(cut < 16 ? 4 : cut - 16);
   }
   expect(() => new ClientHelloReader().push(Buffer.from('X'))).toThrow(FrameError);

@@ -3,13 +3,13 @@ import { connectClient, serveClients } from '@rsl/core/client';
 import { memoryLog } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { tcp, tcpConnector, tcpListener } from '../src/index.ts';
-import { clear, Wire } from './actors.ts';
+import { closeAll, FaultyProxy } from './peer-helpers.ts';
 
 const opened: { close(): Promise<unknown> }[] = [];
 
 afterEach(async () => {
   for (const thing of opened.splice(0).toReversed()) await thing.close();
-  await clear();
+  await closeAll();
 });
 
 function kept<T extends { close(): Promise<unknown> }>(thing: T): T {
@@ -35,7 +35,7 @@ test('a client executes each command once, whatever happens to its connections',
   );
   await replica.bootstrap([{ id: 1, addresses: { tcp: '127.0.0.1:1' } }]);
   const server = kept(await serveClients(replica, { listen: tcpListener('127.0.0.1:0') }));
-  const wire = await Wire.to(server.address);
+  const wire = await FaultyProxy.start(server.address);
   const connector = tcpConnector();
   const client = kept(
     connectClient<number, number>({
@@ -45,7 +45,7 @@ test('a client executes each command once, whatever happens to its connections',
       codec: stateMachine.codec,
     }),
   );
-  cut = () => wire.cut();
+  cut = () => wire.dropConnections();
   const results: number[] = [];
   for (let wave = 0; wave < 300; wave += 30) {
     const commands = Array.from({ length: 30 }, (_, i) => wave + i);

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { connectClient } from '@rsl/core/client';
 import { afterEach, expect, test } from 'vitest';
-import { HandClock } from './client-actors.ts';
+import { ManualClock } from './client-helpers.ts';
 import { tcpConnector } from '../src/index.ts';
 
 // Whatever a connection comes to, callers hear errors with a code, and the connection's as a cause.
@@ -43,7 +43,7 @@ test.each([
   ['says what is no hello', () => listening((socket) => socket.end('HTTP/1.1 400\r\n')), /./],
   ['is no address', () => Promise.resolve('nowhere'), /must be host:port/],
 ])('of a place that %s callers hear RSL_NOT_LEADER, and why', async (_, place, why) => {
-  const clock = new HandClock();
+  const clock = new ManualClock();
   const client = connectClient({
     clock,
     group: 'nobody',
@@ -59,7 +59,7 @@ test.each([
   // Time advances by turns of the event loop, so loopback traffic always arrives before a timeout.
   while (errors.length < 2 && clock.nowMs() < 10_000) {
     await setImmediate();
-    clock.pass(1);
+    clock.advance(1);
   }
   expect(errors).toHaveLength(2);
   for (const error of errors) {

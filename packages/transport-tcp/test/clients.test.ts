@@ -1,129 +1,131 @@
 import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
-import { encodeGreeting, envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
-import { needsAddress } from './loopback.ts';
+import { encodeHandshake, envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
+import { skipUnlessAddressAvailable } from './loopback.ts';
 import { encodeClientHello } from '../src/client-handshake.ts';
-import { clear, strangeHello, Stranger, until } from './actors.ts';
+import { closeAll, rawPeerHello, RawClient, until } from './peer-helpers.ts';
 import {
-  clearClients,
-  dialer,
-  frameOf,
-  greetingStranger,
-  helloOfStranger,
-  met,
-  service,
-  StrangeServer,
-} from './client-actors.ts';
+  closeAllClients,
+  createTestConnector,
+  encodeTextFrame,
+  connectRawClient,
+  rawClientHello,
+  connectPair,
+  openTestListener,
+  RawServer,
+} from './client-helpers.ts';
 
 afterEach(async () => {
-  await clearClients();
-  await clear();
+  await closeAllClients();
+  await closeAll();
 });
 
 test('what does not greet like a client is closed, counted, and logged once', async () => {
-  const replica = await service();
+  const replica = await openTestListener();
   const strange = [
     Buffer.from('GET / HTTP/1.1\r\n'),
-    encodeGreeting(strangeHello),
+    encodeHandshake(rawPeerHello),
     encodeClientHello({ frameBytesMax: 0 }),
   ];
   for (const [i, bytes] of strange.entries()) {
-    const stranger = new Stranger(replica.address);
+    const stranger = new RawClient(replica.address);
     stranger.socket.write(bytes);
     await until(() => stranger.closed, 'it is closed');
     expect(stranger.received.length).toBe(0);
-    expect(replica.count('invalid.handshake')).toBe(i + 1);
+    expect(replica.counter('invalid.handshake')).toBe(i + 1);
   }
-  expect(replica.parties).toEqual([]);
-  const warnings = replica.lines.filter(({ level }) => level === 'warn');
+  expect(replica.connections).toEqual([]);
+  const warnings = replica.logLines.filter(({ level }) => level === 'warn');
   expect(warnings.map(({ fields }) => fields['code'])).toEqual(['RSL_FRAME_INVALID']);
 });
 
 test('frames in the same segment as a hello arrive', async () => {
-  const replica = await service();
-  const stranger = new Stranger(replica.address);
-  stranger.socket.write(Buffer.concat([helloOfStranger, frameOf('one'), frameOf('two')]));
-  await until(() => replica.parties[0]?.told.length === 2, 'both arrive');
-  expect(replica.parties[0]?.told).toEqual(['one', 'two']);
+  const replica = await openTestListener();
+  const stranger = new RawClient(replica.address);
+  stranger.socket.write(
+    Buffer.concat([rawClientHello, encodeTextFrame('one'), encodeTextFrame('two')]),
+  );
+  await until(() => replica.connections[0]?.events.length === 2, 'both arrive');
+  expect(replica.connections[0]?.events).toEqual(['one', 'two']);
 });
 
 test('a frame longer than frameBytesMax closes the connection with FrameError', async () => {
-  const replica = await service({ frameBytesMax: 1_000 });
+  const replica = await openTestListener({ frameBytesMax: 1_000 });
   const envelope = Buffer.alloc(envelopeBytes);
   for (const [reason, type, length] of [
     ['length', envelopeTypes.frame, 1_001],
     ['length', envelopeTypes.ping, 1_000],
     ['type', 77, 4],
   ] as const) {
-    const stranger = await greetingStranger(replica.address);
-    const before = replica.count(`invalid.${reason}`);
+    const stranger = await connectRawClient(replica.address);
+    const before = replica.counter(`invalid.${reason}`);
     writeEnvelope(envelope, 0, type, 0, length);
-    stranger.socket.write(Buffer.concat([frameOf('x'.repeat(1_000)), envelope]));
+    stranger.socket.write(Buffer.concat([encodeTextFrame('x'.repeat(1_000)), envelope]));
     await until(() => stranger.closed, 'it is closed');
-    const party = replica.parties.at(-1);
-    expect(party?.told).toEqual(['x'.repeat(1_000), 'closed']);
+    const party = replica.connections.at(-1);
+    expect(party?.events).toEqual(['x'.repeat(1_000), 'closed']);
     expect(party?.error).toBeInstanceOf(FrameError);
-    expect(replica.count(`invalid.${reason}`)).toBe(before + 1);
+    expect(replica.counter(`invalid.${reason}`)).toBe(before + 1);
   }
 });
 
 test('half a frame, then the end: closed without a frame and without an error', async () => {
-  const replica = await service();
-  const stranger = await greetingStranger(replica.address);
-  stranger.socket.end(frameOf('never whole').subarray(0, 12));
-  await until(() => replica.parties[0]?.isClosed === true, 'it is closed');
-  expect(replica.parties[0]?.told).toEqual(['closed']);
-  expect(replica.parties[0]?.error).toBeUndefined();
+  const replica = await openTestListener();
+  const stranger = await connectRawClient(replica.address);
+  stranger.socket.end(encodeTextFrame('never whole').subarray(0, 12));
+  await until(() => replica.connections[0]?.isClosed === true, 'it is closed');
+  expect(replica.connections[0]?.events).toEqual(['closed']);
+  expect(replica.connections[0]?.error).toBeUndefined();
 });
 
 test('a reset is an error', async () => {
-  const replica = await service();
-  const stranger = await greetingStranger(replica.address);
+  const replica = await openTestListener();
+  const stranger = await connectRawClient(replica.address);
   stranger.socket.resetAndDestroy();
-  await until(() => replica.parties[0]?.isClosed === true, 'it is closed');
-  expect(replica.parties[0]?.error).toMatchObject({ code: 'ECONNRESET' });
+  await until(() => replica.connections[0]?.isClosed === true, 'it is closed');
+  expect(replica.connections[0]?.error).toMatchObject({ code: 'ECONNRESET' });
 });
 
 test('the side that takes less bounds the frames of both', async () => {
-  const replica = await service({ frameBytesMax: 100 });
-  const [client, party] = await met(dialer(), replica);
+  const replica = await openTestListener({ frameBytesMax: 100 });
+  const [client, party] = await connectPair(createTestConnector(), replica);
   for (const side of [client, party]) {
     expect(() => side.send('x'.repeat(101))).toThrow(RangeError);
     expect(side.send('x'.repeat(100))).toBe(true);
   }
-  await until(() => party.told.length === 1 && client.told.length === 2, 'both arrive');
+  await until(() => party.events.length === 1 && client.events.length === 2, 'both arrive');
 });
 
 test('further connections than connectionsMax are closed at once and counted', async () => {
-  const replica = await service({ connectionsMax: 2 });
-  const clients = dialer();
-  const [first] = await met(clients, replica);
+  const replica = await openTestListener({ connectionsMax: 2 });
+  const clients = createTestConnector();
+  const [first] = await connectPair(clients, replica);
   // A stranger counts: it holds a socket like anybody.
-  const stranger = new Stranger(replica.address);
-  await until(() => replica.count('accepts') === 2, 'two are in');
+  const stranger = new RawClient(replica.address);
+  await until(() => replica.counter('accepts') === 2, 'two are in');
   const third = clients.dial(replica.address);
-  await until(() => third.told.length > 0, 'the third is closed');
-  expect(third.told).toEqual(['closed']);
+  await until(() => third.events.length > 0, 'the third is closed');
+  expect(third.events).toEqual(['closed']);
   expect(third.error).toBeInstanceOf(Error);
-  expect(replica.count('refused.too-many-connections')).toBe(1);
-  expect(first.told).toEqual(['open']);
+  expect(replica.counter('refused.too-many-connections')).toBe(1);
+  expect(first.events).toEqual(['open']);
   first.connection.close();
   stranger.socket.destroy();
-  await until(() => replica.parties[0]?.isClosed === true, 'the first has gone');
+  await until(() => replica.connections[0]?.isClosed === true, 'the first has gone');
   let fourth = clients.dial(replica.address);
   await until(() => {
     if (fourth.isClosed) fourth = clients.dial(replica.address);
-    return fourth.told.includes('open');
+    return fourth.events.includes('open');
   }, 'there is room again');
 });
 
 test('what was queued in one turn leaves in one write', async () => {
-  const strange = await StrangeServer.open();
+  const strange = await RawServer.open();
   try {
-    const client = dialer().dial(strange.address);
+    const client = createTestConnector().dial(strange.address);
     await until(() => strange.chunks.length === 1, 'its hello came');
-    strange.sockets[0]?.write(helloOfStranger);
-    await until(() => client.told.includes('open'), 'it is connected');
+    strange.sockets[0]?.write(rawClientHello);
+    await until(() => client.events.includes('open'), 'it is connected');
     for (let i = 0; i < 200; i++) client.send('a frame of twenty b.');
     expect(client.connection.queuedBytes).toBe(200 * (envelopeBytes + 20));
     await until(() => strange.chunks.length > 1, 'they came');
@@ -134,24 +136,24 @@ test('what was queued in one turn leaves in one write', async () => {
 });
 
 test('names are resolved, and IPv6 and port 0 listened on', async (running) => {
-  await needsAddress('::1', running);
-  const clients = dialer();
-  const six = await service({ address: '[::1]:0' });
+  await skipUnlessAddressAvailable('::1', running);
+  const clients = createTestConnector();
+  const six = await openTestListener({ address: '[::1]:0' });
   expect(six.address).toMatch(/^\[::1\]:[1-9]\d*$/);
-  const [client, party] = await met(clients, six);
+  const [client, party] = await connectPair(clients, six);
   expect(client.connection.remote).toBe(six.address);
   expect(party.connection.remote).toMatch(/^\[::1\]:[1-9]\d*$/);
-  const four = await service();
+  const four = await openTestListener();
   const named = four.address.replace('127.0.0.1', 'localhost');
-  const [byName] = await met(clients, four, named);
+  const [byName] = await connectPair(clients, four, named);
   expect(byName.connection.remote).toBe(named);
 });
 
 test('half of the queue is free, and no drain: what was refused would not fit', async () => {
   const [MiB, turn] = [1 << 20, () => new Promise((resolve) => setImmediate(resolve))];
   const bounds = { frameBytesMax: 7 * MiB, sendQueueBytesMax: 8 * MiB };
-  const replica = await service(bounds);
-  const [client, party] = await met(dialer(bounds), replica);
+  const replica = await openTestListener(bounds);
+  const [client, party] = await connectPair(createTestConnector(bounds), replica);
   party.connection.pause();
   // Until the kernel takes no more, and less than half of the queue is used.
   for (let calm = 0; calm < 100; calm++) {

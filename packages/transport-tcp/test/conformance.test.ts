@@ -2,13 +2,13 @@ import { transportCases } from '@rsl/core/conformance';
 import type { Endpoint } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
 import { type TcpTransport, tcp } from '../src/index.ts';
-import { storeOf } from './actors.ts';
-import { context } from './context.ts';
+import { storeOf } from './peer-helpers.ts';
+import { createPortContext } from './context.ts';
 
 for (const scene of transportCases) {
   test(scene.name, () =>
     scene.run(async (limits = {}) => {
-      const transport = await tcp('127.0.0.1:0').open(context({ limits }));
+      const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
       return { transport, addresses: { tcp: transport.address } };
     }),
   );
@@ -25,7 +25,7 @@ function crowd(transport: TcpTransport, id: number, others: readonly string[]): 
       },
       drain: () => {},
     });
-    endpoint.peers(others.map((tcp, at) => ({ id: at + 1, addresses: { tcp } })));
+    endpoint.setPeers(others.map((tcp, at) => ({ id: at + 1, addresses: { tcp } })));
   }
 }
 
@@ -34,7 +34,7 @@ describe('with other groups on the same links', () => {
     const addresses: string[] = [];
     test(scene.name, () =>
       scene.run(async (limits = {}) => {
-        const transport = await tcp('127.0.0.1:0').open(context({ limits }));
+        const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
         crowd(transport, addresses.length + 1, addresses);
         addresses.push(transport.address);
         return { transport, addresses: { tcp: transport.address } };

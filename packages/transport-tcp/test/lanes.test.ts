@@ -4,7 +4,7 @@ import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import type { Transport } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
 import { tcp } from '../src/index.ts';
-import { context } from './context.ts';
+import { createPortContext } from './context.ts';
 
 type Ports = Parameters<typeof lanes<Transport, Transport>>[0];
 
@@ -18,7 +18,7 @@ function kit(how: (memory: Port<Transport, ProcessContext>) => Ports): void {
         opened += 1;
         const memory = `m${opened}`;
         const both = how(memoryTransport(network, memory));
-        const transport = await lanes(both).open(context({ limits }));
+        const transport = await lanes(both).open(createPortContext({ limits }));
         const { address } =
           [transport.votes, transport.bulk].find((each) => each.address !== memory) ?? transport;
         return { transport, addresses: { memory, tcp: address } };

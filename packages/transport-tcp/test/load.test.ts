@@ -1,16 +1,24 @@
 import { crc32 } from 'node:zlib';
 import { afterEach, expect, test } from 'vitest';
-import { type Actor, actor, clear, connected, intruder, type Stranger, until } from './actors.ts';
+import {
+  type TestPeer,
+  openTestPeer,
+  closeAll,
+  waitUntilConnected,
+  joinAsRawPeer,
+  type RawClient,
+  until,
+} from './peer-helpers.ts';
 
-afterEach(clear);
+afterEach(closeAll);
 
 const MiB = 1024 * 1024;
 
-async function pair(): Promise<[Actor, Actor]> {
-  const one = await actor(1);
-  const two = await actor(2);
-  one.knows(two);
-  await connected(one, two);
+async function pair(): Promise<[TestPeer, TestPeer]> {
+  const one = await openTestPeer(1);
+  const two = await openTestPeer(2);
+  one.setPeers(two);
+  await waitUntilConnected(one, two);
   return [one, two];
 }
 
@@ -18,10 +26,10 @@ async function pair(): Promise<[Actor, Actor]> {
 test('100,000 small messages arrive in order, each way, through drains', async () => {
   const total = 100_000;
   const limits = { sendQueueBytesMax: 256 * 1024, frameBytesMax: 64 * 1024 };
-  const one = await actor(1, { limits });
-  const two = await actor(2, { limits });
-  one.knows(two);
-  await connected(one, two);
+  const one = await openTestPeer(1, { limits });
+  const two = await openTestPeer(2, { limits });
+  one.setPeers(two);
+  await waitUntilConnected(one, two);
   const expected = new Map([
     [one, 0],
     [two, 0],
@@ -38,8 +46,8 @@ test('100,000 small messages arrive in order, each way, through drains', async (
       expected.set(receiver, due + 1);
     };
   }
-  const refused = new Set<Actor>();
-  const push = (from: Actor, to: number): void => {
+  const refused = new Set<TestPeer>();
+  const push = (from: TestPeer, to: number): void => {
     let next = sent.get(from) ?? 0;
     const frame = Buffer.alloc(512);
     for (; next < total; next++) {
@@ -96,14 +104,14 @@ test('frames of 8 MiB arrive whole, in one part and in many', async () => {
 });
 
 /** A peer that greets as it should and reads as little as it is told. */
-async function lazyPeer(of: Actor): Promise<{ votes: Stranger; bulk: Stranger }> {
-  const link = await intruder(of, { frameBytesMax: 8 * MiB });
+async function lazyPeer(of: TestPeer): Promise<{ votes: RawClient; bulk: RawClient }> {
+  const link = await joinAsRawPeer(of, { frameBytesMax: 8 * MiB });
   link.bulk.socket.removeAllListeners('data').pause();
   return link;
 }
 
 test('a slow receiver: send says no, memory stays bounded, drain comes', async () => {
-  const one = await actor(1, { deadAfterMs: 60_000, pingIntervalMs: 60_000 });
+  const one = await openTestPeer(1, { deadAfterMs: 60_000, pingIntervalMs: 60_000 });
   const { bulk } = await lazyPeer(one);
   const before = process.memoryUsage().arrayBuffers;
   // Turn after turn, as much as it takes: 1 KiB parts are copied, so memory would show.
@@ -129,7 +137,7 @@ test('a slow receiver: send says no, memory stays bounded, drain comes', async (
 
 test('a peer that takes what we send, however slowly, is not dead', async () => {
   const limits = { sendQueueBytesMax: 12 * MiB };
-  const one = await actor(1, { deadAfterMs: 1_000, pingIntervalMs: 100, limits });
+  const one = await openTestPeer(1, { deadAfterMs: 1_000, pingIntervalMs: 100, limits });
   const { votes, bulk } = await lazyPeer(one);
   while (one.endpoint.send(9, 'bulk', [new Uint8Array(100_000)]));
   // It never says a word on the bulk lane: that our bytes go there is sign of life enough.
@@ -141,29 +149,29 @@ test('a peer that takes what we send, however slowly, is not dead', async () => 
   }, 10);
   await until(() => one.endpoint.queuedBytes(9) === 0 || !one.up.has(9), 'all is taken');
   clearInterval(slowly);
-  expect(one.changes).toEqual(['up 9']);
+  expect(one.peerEvents).toEqual(['up 9']);
   expect(performance.now() - startedMs).toBeGreaterThan(1_200);
 });
 
 test('a peer that takes nothing is dead, however much we have for it', async () => {
-  const one = await actor(1, { deadAfterMs: 400, pingIntervalMs: 100 });
+  const one = await openTestPeer(1, { deadAfterMs: 400, pingIntervalMs: 100 });
   const { votes } = await lazyPeer(one);
   while (one.endpoint.send(9, 'bulk', [new Uint8Array(100_000)]));
   const ping = Buffer.from([4, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0]);
   const talking = setInterval(() => votes.socket.write(ping), 50);
   await until(() => !one.up.has(9), 'it is down');
   clearInterval(talking);
-  expect(one.lines.at(-1)?.fields['why']).toBe('silent for 400 ms');
+  expect(one.logLines.at(-1)?.fields['why']).toBe('silent for 400 ms');
   expect(one.endpoint.queuedBytes(9)).toBe(0);
 });
 
 test('a frame that the other side would not take is refused on this one', async () => {
-  const one = await actor(1);
-  const two = await actor(2, { limits: { frameBytesMax: 1_000 } });
-  one.knows(two);
-  await connected(one, two);
+  const one = await openTestPeer(1);
+  const two = await openTestPeer(2, { limits: { frameBytesMax: 1_000 } });
+  one.setPeers(two);
+  await waitUntilConnected(one, two);
   expect(one.endpoint.send(2, 'votes', [new Uint8Array(1_001)])).toBe(false);
   expect(one.endpoint.send(2, 'votes', [new Uint8Array(1_000)])).toBe(true);
   await until(() => two.frames.length === 1, 'the smaller one arrives');
-  expect(one.changes).toEqual(['up 2']);
+  expect(one.peerEvents).toEqual(['up 2']);
 });

@@ -4,7 +4,10 @@ import { createServer } from 'node:net';
 import type { TestContext } from 'vitest';
 
 /** macOS has no 127.0.0.2 by default, and many containers have no ::1. */
-export async function needsAddress(host: string, { skip }: TestContext): Promise<void> {
+export async function skipUnlessAddressAvailable(
+  host: string,
+  { skip }: TestContext,
+): Promise<void> {
   const server = createServer().listen(0, host);
   await once(server, 'listening').catch(() => skip(`this machine cannot listen on ${host}`));
   await once(server.close(), 'close');

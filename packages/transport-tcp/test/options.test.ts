@@ -1,9 +1,9 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { Backoff, formatAddress, isLoopback, parseAddress } from '@rsl/peering';
-import { needsAddress } from './loopback.ts';
+import { skipUnlessAddressAvailable } from './loopback.ts';
 import { type TcpOptions, tcp } from '../src/index.ts';
-import { context, seededRandom } from './context.ts';
+import { createPortContext, seededRandom } from './context.ts';
 
 const invalid = (option: string) => expect.objectContaining({ code: 'RSL_INVALID_OPTION', option });
 
@@ -64,12 +64,12 @@ test('a port can be opened on another thread from its description', async () => 
 });
 
 test('port 0 takes a free port, and the address says which', async (running) => {
-  await needsAddress('::1', running);
+  await skipUnlessAddressAvailable('::1', running);
   for (const [listen, pattern] of [
     ['127.0.0.1:0', /^127\.0\.0\.1:[1-9]\d*$/],
     ['[::1]:0', /^\[::1\]:[1-9]\d*$/],
   ] as const) {
-    const transport = await tcp(listen).open(context());
+    const transport = await tcp(listen).open(createPortContext());
     expect(transport.address).toMatch(pattern);
     await transport.close();
   }
@@ -80,14 +80,14 @@ test('an address in use is RSL_LISTEN_FAILED', async () => {
   await new Promise((resolve) => holder.once('listening', resolve));
   const bound = holder.address();
   const port = typeof bound === 'object' && bound !== null ? bound.port : 0;
-  await expect(tcp(`127.0.0.1:${port}`).open(context())).rejects.toMatchObject({
+  await expect(tcp(`127.0.0.1:${port}`).open(createPortContext())).rejects.toMatchObject({
     code: 'RSL_LISTEN_FAILED',
   });
   holder.close();
 });
 
 test('an identity that the wire cannot carry is refused', async () => {
-  const transport = await tcp('127.0.0.1:0').open(context());
+  const transport = await tcp('127.0.0.1:0').open(createPortContext());
   const on = { frame: () => {}, peer: () => {}, drain: () => {} };
   const local = { group: 'g', id: 1, store: '0123456789abcdef', instance: 1 };
   expect(() => transport.open({ ...local, group: '' }, on)).toThrow(invalid('group'));
@@ -103,11 +103,11 @@ test('waits double from the smallest to the largest, drawn from the upper half',
   for (let seed = 0; seed < 50; seed++) {
     const backoff = new Backoff(50, 5_000, seededRandom(seed));
     for (const most of [50, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000]) {
-      const drawn = backoff.next();
+      const drawn = backoff.nextDelayMs();
       expect(drawn).toBeLessThanOrEqual(most);
       expect(drawn).toBeGreaterThanOrEqual(most / 2);
     }
     backoff.reset();
-    expect(backoff.next()).toBeLessThanOrEqual(50);
+    expect(backoff.nextDelayMs()).toBeLessThanOrEqual(50);
   }
 });

@@ -3,7 +3,7 @@ import type { LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { type TcpTransport, tcp } from '../src/index.ts';
-import { until } from './actors.ts';
+import { until } from './peer-helpers.ts';
 
 const opened: Runtime[] = [];
 

@@ -2,8 +2,8 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { hangMs } from '../deadline.ts';
-import { type Host, NamespaceHosts, whyNoNamespaces } from '../hosts.ts';
+import { hangTimeoutMs } from '../deadline.ts';
+import { type Host, NamespaceHosts, namespacesUnavailableReason } from '../hosts.ts';
 
 // Sends a datagram for each line it is given, and says what it gets.
 const program = `
@@ -22,8 +22,8 @@ class Correspondent {
   readonly #process: ChildProcessWithoutNullStreams;
   readonly #lines: AsyncIterator<string>;
 
-  constructor({ prefix }: Host) {
-    const [command, ...args] = [...prefix, process.execPath, '-e', program];
+  constructor({ commandPrefix }: Host) {
+    const [command, ...args] = [...commandPrefix, process.execPath, '-e', program];
     this.#process = spawn(command, args);
     const lines: Interface = createInterface(this.#process.stdout);
     this.#lines = lines[Symbol.asyncIterator]();
@@ -46,7 +46,7 @@ class Correspondent {
 test(
   'what is dropped one way is gone, and what comes the other way arrives',
   async (context) => {
-    const reason = whyNoNamespaces();
+    const reason = namespacesUnavailableReason();
     if (reason !== undefined) {
       if (process.env['RSL_REQUIRE_ALL'] === '1')
         throw new Error(`Cannot run this test: ${reason}`);
@@ -61,18 +61,18 @@ test(
       await left.send('first', b);
       expect(await right.next()).toBe('first');
 
-      namespaces.drop(0, 1);
+      namespaces.blockTraffic(0, 1);
       await left.send('dropped', b);
       await right.send('back', a);
       expect(await left.next()).toBe('back');
 
-      namespaces.pass(0, 1);
+      namespaces.unblockTraffic(0, 1);
       await left.send('second', b);
       expect(await right.next()).toBe('second');
 
-      namespaces.cut(1);
+      namespaces.isolate(1);
       await left.send('cut', b);
-      namespaces.join(1);
+      namespaces.reconnect(1);
       await left.send('third', b);
       expect(await right.next()).toBe('third');
     } finally {
@@ -81,5 +81,5 @@ test(
       namespaces.remove();
     }
   },
-  hangMs,
+  hangTimeoutMs,
 );

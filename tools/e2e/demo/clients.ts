@@ -39,7 +39,7 @@ export const clientNames = Object.keys(connect);
  * The four tests of redis-benchmark with a client that people use, `inFlight` requests at a time;
  * every reply is checked. Requests a second for each.
  */
-export async function benchmarkWith(
+export async function benchmarkClient(
   name: string,
   port: number,
   { requests, inFlight }: { readonly requests: number; readonly inFlight: number },

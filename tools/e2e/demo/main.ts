@@ -7,21 +7,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import {
-  benchmark,
+  redisBenchmark,
   leaderPort,
-  ports,
-  redis,
-  started,
-  stopped,
+  clientPorts,
+  redisCli,
+  startCluster,
+  stopCluster,
 } from '../../cluster/local-cluster.ts';
-import { integerOption, missingPrograms, skipSuite } from '../suite.ts';
-import { benchmarkWith, clientNames } from './clients.ts';
+import { parseIntegerOption, describeMissingPrograms, skipSuite } from '../suite.ts';
+import { benchmarkClient, clientNames } from './clients.ts';
 
 const { values } = parseArgs({ options: { requests: { type: 'string', default: '100000' } } });
-const missing = missingPrograms({ 'redis-cli': 'redis-tools', 'redis-benchmark': 'redis-tools' });
+const missing = describeMissingPrograms({
+  'redis-cli': 'redis-tools',
+  'redis-benchmark': 'redis-tools',
+});
 if (missing !== undefined) skipSuite('demo', missing);
 
-const requests = integerOption('requests', values.requests, 100);
+const requests = parseIntegerOption('requests', values.requests, 100);
 /** Of the clients in JavaScript, whose every reply is looked at. */
 const requestsChecked = Math.ceil(requests / 5);
 const inFlight = 16;
@@ -32,30 +35,32 @@ type Rates = Record<string, number>;
 const requestsPerSecond: Record<string, { leader: Rates; follower: Rates }> = {};
 
 try {
-  const first = await started(data);
-  for (const [i, port] of ports.entries()) {
-    expect(redis(port, 'set', `greeting:${i}`, `hello ${i}`), 'OK');
+  const first = await startCluster(data);
+  for (const [i, port] of clientPorts.entries()) {
+    expect(redisCli(port, 'set', `greeting:${i}`, `hello ${i}`), 'OK');
   }
-  for (const port of ports) expect(redis(port, 'get', 'greeting:0'), 'hello 0');
+  for (const port of clientPorts) expect(redisCli(port, 'get', 'greeting:0'), 'hello 0');
   const leader = leaderPort();
-  const follower = ports.find((port) => port !== leader) as number;
+  const follower = clientPorts.find((port) => port !== leader) as number;
   console.log('Running redis-benchmark...');
   requestsPerSecond['redis-benchmark'] = {
-    leader: await benchmark(leader, tests, load),
-    follower: await benchmark(follower, tests, load),
+    leader: await redisBenchmark(leader, tests, load),
+    follower: await redisBenchmark(follower, tests, load),
   };
   for (const client of clientNames) {
     console.log(`Running ${client}...`);
     requestsPerSecond[client] = {
-      leader: await benchmarkWith(client, leader, { requests: requestsChecked, inFlight }),
-      follower: await benchmarkWith(client, follower, { requests: requestsChecked, inFlight }),
+      leader: await benchmarkClient(client, leader, { requests: requestsChecked, inFlight }),
+      follower: await benchmarkClient(client, follower, { requests: requestsChecked, inFlight }),
     };
   }
-  await stopped(first);
-  const second = await started(data);
-  for (const port of ports) expect(redis(port, 'get', 'greeting:2'), 'hello 2');
-  await stopped(second);
-  console.log(JSON.stringify({ replicas: ports.length, requests, inFlight, requestsPerSecond }));
+  await stopCluster(first);
+  const second = await startCluster(data);
+  for (const port of clientPorts) expect(redisCli(port, 'get', 'greeting:2'), 'hello 2');
+  await stopCluster(second);
+  console.log(
+    JSON.stringify({ replicas: clientPorts.length, requests, inFlight, requestsPerSecond }),
+  );
 } finally {
   rmSync(data, { recursive: true, force: true });
 }

@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
-import { waitingFor } from '../../cluster/deadline.ts';
+import { waitOptions } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
-import { portsPerServer, type Server, serversOn } from '../../cluster/servers.ts';
-import { Operator } from '../../cluster/operator.ts';
-import { Killer } from './killer.ts';
-import { digestOf, missingAt } from './judge.ts';
-import { Writers } from './writers.ts';
+import { portsPerServer, type ServerProcess, createServers } from '../../cluster/servers.ts';
+import { MembershipOperator } from '../../cluster/membership-operator.ts';
+import { ServerKiller } from './server-killer.ts';
+import { fetchSnapshotDigest, countMissingKeys } from './verify.ts';
+import { WriterPool } from './writers.ts';
 
 parseArgs({ options: {} });
 
@@ -21,16 +21,16 @@ const sets = [[1, 2, 5], [3, 4, 5], [1], [1, 2, 3, 4, 5], [1, 2, 3], [5], [1, 2,
 const writers = 32;
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-migrate-'));
-const servers = serversOn({
+const servers = createServers({
   hosts: localHosts(5),
-  first: sets[0],
+  initialMemberIds: sets[0],
   directory,
   firstPort: await freePortRange(5 * portsPerServer),
   snapshotEverySlots: 2_000,
 });
-const operator = new Operator(servers);
-const killer = new Killer(servers);
-const writing = new Writers(
+const operator = new MembershipOperator(servers);
+const killer = new ServerKiller(servers);
+const writing = new WriterPool(
   servers.map(({ endpoint }) => endpoint),
   writers,
 );
@@ -39,14 +39,14 @@ try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
   await pWaitFor(
-    async () => (await operator.state()) !== undefined,
-    waitingFor('the group to form'),
+    async () => (await operator.fetchMembership()) !== undefined,
+    waitOptions('the group to form'),
   );
-  killer.begin();
+  killer.start();
   const tookMs: number[] = [];
   for (const set of sets.slice(1)) tookMs.push(await moveTo(set));
-  await killer.end();
-  await writing.end();
+  await killer.stop();
+  await writing.stop();
   await judge(sets.at(-1) ?? [], tookMs);
 } finally {
   await Promise.all(servers.map((server) => server.kill()));
@@ -57,14 +57,14 @@ async function moveTo(set: readonly number[]): Promise<number> {
   const before = writing.acknowledged.length;
   const killsBefore = killer.kills;
   const fromMs = performance.now();
-  await operator.change(set);
+  await operator.changeMembers(set);
   const ms = Math.round(performance.now() - fromMs);
   const written = writing.acknowledged.length - before;
   console.log(`members ${set.join(', ')}: after ${ms} ms, ${written} writes meanwhile`);
   // However fast the change was, every step of the migration includes a kill and a write.
   await pWaitFor(
     () => killer.kills > killsBefore && writing.acknowledged.length > before + written,
-    waitingFor(`a kill and an acknowledged write with members ${set.join(', ')}`),
+    waitOptions(`a kill and an acknowledged write with members ${set.join(', ')}`),
   );
   return ms;
 }
@@ -73,8 +73,10 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
   const members = servers.filter(({ id }) => last.includes(id));
   const { acknowledged } = writing;
   const digests = new Set(await equalised(members));
-  const missing = await Promise.all(members.map((server) => missingAt(server, acknowledged)));
-  const unexpected = servers.flatMap(({ unexpectedEnds }) => unexpectedEnds);
+  const missing = await Promise.all(
+    members.map((server) => countMissingKeys(server, acknowledged)),
+  );
+  const unexpected = servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   console.log(
     JSON.stringify({
       sets: sets.length,
@@ -83,8 +85,8 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
       acknowledged: acknowledged.length,
       missing: missing.reduce((sum, count) => sum + count, 0),
       equal: digests.size === 1,
-      changesRepeated: operator.repeated.length,
-      unexpectedEnds: unexpected,
+      changesRetried: operator.retriedErrors.length,
+      unexpectedExits: unexpected,
     }),
   );
   const isWell = missing.every((count) => count === 0) && digests.size === 1;
@@ -92,15 +94,15 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
 }
 
 /** What each has made of the same slots. */
-async function equalised(members: readonly Server[]): Promise<readonly string[]> {
+async function equalised(members: readonly ServerProcess[]): Promise<readonly string[]> {
   let states: { slot: number; digest: string }[] = [];
   const areAtOneSlot = async (): Promise<boolean> => {
-    states = await Promise.all(members.map(digestOf));
+    states = await Promise.all(members.map(fetchSnapshotDigest));
     return new Set(states.map(({ slot }) => slot)).size === 1;
   };
   await pWaitFor(
     () => areAtOneSlot().catch(() => false),
-    waitingFor('all members to reach the same slot'),
+    waitOptions('all members to reach the same slot'),
   );
   return states.map(({ digest }) => digest);
 }

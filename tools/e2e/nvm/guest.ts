@@ -7,10 +7,10 @@ import { mkdirSync, readFileSync, writeSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { hangMs } from '../../cluster/deadline.ts';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { localHosts } from '../../cluster/hosts.ts';
-import { Server, serversOn, statusOf } from '../../cluster/servers.ts';
-import { type FileSystem, isFileSystem, mount } from './mount.ts';
+import { ServerProcess, createServers, fetchStatus } from '../../cluster/servers.ts';
+import { type FileSystem, isFileSystem, mountNvdimm } from './mount.ts';
 
 const { values } = parseArgs({
   options: {
@@ -30,7 +30,7 @@ const { values } = parseArgs({
 });
 
 const MiB = 1024 * 1024;
-const readyMsMax = 3 * hangMs;
+const readyMsMax = 3 * hangTimeoutMs;
 const electionTimeoutMs = 5_000;
 const writersPerServer = 4;
 const keysInOneQuestion = 500;
@@ -42,7 +42,7 @@ if (!isFileSystem(name)) throw new Error(`--file-system: ext4 or xfs, not ${name
 await play(name);
 
 async function play(fileSystem: FileSystem): Promise<void> {
-  mount(fileSystem, mountPoint, values.acknowledged === undefined);
+  mountNvdimm(fileSystem, mountPoint, values.acknowledged === undefined);
   say(
     `memory ${execFileSync(values.granularity, [`${mountPoint}/granularity`])
       .toString()
@@ -51,13 +51,15 @@ async function play(fileSystem: FileSystem): Promise<void> {
 
   const servers = serversIn(mountPoint);
   for (const server of servers) server.start();
-  const clients = servers.map((server) => server.client());
+  const clients = servers.map((server) => server.createClient());
   if (!(await areReady(clients))) {
     for (const { options } of servers) say(readFileSync(options.logFile, 'utf8').slice(-2_000));
     process.exit(128);
   }
 
-  const modes = await Promise.all(clients.map(async (client) => (await statusOf(client)).log.mode));
+  const modes = await Promise.all(
+    clients.map(async (client) => (await fetchStatus(client)).log.mode),
+  );
   say(`logs ${JSON.stringify([...new Set(modes)])}`);
   if (values.acknowledged !== undefined) await check(clients, values.acknowledged);
   if (values.last) process.exit(0);
@@ -68,18 +70,18 @@ async function play(fileSystem: FileSystem): Promise<void> {
 }
 
 /** Their logs are on the NVDIMM, and so is all else that they must not lose. */
-function serversIn(place: string): Server[] {
+function serversIn(place: string): ServerProcess[] {
   const directory = '/run/servers';
   mkdirSync(directory, { recursive: true });
   const hosts = localHosts(Number(values.replicas));
-  return serversOn({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
-    const more = ['--log', `nvm:${place}/${options.id}.log`, '--log-bytes', `${64 * MiB}`];
-    more.push('--election-timeout-ms', `${electionTimeoutMs}`);
-    return new Server({
+  return createServers({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
+    const extraArgs = ['--log', `nvm:${place}/${options.id}.log`, '--log-bytes', `${64 * MiB}`];
+    extraArgs.push('--election-timeout-ms', `${electionTimeoutMs}`);
+    return new ServerProcess({
       ...options,
       directory: `${place}/${options.id}`,
       program: values.server,
-      more,
+      extraArgs,
     });
   });
 }
@@ -94,10 +96,10 @@ function areReady(clients: readonly Redis[]): Promise<boolean> {
 
 /** A store that came back as another one is a newcomer, without a vote: it has lost something. */
 async function haveVotes(clients: readonly Redis[]): Promise<boolean> {
-  const seen = await Promise.all(clients.map((client) => statusOf(client)));
+  const seen = await Promise.all(clients.map((client) => fetchStatus(client)));
   const leader = seen[0]?.leader ?? 0;
   return (
-    leader !== 0 && seen.every((status) => status.leader === leader && status.state !== 'newcomer')
+    leader !== 0 && seen.every((status) => status.leader === leader && status.state !== 'non-voter')
   );
 }
 
@@ -120,8 +122,8 @@ async function check(clients: readonly Redis[], file: string): Promise<void> {
 }
 
 /** Writes keys of its own, one after the other, and says which were acknowledged. */
-async function write(server: Server, writer: number): Promise<void> {
-  const client = server.client();
+async function write(server: ServerProcess, writer: number): Promise<void> {
+  const client = server.createClient();
   for (let i = 1; ; i += 1) {
     const key = `${values.start}:${server.id}:${writer}:${i}`;
     try {

@@ -12,20 +12,27 @@ import { parseArgs } from 'node:util';
 import { compile } from '@rsl/addon/build';
 import { DeviceUnavailableError } from '@rsl/core';
 import { build } from 'tsup';
-import { integerOption, missingPrograms, printCounts, refuse, skipSuite } from '../suite.ts';
-import { machinePrograms } from '../vm/machine.ts';
-import { surviveKills } from './survive-kills.ts';
+import {
+  parseIntegerOption,
+  describeMissingPrograms,
+  printCounts,
+  exitWithUsageError,
+  skipSuite,
+} from '../suite.ts';
+import { requiredVmPrograms } from '../vm/virtual-machine.ts';
+import { runKillTrial } from './kill-trial.ts';
 
 const { values } = parseArgs({
   options: { kills: { type: 'string' }, smoke: { type: 'boolean', default: false } },
 });
-if (values.smoke && values.kills !== undefined) refuse('Use either --smoke or --kills.');
-const kills = values.smoke ? 1 : integerOption('kills', values.kills ?? '3', 1);
+if (values.smoke && values.kills !== undefined)
+  exitWithUsageError('Use either --smoke or --kills.');
+const kills = values.smoke ? 1 : parseIntegerOption('kills', values.kills ?? '3', 1);
 const replicas = values.smoke ? 1 : 3;
 const fileSystems = values.smoke ? (['ext4'] as const) : (['ext4', 'xfs'] as const);
 
 const programs = {
-  ...machinePrograms,
+  ...requiredVmPrograms,
   ndctl: 'ndctl',
   'mkfs.ext4': 'e2fsprogs',
   ...(values.smoke ? {} : { 'mkfs.xfs': 'xfsprogs' }),
@@ -33,14 +40,14 @@ const programs = {
 const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 const granularity = join(folder, 'granularity');
-const whyNot = missingPrograms(programs) ?? whyNotCompiled(granularity);
+const whyNot = describeMissingPrograms(programs) ?? whyNotCompiled(granularity);
 if (whyNot !== undefined) skipSuite('nvm', whyNot);
 
 const guest = await bundleGuest();
 const counts = { passed: 0, failed: 0 };
 for (const fileSystem of fileSystems) {
   const startMs = performance.now();
-  const outcome = await surviveKills({ fileSystem, folder, guest, granularity, kills, replicas });
+  const outcome = await runKillTrial({ fileSystem, folder, guest, granularity, kills, replicas });
   const seconds = Math.round((performance.now() - startMs) / 1_000);
   console.log(JSON.stringify({ ...outcome, seconds }));
   counts[outcome.code === 0 ? 'passed' : 'failed'] += 1;

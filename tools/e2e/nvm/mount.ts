@@ -18,7 +18,7 @@ export function isFileSystem(name: string): name is FileSystem {
 }
 
 /** Mounts the NVDIMM; a new one gets its file system first. */
-export function mount(fileSystem: FileSystem, mountPoint: string, isNew: boolean): void {
+export function mountNvdimm(fileSystem: FileSystem, mountPoint: string, isNew: boolean): void {
   const [command, ...args] = make[fileSystem];
   if (isNew) execFileSync(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   mkdirSync(mountPoint, { recursive: true });

@@ -33,7 +33,7 @@ export class FlakeyDisks {
   }
 
   /** The power is on: file systems recover what is on the medium. */
-  switchOn(): void {
+  powerOn(): void {
     for (const [i, name] of this.#names.entries()) {
       const mountPoint = this.mountPoints[i] ?? '';
       dmsetup('create', name, '--table', this.#table(i, 'works'));
@@ -57,7 +57,7 @@ export class FlakeyDisks {
   }
 
   /** Nobody uses them any more. With the file systems and the devices go all their caches. */
-  switchOff(): void {
+  powerOff(): void {
     for (const mountPoint of this.mountPoints) run('umount', mountPoint);
     dmsetup('remove', ...this.#names);
   }

@@ -4,11 +4,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
-import { hangMs, waitingFor } from '../../cluster/deadline.ts';
+import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import { History } from '../torture/history.ts';
-import { TortureFailed } from '../torture/judge.ts';
-import { randomOf, torture } from '../torture/torture.ts';
-import { PowerGroup } from './power-group.ts';
+import { TortureFailure } from '../torture/check-history.ts';
+import { createRandom, runTorture } from '../torture/torture.ts';
+import { PowerLossCluster } from './power-loss-cluster.ts';
 
 const { values } = parseArgs({
   options: {
@@ -33,26 +33,26 @@ const options = {
   sessionClients: 0,
   retriesAsNew: false,
   pauseMsMax: 4,
-  replyWithinMs: hangMs,
-  reconnectAfterMs: 500,
-  startWithinMs: 900_000,
-  serveWithinMs: 900_000,
-  equalWithinMs: 900_000,
+  replyTimeoutMs: hangTimeoutMs,
+  reconnectDelayMs: 500,
+  startTimeoutMs: 900_000,
+  serveTimeoutMs: 900_000,
+  convergeTimeoutMs: 900_000,
 };
 const exitCodes = { contract: 127, liveness: 128, safety: 129 } as const;
 
-const group = new PowerGroup(noSync === '' ? {} : { LD_PRELOAD: noSync });
+const group = new PowerLossCluster(noSync === '' ? {} : { LD_PRELOAD: noSync });
 const history = new History();
-const random = randomOf(seed, 'power');
+const random = createRandom(seed, 'power');
 const startMs = performance.now();
-const servedAfterMs: number[] = [];
+const servingAfterMs: number[] = [];
 
 try {
   for (let round = 1; round <= rounds; round += 1) await play(round);
   await group.close();
   summarize('ok');
 } catch (error) {
-  const kind = error instanceof TortureFailed ? error.kind : 'contract';
+  const kind = error instanceof TortureFailure ? error.kind : 'contract';
   console.log(`${kind}: ${error instanceof Error ? (error.stack ?? '') : String(error)}`);
   if (noSync === '') console.log(group.logs());
   await group.close();
@@ -62,35 +62,43 @@ try {
 
 async function play(round: number): Promise<void> {
   const before = history.acknowledged;
-  const enough = acknowledgedMin + random.below(acknowledgedMax - acknowledgedMin);
+  const enough = acknowledgedMin + random.nextInt(acknowledgedMax - acknowledgedMin);
   let atStake = 0;
   const name = `round ${round}`;
   console.log(`${name}: starting the servers`);
-  const report = await torture(group, { ...options, name }, history, async () => {
+  const report = await runTorture(group, { ...options, name }, history, async () => {
     // Without syncs the group itself would be lost, and with it the question.
     if (noSync !== '') group.sync();
     console.log(`${name}: waiting for ${enough} acknowledged commands`);
     await delay(loadMsMin);
-    const waiting = waitingFor(`${enough} acknowledged commands`, 1);
+    const waiting = waitOptions(`${enough} acknowledged commands`, 1);
     await pWaitFor(() => history.acknowledged >= before + enough, waiting);
     atStake = history.acknowledged - before;
     await group.cutPower();
     console.log(`${name}: the power was cut; restarting the servers and checking their data`);
   });
-  servedAfterMs.push(report.servedAfterMs);
+  servingAfterMs.push(report.servingAfterMs);
   console.log(
     `round ${round}: power cut after ${atStake} acknowledged commands; ` +
-      `serves again after ${report.servedAfterMs} ms, ${report.keys} keys are as they must be`,
+      `serves again after ${report.servingAfterMs} ms, ${report.keys} keys are as they must be`,
   );
 }
 
 function summarize(verdict: keyof typeof exitCodes | 'ok'): void {
   const seconds = Math.round((performance.now() - startMs) / 1_000);
   const { acknowledged, operations } = history;
-  const cuts = servedAfterMs.length;
-  const judged = operations.length;
-  const worst = Math.max(0, ...servedAfterMs);
+  const cuts = servingAfterMs.length;
+  const checkedOperations = operations.length;
+  const worst = Math.max(0, ...servingAfterMs);
   console.log(
-    JSON.stringify({ seed, verdict, rounds: cuts, seconds, acknowledged, judged, worstMs: worst }),
+    JSON.stringify({
+      seed,
+      verdict,
+      rounds: cuts,
+      seconds,
+      acknowledged,
+      checkedOperations,
+      worstMs: worst,
+    }),
   );
 }

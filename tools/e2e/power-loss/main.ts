@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { integerOption, missingPrograms, printCounts, skipSuite } from '../suite.ts';
-import { Machine, machinePrograms } from '../vm/machine.ts';
+import { parseIntegerOption, describeMissingPrograms, printCounts, skipSuite } from '../suite.ts';
+import { VirtualMachine, requiredVmPrograms } from '../vm/virtual-machine.ts';
 
 const { values } = parseArgs({
   options: {
@@ -17,8 +17,8 @@ const { values } = parseArgs({
     seed: { type: 'string', default: '1' },
   },
 });
-const rounds = integerOption('rounds', values.rounds, 1);
-const seed = integerOption('seed', values.seed, 0);
+const rounds = parseIntegerOption('rounds', values.rounds, 1);
+const seed = parseIntegerOption('seed', values.seed, 0);
 const controlRoundsMax = 3;
 const safety = 129;
 /** Only detects a hang. */
@@ -26,8 +26,8 @@ const secondsPerRoundMax = 1_800;
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
-const whyNot = missingPrograms({
-  ...machinePrograms,
+const whyNot = describeMissingPrograms({
+  ...requiredVmPrograms,
   dmsetup: 'dmsetup',
   'mkfs.ext4': 'e2fsprogs',
   losetup: 'mount',
@@ -64,13 +64,13 @@ async function judge(library: string): Promise<number> {
 
 /** Runs guest.ts in a new virtual machine and returns its exit code. */
 function inGuest(count: number, more: readonly string[]): Promise<number> {
-  return new Machine({
-    guest: [join(here, 'guest.ts'), '--rounds', `${count}`, '--seed', `${seed}`, ...more],
+  return new VirtualMachine({
+    guestArgs: [join(here, 'guest.ts'), '--rounds', `${count}`, '--seed', `${seed}`, ...more],
     environment: {
       VM_MODULES: 'loop dm-flakey ext4',
       VM_MEM: '5G',
       VM_TIMEOUT: String((count + 1) * secondsPerRoundMax),
     },
     onLine: (line) => console.log(line),
-  }).ended;
+  }).exitCode;
 }

@@ -10,16 +10,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { addonFlags, compile } from '@rsl/addon/build';
-import { buildHere } from '../../repo/native/build-here.ts';
+import { ensureAddonBuilt } from '../../repo/native/ensure-addon.ts';
 import {
   checkSpeedOption,
-  missingPrograms,
-  missSpeedTarget,
+  describeMissingPrograms,
+  reportMissedSpeedTarget,
   printCounts,
-  refuse,
+  exitWithUsageError,
   skipSuite,
 } from '../suite.ts';
-import { Machine, machinePrograms } from '../vm/machine.ts';
+import { VirtualMachine, requiredVmPrograms } from '../vm/virtual-machine.ts';
 
 const flag = { type: 'boolean', default: false } as const;
 const { values, positionals } = parseArgs({
@@ -27,11 +27,11 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 if ([values.smoke, values.all, positionals.length > 0].filter(Boolean).length > 1) {
-  refuse('Use only one of --smoke, --all and a list of parts.');
+  exitWithUsageError('Use only one of --smoke, --all and a list of parts.');
 }
 
 const programs = {
-  ...machinePrograms,
+  ...requiredVmPrograms,
   rping: 'rdmacm-utils',
   ibv_rc_pingpong: 'ibverbs-utils',
 };
@@ -39,7 +39,7 @@ const folder = fileURLToPath(new URL('../../../packages/transport-rdma', import.
 const parts = join(folder, 'prebuilds/guest.js');
 const servers = join(folder, 'prebuilds/servers.js');
 
-const whyNot = missingPrograms(programs) ?? buildHere(folder);
+const whyNot = describeMissingPrograms(programs) ?? ensureAddonBuilt(folder);
 if (whyNot !== undefined) skipSuite('rdma', whyNot);
 
 const counts = { passed: 0, failed: 0 };
@@ -53,7 +53,7 @@ else {
   if (values.all) await play(['servers', 'partition']);
 }
 if (counts.failed > 0) process.exitCode = 1;
-if (values['check-speed']) for (const target of missedTargets) missSpeedTarget(target);
+if (values['check-speed']) for (const target of missedTargets) reportMissedSpeedTarget(target);
 printCounts(counts);
 
 function compileTestPrograms(): void {
@@ -90,13 +90,13 @@ async function play(named: readonly string[]): Promise<void> {
 /** Runs a program on a machine of its own, and counts what has passed and failed. */
 async function playOn(
   name: string,
-  guest: readonly string[],
+  guestArgs: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   let failures = 0;
-  const machine = new Machine({
+  const machine = new VirtualMachine({
     script: 'soft-roce.sh',
-    guest,
+    guestArgs,
     environment,
     onLine(line) {
       console.log(`${name}${line}`);
@@ -105,7 +105,7 @@ async function playOn(
       if (line.startsWith('slow ')) missedTargets.push(line.slice('slow '.length));
     },
   });
-  const code = await machine.ended;
+  const code = await machine.exitCode;
   if (code !== 0 && failures === 0) {
     console.log(`${name}FAILED: it ended with ${code}`);
     failures = 1;

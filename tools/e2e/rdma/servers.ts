@@ -7,8 +7,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
-import { waitingFor } from '../../cluster/deadline.ts';
-import { leaderOf, Server, serversOn } from '../../cluster/servers.ts';
+import { waitOptions } from '../../cluster/deadline.ts';
+import { waitForLeader, ServerProcess, createServers } from '../../cluster/servers.ts';
 
 const address = '10.9.0.1';
 const keysEach = 50;
@@ -22,20 +22,20 @@ const [, program = ''] = process.argv;
 
 mkdirSync(directory, { recursive: true });
 writeFileSync(keyFile, 'known to all members');
-const hosts = Array.from({ length: 3 }, () => ({ address, prefix: [] }));
-const servers = serversOn({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
+const hosts = Array.from({ length: 3 }, () => ({ address, commandPrefix: [] }));
+const servers = createServers({ hosts, directory, firstPort: 27_900 }).map(({ options }) => {
   const members = options.members.replaceAll('=', '=rdma:');
-  const more = ['--transport', 'rdma', '--shared-key-file', keyFile];
-  more.push('--election-timeout-ms', `${electionTimeoutMs}`);
+  const extraArgs = ['--transport', 'rdma', '--shared-key-file', keyFile];
+  extraArgs.push('--election-timeout-ms', `${electionTimeoutMs}`);
   // Built beside this program.
-  return new Server({
+  return new ServerProcess({
     ...options,
     program: join(dirname(program), 'rsl-server.js'),
     members,
-    more,
+    extraArgs,
   });
 });
-const clients = new Map<Server, Redis>();
+const clients = new Map<ServerProcess, Redis>();
 
 try {
   console.log(`passed servers: ${await play()}`);
@@ -77,32 +77,32 @@ async function play(): Promise<string> {
 }
 
 /** Resolves when it serves clients: one that tried before would be in its way. */
-async function start(server: Server): Promise<void> {
+async function start(server: ServerProcess): Promise<void> {
   const readies = (): number =>
     readFileSync(server.options.logFile, 'utf8').split('"ready"').length;
   writeFileSync(server.options.logFile, '', { flag: 'a' });
   const before = readies();
   server.start();
-  await pWaitFor(() => readies() > before, waitingFor(`server ${server.id} to start`, pollMs));
+  await pWaitFor(() => readies() > before, waitOptions(`server ${server.id} to start`, pollMs));
   clients.get(server)?.disconnect();
-  clients.set(server, server.client());
+  clients.set(server, server.createClient());
 }
 
-function clientOf(server: Server): Redis {
+function clientOf(server: ServerProcess): Redis {
   const client = clients.get(server);
   assert.ok(client !== undefined);
   return client;
 }
 
 /** Whom these agree on, once it is one of them. */
-async function leader(among: readonly Server[]): Promise<Server> {
-  let found: Server | undefined;
+async function leader(among: readonly ServerProcess[]): Promise<ServerProcess> {
+  let found: ServerProcess | undefined;
   const isFound = async (): Promise<boolean> => {
-    const id = await leaderOf(among.map(clientOf), pollMs);
+    const id = await waitForLeader(among.map(clientOf), pollMs);
     found = among.find((server) => server.id === id);
     return found !== undefined;
   };
-  await pWaitFor(isFound, waitingFor('a running server to become leader', pollMs));
+  await pWaitFor(isFound, waitOptions('a running server to become leader', pollMs));
   assert.ok(found !== undefined);
   return found;
 }
@@ -112,20 +112,20 @@ function keysOf(text: string): readonly string[] {
 }
 
 /** Each key at one of these servers; a command that was not acknowledged is sent again. */
-async function write(text: string, to: readonly Server[]): Promise<void> {
+async function write(text: string, to: readonly ServerProcess[]): Promise<void> {
   const written = keysOf(text).map((key, i) => {
     const server = to[i % to.length];
     assert.ok(server !== undefined);
     const isWritten = async (): Promise<boolean> => (await clientOf(server).set(key, key)) === 'OK';
     return pWaitFor(
       () => isWritten().catch(() => false),
-      waitingFor(`the write of "${key}"`, pollMs),
+      waitOptions(`the write of "${key}"`, pollMs),
     );
   });
   await Promise.all(written);
 }
 
-async function hasAll(server: Server): Promise<void> {
+async function hasAll(server: ServerProcess): Promise<void> {
   const keys = ['before', 'meanwhile', 'after'].flatMap(keysOf);
   assert.deepEqual(await clientOf(server).mget([...keys]), keys, `all keys at ${server.id}`);
 }

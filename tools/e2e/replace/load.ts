@@ -1,28 +1,28 @@
 // The write load of the replace suite, and its throughput and latency figures.
 import pWaitFor from 'p-wait-for';
 import { type Endpoint, ErrorReply } from '../../cluster/connection.ts';
-import { waitingFor } from '../../cluster/deadline.ts';
-import { RoamingClient } from '../../cluster/roaming-client.ts';
+import { waitOptions } from '../../cluster/deadline.ts';
+import { FailoverClient } from '../../cluster/failover-client.ts';
 
 /** Without a limit, a machine too slow for the rate would overload and reject commands. */
 const inFlightMax = 1_000;
 
 /** What clients have seen since some moment. */
-export interface Seen {
+export interface LoadStats {
   readonly ms: number;
-  readonly answered: number;
+  readonly completed: number;
   readonly perSecond: number;
   /** In the second with the fewest answers. */
   readonly worstPerSecond: number;
   /** The longest time in which nobody was answered. */
   readonly longestPauseMs: number;
   /** The longest that anybody waited for one answer. */
-  readonly longestWaitMs: number;
+  readonly latencyMsMax: number;
 }
 
 /** Clients that write at a steady rate. Latency counts from the time a command was due. */
-export class Load {
-  readonly #clients: readonly RoamingClient[];
+export class FixedRateLoad {
+  readonly #clients: readonly FailoverClient[];
   readonly #perMs: number;
   readonly #fromMs = performance.now();
   readonly #timer: NodeJS.Timeout;
@@ -36,17 +36,17 @@ export class Load {
 
   constructor(endpoints: readonly Endpoint[], given: { clients: number; perSecond: number }) {
     const { clients, perSecond } = given;
-    this.#clients = Array.from({ length: clients }, (_, i) => new RoamingClient(endpoints, i % 3));
+    this.#clients = Array.from({ length: clients }, (_, i) => new FailoverClient(endpoints, i % 3));
     this.#perMs = perSecond / 1_000;
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
-  get moves(): number {
-    return this.#clients.reduce((sum, { moves }) => sum + moves, 0);
+  get reconnects(): number {
+    return this.#clients.reduce((sum, { reconnects }) => sum + reconnects, 0);
   }
 
   /** The longest time since then in which nobody was answered; what was seen stays. */
-  pauseMs(sinceMs: number): number {
+  longestPauseSince(sinceMs: number): number {
     let [lastMs, longestMs] = [sinceMs, 0];
     for (const atMs of [...this.#answers, performance.now()]) {
       if (atMs < sinceMs) continue;
@@ -57,11 +57,11 @@ export class Load {
   }
 
   /** What was seen since the last time. */
-  take(sinceMs: number): Seen {
+  collectStats(sinceMs: number): LoadStats {
     const untilMs = performance.now();
     const answers = this.#answers;
-    const longestPauseMs = this.pauseMs(sinceMs);
-    const longestWaitMs = Math.round(this.#longestWaitMs);
+    const longestPauseMs = this.longestPauseSince(sinceMs);
+    const latencyMsMax = Math.round(this.#longestWaitMs);
     this.#answers = [];
     this.#longestWaitMs = 0;
     const ms = untilMs - sinceMs;
@@ -72,18 +72,18 @@ export class Load {
     }
     return {
       ms: Math.round(ms),
-      answered: answers.length,
+      completed: answers.length,
       perSecond: Math.round((1_000 * answers.length) / ms),
       worstPerSecond: Math.min(...bySecond),
       longestPauseMs,
-      longestWaitMs,
+      latencyMsMax,
     };
   }
 
   /** Resolves once everything has been answered. */
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     clearInterval(this.#timer);
-    await pWaitFor(() => this.#open === 0, waitingFor('the last replies'));
+    await pWaitFor(() => this.#open === 0, waitOptions('the last replies'));
     for (const client of this.#clients) client.close();
   }
 
@@ -96,7 +96,7 @@ export class Load {
 
   async #write(number: number): Promise<void> {
     const dueMs = this.#fromMs + number / this.#perMs;
-    const client = this.#clients[number % this.#clients.length] as RoamingClient;
+    const client = this.#clients[number % this.#clients.length] as FailoverClient;
     this.#open += 1;
     const key = `k${number}`;
     const reply = await client.call('SET', key, key);

@@ -1,7 +1,7 @@
 // Records the commands of the torture clients and their outcomes, for the checker.
 import { errorCodes } from '@rsl/core';
-import type { Operation } from '@rsl/core/testing';
-import { ErrorReply, NotSent, OutcomeUnknown, type Reply } from '../../cluster/connection.ts';
+import type { Operation } from '@rsl/core/simulator';
+import { ErrorReply, NotSentError, ReplyLostError, type Reply } from '../../cluster/connection.ts';
 import { isRead, type RedisInput, type RedisOutput } from './redis-model.ts';
 
 export type RedisOperation = Operation<RedisInput, RedisOutput>;
@@ -11,7 +11,7 @@ interface Counts {
   /** Perhaps executed: the connection went, or the server said that it does not know. */
   unknown: number;
   /** Said not to be executed; if one of these is seen all the same, no order explains it. */
-  denied: number;
+  rejected: number;
 }
 
 /** What clients did and were told. */
@@ -20,7 +20,7 @@ export class History {
   readonly #counts = new Map<string, Counts>();
   readonly #unknownWrites = new Map<string, number>();
   /** Replies that no client may ever get. */
-  readonly strange: string[] = [];
+  readonly unexpectedReplies: string[] = [];
   acknowledged = 0;
 
   get operations(): readonly RedisOperation[] {
@@ -47,13 +47,13 @@ export class History {
     try {
       reply = await send();
     } catch (error) {
-      if (error instanceof NotSent) return undefined;
-      if (!(error instanceof OutcomeUnknown)) this.strange.push(String(error));
+      if (error instanceof NotSentError) return undefined;
+      if (!(error instanceof ReplyLostError)) this.unexpectedReplies.push(String(error));
       return this.#addUnknown({ client, input, startMs }, counts);
     }
     const endMs = performance.now();
     if (reply instanceof ErrorReply) {
-      if (this.#isDenied(reply, input)) counts.denied += 1;
+      if (this.#isDenied(reply, input)) counts.rejected += 1;
       else this.#addUnknown({ client, input, startMs }, counts);
       return undefined;
     }
@@ -77,12 +77,13 @@ export class History {
 
   #isDenied(reply: ErrorReply, input: RedisInput): boolean {
     const known = Object.entries(errorCodes).find(([code]) => code === reply.code);
-    if (known === undefined) this.strange.push(`${input.command} ${input.key}: ${reply.text}`);
+    if (known === undefined)
+      this.unexpectedReplies.push(`${input.command} ${input.key}: ${reply.text}`);
     return known?.[1].outcome === 'not-executed';
   }
 
   #countsOf(command: string): Counts {
-    const counts = this.#counts.get(command) ?? { acknowledged: 0, unknown: 0, denied: 0 };
+    const counts = this.#counts.get(command) ?? { acknowledged: 0, unknown: 0, rejected: 0 };
     this.#counts.set(command, counts);
     return counts;
   }

@@ -6,18 +6,24 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { hangMs } from '../../cluster/deadline.ts';
-import { whyNoNamespaces } from '../../cluster/hosts.ts';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
+import { namespacesUnavailableReason } from '../../cluster/hosts.ts';
 import { freePortRange } from '../../cluster/ports.ts';
 import { portsPerServer } from '../../cluster/servers.ts';
-import { checkSpeedOption, integerOption, missSpeedTarget, refuse, skipPart } from '../suite.ts';
-import { assertLive } from './finish.ts';
+import {
+  checkSpeedOption,
+  parseIntegerOption,
+  reportMissedSpeedTarget,
+  exitWithUsageError,
+  skipPart,
+} from '../suite.ts';
+import { assertEventually } from './final-checks.ts';
 import { History } from './history.ts';
-import { lineOf } from './increments.ts';
-import { type FailureKind, TortureFailed } from './judge.ts';
-import { ProcessGroup } from './process-group.ts';
-import { drawSchedule, performSchedule } from './schedule.ts';
-import { defaultOptions, randomOf, torture, type TortureReport } from './torture.ts';
+import { formatIncrementCounts } from './increments.ts';
+import { type FailureKind, TortureFailure } from './check-history.ts';
+import { ProcessCluster } from './process-cluster.ts';
+import { generateSchedule, runSchedule } from './fault-schedule.ts';
+import { defaultOptions, createRandom, runTorture, type TortureReport } from './torture.ts';
 
 const text = { type: 'string' } as const;
 const { values } = parseArgs({
@@ -28,19 +34,23 @@ const { values } = parseArgs({
     build: { ...text, default: 'production' },
     lease: text,
     'snapshot-every-slots': { ...text, default: '50' },
-    'no-cuts': { type: 'boolean', default: false },
+    'no-partitions': { type: 'boolean', default: false },
     'retries-as-new': { type: 'boolean', default: false },
     ...checkSpeedOption,
   },
 });
-const seconds = integerOption('seconds', values.seconds, 1);
-const seed = integerOption('seed', values.seed, 0);
-const replicas = integerOption('replicas', values.replicas, 1);
-const snapshotEverySlots = integerOption('snapshot-every-slots', values['snapshot-every-slots'], 1);
+const seconds = parseIntegerOption('seconds', values.seconds, 1);
+const seed = parseIntegerOption('seed', values.seed, 0);
+const replicas = parseIntegerOption('replicas', values.replicas, 1);
+const snapshotEverySlots = parseIntegerOption(
+  'snapshot-every-slots',
+  values['snapshot-every-slots'],
+  1,
+);
 const firstPort = await freePortRange(replicas * portsPerServer);
 const build = values.build === 'development' ? 'development' : 'production';
 if (build !== values.build)
-  refuse(`--build must be production or development, but is "${values.build}".`);
+  exitWithUsageError(`--build must be production or development, but is "${values.build}".`);
 
 const exitCodes: Readonly<Record<FailureKind, number>> = {
   contract: 127,
@@ -49,29 +59,29 @@ const exitCodes: Readonly<Record<FailureKind, number>> = {
 };
 
 /** Enforced only with --check-speed. */
-const speedTargetsMs = { servedAfterMs: 30_000, equalAfterMs: 60_000 } as const;
+const speedTargetsMs = { servingAfterMs: 30_000, convergedAfterMs: 60_000 } as const;
 /** Acknowledged commands between two moments at which no fault is active. */
 const progressMin = 100;
 
-const whyNoCuts = values['no-cuts'] ? undefined : whyNoNamespaces();
+const whyNoCuts = values['no-partitions'] ? undefined : namespacesUnavailableReason();
 if (whyNoCuts !== undefined) skipPart('network partitions', whyNoCuts);
 console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build`);
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-torture-'));
-const withNetworks = !values['no-cuts'] && whyNoCuts === undefined;
+const useNamespaces = !values['no-partitions'] && whyNoCuts === undefined;
 const { lease } = values;
-const group = new ProcessGroup({
+const group = new ProcessCluster({
   replicas,
   directory,
   firstPort,
   build,
-  withNetworks,
+  useNamespaces,
   snapshotEverySlots,
   ...(lease === undefined ? {} : { lease }),
 });
-const faults = drawSchedule(randomOf(seed, 'schedule'), {
+const faults = generateSchedule(createRandom(seed, 'schedule'), {
   replicas,
-  milliseconds: seconds * 1_000,
+  durationMs: seconds * 1_000,
 });
 const history = new History();
 let acknowledgedBefore = 0;
@@ -82,19 +92,19 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 try {
   const retriesAsNew = values['retries-as-new'];
-  const report = await torture(group, { ...defaultOptions, seed, retriesAsNew }, history, () =>
-    performSchedule(faults, group, progress),
+  const report = await runTorture(group, { ...defaultOptions, seed, retriesAsNew }, history, () =>
+    runSchedule(faults, group, progress),
   );
   await group.close();
-  console.log(lineOf(report.increments));
+  console.log(formatIncrementCounts(report.increments));
   if (values['check-speed']) checkSpeed(report);
   summarize('ok', report);
   rmSync(directory, { recursive: true, force: true });
 } catch (error) {
   await group.close();
-  const kind = error instanceof TortureFailed ? error.kind : 'contract';
-  console.error(`seed ${seed}: ${kind}: ${error instanceof TortureFailed ? error.message : ''}`);
-  if (!(error instanceof TortureFailed)) console.error(error);
+  const kind = error instanceof TortureFailure ? error.kind : 'contract';
+  console.error(`seed ${seed}: ${kind}: ${error instanceof TortureFailure ? error.message : ''}`);
+  if (!(error instanceof TortureFailure)) console.error(error);
   writeFileSync(join(directory, 'history.json'), JSON.stringify(history.operations));
   console.error(`data, logs and history are kept in ${directory}`);
   console.error(`To repeat the run: npm run e2e -- torture ${process.argv.slice(2).join(' ')}`);
@@ -103,16 +113,18 @@ try {
 }
 
 async function progress(): Promise<void> {
-  await assertLive(`${progressMin} acknowledged commands between faults`, hangMs, async () =>
-    history.acknowledged >= acknowledgedBefore + progressMin ? true : undefined,
+  await assertEventually(
+    `${progressMin} acknowledged commands between faults`,
+    hangTimeoutMs,
+    async () => (history.acknowledged >= acknowledgedBefore + progressMin ? true : undefined),
   );
   acknowledgedBefore = history.acknowledged;
 }
 
 function checkSpeed(report: TortureReport): void {
-  for (const name of ['servedAfterMs', 'equalAfterMs'] as const) {
+  for (const name of ['servingAfterMs', 'convergedAfterMs'] as const) {
     const [tookMs, targetMs] = [report[name], speedTargetsMs[name]];
-    if (tookMs > targetMs) missSpeedTarget(`${name} is ${tookMs}, more than ${targetMs}`);
+    if (tookMs > targetMs) reportMissedSpeedTarget(`${name} is ${tookMs}, more than ${targetMs}`);
   }
 }
 
@@ -130,9 +142,9 @@ function summarize(
       seconds: took,
       ...rest,
       acknowledged,
-      judged: operations.length,
-      faults: group.performed,
-      snapshots: group.snapshots,
+      checkedOperations: operations.length,
+      faults: group.faultCounts,
+      snapshots: group.snapshotCounts,
       commands: history.countsByCommand(),
     }),
   );

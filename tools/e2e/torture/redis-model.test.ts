@@ -1,8 +1,8 @@
-import { checkLinearizability, type Operation } from '@rsl/core/testing';
+import { checkLinearizability, type Operation } from '@rsl/core/simulator';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
-  executed,
+  applyCommand,
   type RedisInput,
   redisModel,
   type RedisOutput,
@@ -11,7 +11,7 @@ import {
 
 type RedisOperation = Operation<RedisInput, RedisOutput>;
 
-const withoutForesight = { ...redisModel, isHopeless: () => false };
+const withoutForesight = { ...redisModel, isDeadEnd: () => false };
 
 const ofLists = ['LPUSH', 'RPUSH', 'LPOP', 'LRANGE', 'LLEN', 'DEL'] as const;
 const ofTexts = ['APPEND', 'APPEND', 'GET', 'STRLEN', 'GET', 'SET', 'GETSET', 'DEL'] as const;
@@ -35,7 +35,7 @@ const livesOf = (commands: readonly RedisInput['command'][]): fc.Arbitrary<Redis
         const input = { command, key: 'queue', ...value } as RedisInput;
         const times = { client: i, input, startMs: 10 * i - earlier };
         if (fate === 'lost') return { ...times, output: undefined, endMs: undefined };
-        const { output, state: after } = executed(state, input);
+        const { output, state: after } = applyCommand(state, input);
         state = after;
         if (fate === 'executed') return { ...times, output: undefined, endMs: undefined };
         return { ...times, output, endMs: 10 * i + later };

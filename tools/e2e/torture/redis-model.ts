@@ -1,4 +1,4 @@
-import type { Left, SequentialModel } from '@rsl/core/testing';
+import type { RemainingOperations, SequentialModel } from '@rsl/core/simulator';
 
 /** One command on one key. */
 export interface RedisInput {
@@ -31,7 +31,7 @@ export const isRead = ({ command }: RedisInput): boolean =>
   (readCommands as readonly string[]).includes(command);
 
 /** The words of the command as they are sent. */
-export function wordsOf({ command, key, value }: RedisInput): string[] {
+export function argsOf({ command, key, value }: RedisInput): string[] {
   if (command === 'LRANGE') return [command, key, '0', '-1'];
   return value === undefined ? [command, key] : [command, key, value];
 }
@@ -40,14 +40,14 @@ export function wordsOf({ command, key, value }: RedisInput): string[] {
 export const redisModel: SequentialModel<RedisState, RedisInput, RedisOutput> = {
   initial: null,
   step(state, input, output) {
-    const expected = executed(state, input);
+    const expected = applyCommand(state, input);
     const ok = output === undefined || isSame(output, expected.output);
     return { ok, state: expected.state };
   },
   isRead: (input, output) =>
     isRead(input) || ((input.command === 'SETNX' || input.command === 'DEL') && output === 0),
   overwrites: ({ command }) => command === 'SET',
-  isHopeless: (state, left) =>
+  isDeadEnd: (state, left) =>
     typeof state === 'string' ? isHopelessText(state, left) : isHopelessList(state ?? [], left),
   key: (state) => (typeof state === 'string' || state === null ? state : state.join('\n') + '\n'),
   inputKey: ({ command, value }) => `${command} ${value ?? ''}`,
@@ -59,7 +59,7 @@ interface Executed {
 }
 
 /** The command on its own: what it replies, and what is there then. */
-export function executed(state: RedisState, input: RedisInput): Executed {
+export function applyCommand(state: RedisState, input: RedisInput): Executed {
   if (Array.isArray(state)) return onList(state, input);
   const isOfList = /^(LPUSH|RPUSH|LPOP|LLEN|LRANGE)$/.test(input.command);
   if (state === null && isOfList) return onList([], input);
@@ -117,7 +117,10 @@ function onList(items: readonly string[], { command, value = '' }: RedisInput): 
 const textOnlyGrowsBy: ReadonlySet<RedisCommand> = new Set(['APPEND', 'GET', 'STRLEN']);
 
 /** What is read later begins with what is there now, where nothing but appends comes between. */
-function isHopelessText(state: string, { known, unknown }: Left<RedisInput, RedisOutput>): boolean {
+function isHopelessText(
+  state: string,
+  { known, unknown }: RemainingOperations<RedisInput, RedisOutput>,
+): boolean {
   let read: RedisOutput | undefined;
   let endMs = Infinity;
   for (const { endMs: itsEndMs, input, output, startMs } of known) {
@@ -141,7 +144,7 @@ function isHopelessText(state: string, { known, unknown }: Left<RedisInput, Redi
  */
 function isHopelessList(
   items: readonly string[],
-  { known, unknown }: Left<RedisInput, RedisOutput>,
+  { known, unknown }: RemainingOperations<RedisInput, RedisOutput>,
 ): boolean {
   let read: readonly string[] | undefined;
   let endMs = Infinity;

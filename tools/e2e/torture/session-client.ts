@@ -4,18 +4,18 @@ import { type Client, connectClient } from '@rsl/core/client';
 import type { SeededRandom } from '@rsl/core/testing';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
-import type { Increment, Increments, Told } from './increments.ts';
+import type { Increment, IncrementLog, IncrementOutcome } from './increments.ts';
 
 export interface SessionClientOptions {
   readonly name: string;
   readonly addresses: readonly string[];
-  readonly increments: Increments;
+  readonly increments: IncrementLog;
   readonly random: SeededRandom;
   readonly pauseMsMax: number;
   /** Increments under way at a time. */
   readonly depth: number;
   /** Errors that nobody may get. */
-  readonly strange: string[];
+  readonly unexpectedReplies: string[];
   /**
    * What is of unknown outcome is proposed anew, as somebody without a session would: then it is
    * executed twice now and then, and the check has to say so.
@@ -60,40 +60,40 @@ export class SessionClient {
   async #run(): Promise<void> {
     const { increments, name, pauseMsMax, random } = this.#options;
     while (!this.#isStopping) {
-      const increment = increments.begin(name, `increments:${random.below(counters)}`);
+      const increment = increments.begin(name, `increments:${random.nextInt(counters)}`);
       await this.#increment(increment, random.pick(timeoutsMs));
-      await delay(random.below(pauseMsMax + 1));
+      await delay(random.nextInt(pauseMsMax + 1));
     }
   }
 
   async #increment(increment: Increment, timeoutMs: number): Promise<void> {
     const { retriesAsNew } = this.#options;
     for (let left = retriesAsNew ? newAttemptsMax : 1; left > 0; left -= 1) {
-      increment.told = await this.#propose(increment, timeoutMs);
-      if (increment.told !== 'unknown') return;
+      increment.outcome = await this.#propose(increment, timeoutMs);
+      if (increment.outcome !== 'unknown') return;
     }
   }
 
-  async #propose(increment: Increment, timeoutMs: number): Promise<Told> {
-    const { counter, mark } = increment;
+  async #propose(increment: Increment, timeoutMs: number): Promise<IncrementOutcome> {
+    const { counterKey, markerKey } = increment;
     const multi = [
-      ['INCR', counter],
-      ['INCR', mark],
+      ['INCR', counterKey],
+      ['INCR', markerKey],
     ];
     try {
       const reply = await this.#client.propose({ multi }, { timeoutMs });
       const [value] = Array.isArray(reply) ? (reply as readonly unknown[]) : [];
       if (typeof value === 'number') increment.reply = value;
-      else this.#options.strange.push(`INCR ${counter}: ${JSON.stringify(reply)}`);
+      else this.#options.unexpectedReplies.push(`INCR ${counterKey}: ${JSON.stringify(reply)}`);
       return 'acknowledged';
     } catch (error) {
       return this.#told(error);
     }
   }
 
-  #told(error: unknown): Told {
+  #told(error: unknown): IncrementOutcome {
     if (!(error instanceof RslError) || !expected.has(error.code)) {
-      this.#options.strange.push(String(error));
+      this.#options.unexpectedReplies.push(String(error));
       return 'unknown';
     }
     if (error.outcome === 'executed') return 'executed, no result';

@@ -1,13 +1,13 @@
 // Checks that the torture suite gives the right verdict on servers with known bugs.
 import pWaitFor from 'p-wait-for';
 import { expect, test } from 'vitest';
-import { hangMs } from '../../cluster/deadline.ts';
-import { FakeGroup, type Misdeed } from './fake-group.ts';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
+import { FakeCluster, type InjectedBug } from './fake-cluster.ts';
 import { History } from './history.ts';
-import { type FailureKind, judgeHistory, TortureFailed } from './judge.ts';
-import { executed, redisModel, type RedisInput } from './redis-model.ts';
-import { drawSchedule, type Fault, performSchedule } from './schedule.ts';
-import { randomOf, torture } from './torture.ts';
+import { type FailureKind, checkHistory, TortureFailure } from './check-history.ts';
+import { applyCommand, redisModel, type RedisInput } from './redis-model.ts';
+import { generateSchedule, type Fault, runSchedule } from './fault-schedule.ts';
+import { createRandom, runTorture } from './torture.ts';
 import { Workload } from './workload.ts';
 
 const operationsMin = 750;
@@ -19,38 +19,38 @@ const options = {
   sessionClients: 0,
   retriesAsNew: false,
   pauseMsMax: 0,
-  replyWithinMs: hangMs,
-  reconnectAfterMs: 5,
-  startWithinMs: hangMs,
-  serveWithinMs: hangMs,
-  equalWithinMs: hangMs,
+  replyTimeoutMs: hangTimeoutMs,
+  reconnectDelayMs: 5,
+  startTimeoutMs: hangTimeoutMs,
+  serveTimeoutMs: hangTimeoutMs,
+  convergeTimeoutMs: hangTimeoutMs,
 };
 
 /** What torture says of a group that does this. */
-async function verdictOn(misdeed: Misdeed): Promise<FailureKind | 'ok'> {
-  const group = await FakeGroup.listening(misdeed);
+async function verdictOn(misdeed: InjectedBug): Promise<FailureKind | 'ok'> {
+  const group = await FakeCluster.create(misdeed);
   const history = new History();
   const enough = (): Promise<void> =>
     pWaitFor(() => history.acknowledged >= operationsMin, { interval: 1 });
-  const serveWithinMs = misdeed.includes('falls silent') ? neverMs : hangMs;
+  const serveTimeoutMs = misdeed.includes('falls silent') ? neverMs : hangTimeoutMs;
   try {
-    await torture(group, { ...options, serveWithinMs }, history, enough);
+    await runTorture(group, { ...options, serveTimeoutMs }, history, enough);
     return 'ok';
   } catch (error) {
-    if (error instanceof TortureFailed) return error.kind;
+    if (error instanceof TortureFailure) return error.kind;
     throw error;
   } finally {
     group.close();
   }
 }
 
-const verdicts: Readonly<Record<Misdeed, FailureKind | 'ok'>> = {
+const verdicts: Readonly<Record<InjectedBug, FailureKind | 'ok'>> = {
   'sends what is no reply': 'contract',
   'does nothing wrong': 'ok',
   'loses a write that it acknowledged': 'safety',
   'serves a stale read': 'safety',
   'executes twice': 'safety',
-  'executes what it denied': 'safety',
+  'executes what it rejected': 'safety',
   'has another state on one replica': 'safety',
   'has another snapshot on one replica': 'safety',
   'raises an alarm': 'safety',
@@ -63,21 +63,23 @@ for (const [misdeed, verdict] of Object.entries(verdicts)) {
   test(
     `a server that ${misdeed}: ${verdict}`,
     async () => {
-      expect(await verdictOn(misdeed as Misdeed)).toBe(verdict);
+      expect(await verdictOn(misdeed as InjectedBug)).toBe(verdict);
     },
-    hangMs,
+    hangTimeoutMs,
   );
 }
 
 test('a process that ended by itself is a crash', async () => {
-  const group = await FakeGroup.listening('does nothing wrong');
-  const ended = Object.assign(group, { unexpectedEnds: ['replica 1: SIGSEGV'] });
+  const group = await FakeCluster.create('does nothing wrong');
+  const ended = Object.assign(group, { unexpectedExits: ['replica 1: SIGSEGV'] });
   await expect(
-    torture(ended, options, new History(), () => Promise.resolve()),
+    runTorture(ended, options, new History(), () => Promise.resolve()),
   ).rejects.toMatchObject({ kind: 'contract' });
   Object.assign(group, { endpoints: [{ host: '127.0.0.1', port: 1 }] });
   await expect(
-    torture(ended, { ...options, startWithinMs: neverMs }, new History(), () => Promise.resolve()),
+    runTorture(ended, { ...options, startTimeoutMs: neverMs }, new History(), () =>
+      Promise.resolve(),
+    ),
   ).rejects.toMatchObject({ kind: 'contract' });
   group.close();
 });
@@ -98,15 +100,15 @@ test('what is missing or there twice is found without the checker, too', () => {
     endMs: 11,
   });
   const history = [push('a', 0, 1), push('b', 2, undefined)];
-  expect(judgeHistory([...history, read(['a'])])).toEqual({ keys: 1 });
-  expect(judgeHistory([...history, read(['a', 'b'])])).toEqual({ keys: 1 });
-  expect(() => judgeHistory([...history, read(['b'])])).toThrow('is there 0 times');
-  expect(() => judgeHistory([...history, read(['a', 'b', 'b'])])).toThrow('is there 2 times');
+  expect(checkHistory([...history, read(['a'])])).toEqual({ keys: 1 });
+  expect(checkHistory([...history, read(['a', 'b'])])).toEqual({ keys: 1 });
+  expect(() => checkHistory([...history, read(['b'])])).toThrow('is there 0 times');
+  expect(() => checkHistory([...history, read(['a', 'b', 'b'])])).toThrow('is there 2 times');
 });
 
 test('a seed means one schedule and one workload', () => {
   const schedule = (seed: number) =>
-    drawSchedule(randomOf(seed, 'schedule'), { replicas: 3, milliseconds: 60_000 });
+    generateSchedule(createRandom(seed, 'schedule'), { replicas: 3, durationMs: 60_000 });
   expect(schedule(7)).toEqual(schedule(7));
   expect(schedule(7)).not.toEqual(schedule(8));
   for (const { replicas, fromMs, untilMs } of schedule(7)) {
@@ -116,7 +118,7 @@ test('a seed means one schedule and one workload', () => {
   }
   const kinds = new Set([1, 2, 3].flatMap((seed) => schedule(seed).map(({ kind }) => kind)));
   expect(kinds.size).toBe(8);
-  const first = (seed: number) => new Workload(randomOf(seed, 'workload')).next('1');
+  const first = (seed: number) => new Workload(createRandom(seed, 'workload')).next('1');
   expect(first(7)).toEqual(first(7));
 });
 
@@ -128,16 +130,18 @@ test('the schedule waits for progress only while no fault is active', async () =
     fromMs,
     untilMs,
   });
-  await performSchedule(
+  await runSchedule(
     [fault(0, 2), fault(1, 3), fault(4, 5)],
-    { begin: () => events.push('begin'), end: () => events.push('end') },
+    { inject: () => events.push('begin'), revert: () => events.push('end') },
     async () => void events.push('progress'),
   );
   expect(events.join(' ')).toBe('progress begin begin end end progress begin end');
 });
 
 test('a hot key with many unknown writes is replaced', () => {
-  const workload = new Workload(randomOf(1, 'workload'), (key) => (key.endsWith('-0') ? 10 : 0));
+  const workload = new Workload(createRandom(1, 'workload'), (key) =>
+    key.endsWith('-0') ? 10 : 0,
+  );
   const keys = Array.from({ length: 50 }, () => workload.next('1').key);
   const hot = keys.filter((key) => key.includes(':hot-')).map((key) => key.split(':')[1]);
   expect(new Set(hot)).toEqual(new Set(['hot-1']));
@@ -150,7 +154,7 @@ test('the model replies as Redis does', () => {
     ...inputs: readonly RedisInput[]
   ): void => {
     for (const input of inputs) {
-      const { state: after, output } = executed(state, input);
+      const { state: after, output } = applyCommand(state, input);
       expect(redisModel.step(state, input, output)).toEqual({ ok: true, state: after });
       expect(redisModel.step(state, input, 'something else').ok).toBe(false);
       replies.push(output);

@@ -13,7 +13,7 @@ const families: Readonly<Record<string, readonly RedisCommand[]>> = {
 };
 const familyNames = Object.keys(families);
 
-export const familyOf = (key: string): string => key.slice(0, key.indexOf(':'));
+export const keyFamilyOf = (key: string): string => key.slice(0, key.indexOf(':'));
 export const isListKey = (key: string): boolean => /^(list|queue):/.test(key);
 
 /**
@@ -46,12 +46,12 @@ export class Workload {
     const family = this.#random.pick(familyNames);
     const command = this.#random.pick(families[family] ?? []);
     const key = this.#random.chance(coldPercent)
-      ? `${family}:cold-${this.#random.below(coldKeys)}`
+      ? `${family}:cold-${this.#random.nextInt(coldKeys)}`
       : this.#hotKey(family);
     this.#drawn += 1;
     if (!takesValue.has(command)) return { command, key };
     // Lengths differ, so that a length alone tells which appends have happened.
-    const padding = 'x'.repeat(this.#random.below(24));
+    const padding = 'x'.repeat(this.#random.nextInt(24));
     return { command, key, value: `<${client}.${this.#drawn}${padding}>` };
   }
 

@@ -1,9 +1,9 @@
 /** Runs real mutants in a copy of the sources. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Lane } from '../lane.ts';
+import { MutantRunner } from '../mutant-runner.ts';
 import type { Mutant } from '../mutant.ts';
-import { deadlyTrials, verdictOf, whyBroken } from '../verdict.ts';
+import { killingTrials, testMutant, checkControlRun } from '../verdict.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -16,43 +16,43 @@ const ballots: Mutant = {
   killers: ['packages/core/src/paxos/ballot.test.ts'],
 };
 
-let lane: Lane;
+let lane: MutantRunner;
 beforeAll(() => {
-  lane = new Lane(root, 60_000);
+  lane = new MutantRunner(root, 60_000);
 });
 afterAll(() => lane.close());
 
 test('the runner sees who dies and who does not', async () => {
-  expect((await verdictOf(ballots, lane)).outcome).toBe('survived');
+  expect((await testMutant(ballots, lane)).outcome).toBe('survived');
 
   const deadly = { ...ballots, replace: 'compareBallots(a, b) !== 0' };
-  const verdict = await verdictOf(deadly, lane);
+  const verdict = await testMutant(deadly, lane);
   expect(verdict.outcome).toBe('killed');
   const [file = ''] = ballots.killers;
-  expect(deadlyTrials([verdict, verdict])).toEqual([
+  expect(killingTrials([verdict, verdict])).toEqual([
     { build: 'contracts', file },
     { build: 'plain', file },
   ]);
 
   // Who has killed it is asked first, and alone; all of them if that one is gone.
   const only = verdict.contracts?.test ?? '';
-  const earlier = { killer: file, test: only, plainKiller: file, plainTest: 'renamed (since' };
-  const trials = deadlyTrials([await verdictOf(deadly, lane, { earlier, isKillersOnly: true })]);
+  const previous = { killer: file, test: only, plainKiller: file, plainTest: 'renamed (since' };
+  const trials = killingTrials([await testMutant(deadly, lane, { previous, isKillersOnly: true })]);
   expect(trials).toEqual([
     { build: 'contracts', file, only },
     { build: 'plain', file },
   ]);
-  expect(await lane.ask({ build: 'plain', file, only })).toEqual({ passed: 1 });
+  expect(await lane.runTrial({ build: 'plain', file, only })).toEqual({ passed: 1 });
 
   // It leaves nothing behind: the next one begins with the sources as they are.
-  for (const trial of trials) expect(await whyBroken(trial, lane)).toBeUndefined();
+  for (const trial of trials) expect(await checkControlRun(trial, lane)).toBeUndefined();
 });
 
 test('a mutant that matches nothing, or changes nothing, does not apply', async () => {
   const missing = { ...ballots, find: 'nothing that is there' };
-  expect((await verdictOf(missing, lane)).outcome).toBe('does not apply');
+  expect((await testMutant(missing, lane)).outcome).toBe('does not apply');
   const same = { ...ballots, replace: ballots.find };
-  expect((await verdictOf(same, lane)).outcome).toBe('does not apply');
+  expect((await testMutant(same, lane)).outcome).toBe('does not apply');
   const often = { ...ballots, find: 'Ballot' };
-  expect((await verdictOf(often, lane)).outcome).toBe('does not apply');
+  expect((await testMutant(often, lane)).outcome).toBe('does not apply');
 });

@@ -3,9 +3,9 @@ import { inFile, type Mutant } from '../mutant.ts';
 const unit = 'packages/core/src/paxos/acceptor.test.ts';
 const durability = 'packages/core/test/paxos/durability.test.ts';
 const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const phaseOne = 'packages/core/test/paxos/phase-one.test.ts';
+const phaseOne = 'packages/core/test/paxos/phase1.test.ts';
 const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const stories = 'packages/core/test/paxos/mutant-stories.test.ts';
+const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
 const watermark = 'packages/core/test/paxos/watermark.test.ts';
 
 /** Promises and votes. */
@@ -34,9 +34,9 @@ const votes = inFile(
     {
       name: 'promise not durable before 1b',
       rule: 'P2',
-      find: 'out.persist(records, [this.#answer(ballot, fromSlot, this.#options.partBytesMax)]);',
+      find: 'out.persist(records, [this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax)]);',
       replace: `out.persist(records);
-    const { to, message } = this.#answer(ballot, fromSlot, this.#options.partBytesMax);
+    const { to, message } = this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax);
     out.send(to, message as never);`,
     },
     {
@@ -116,7 +116,7 @@ const votes = inFile(
       name: 'vote over a decided slot that waits for an earlier one',
       rule: 'P1',
       find: 'if (this.#learner.isDecided(slot)) this.#on2aOfDecided(from, message, out);',
-      replace: `if (slot <= this.#learner.releasedThrough)
+      replace: `if (slot <= this.#learner.dispatchedThrough)
       this.#on2aOfDecided(from, message, out);`,
       killers: [unit, deciding],
     },
@@ -157,8 +157,8 @@ const told = inFile(
     {
       name: 'watermark from the first slot received',
       rule: 'P6',
-      find: 'let through = Math.max(base - 1, releasedThrough,',
-      replace: `let through = Math.max(base - 1, releasedThrough,
+      find: 'let through = Math.max(base - 1, dispatchedThrough,',
+      replace: `let through = Math.max(base - 1, dispatchedThrough,
       ([...this.#votes.keys()][0] ?? 1) - 1,`,
     },
     {
@@ -190,7 +190,7 @@ const told = inFile(
     {
       name: '1b without decided slots',
       rule: 'P4',
-      find: 'for (const [slot, value] of this.#learner.unreleased) {',
+      find: 'for (const [slot, value] of this.#learner.undispatched) {',
       replace: 'for (const [slot, value] of new Map<Slot, Value>()) {',
       killers: [phaseOne, unit],
     },
@@ -211,27 +211,27 @@ const told = inFile(
     {
       name: '1b does not say what is released',
       rule: 'P4, R7',
-      find: 'decidedThrough: this.#learner.releasedThrough,',
+      find: 'decidedThrough: this.#learner.dispatchedThrough,',
       replace: 'decidedThrough: 0,',
       killers: [phaseOne, unit],
     },
     {
       name: 'a 1b does not say that it leaves something out',
       rule: 'P4',
-      find: 'nextSlot: known[reported.length]?.slot,',
+      find: 'nextSlot: known[reports.length]?.slot,',
       replace: 'nextSlot: undefined,',
     },
     {
       name: 'a 1b says that it leaves out one slot less',
       rule: 'P4',
-      find: 'nextSlot: known[reported.length]?.slot,',
-      replace: 'nextSlot: known[reported.length + 1]?.slot,',
+      find: 'nextSlot: known[reports.length]?.slot,',
+      replace: 'nextSlot: known[reports.length + 1]?.slot,',
     },
     {
       name: 'a 1b is as large as it is',
       rule: 'bounds',
-      find: 'const reported = known.slice(0, countWithin(known, bytesMax));',
-      replace: 'const reported = known;',
+      find: 'const reports = known.slice(0, countWithin(known, bytesMax));',
+      replace: 'const reports = known;',
       killers: [unit, 'packages/core/test/cluster.test.ts'],
     },
     {
@@ -254,7 +254,7 @@ const told = inFile(
       name: 'an installed snapshot forgets the votes beyond it',
       rule: 'P11',
       find: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
-    this.forgetReleased();`,
+    this.forgetDispatched();`,
       replace: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.#votes.clear();`,
       killers: [truncation, unit],

@@ -2,35 +2,35 @@ import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
 import { clientMutants } from './clients.ts';
 import { codecMutants } from './codec.ts';
-import { comparingMutants } from './comparing.ts';
+import { divergenceDetectionMutants } from './divergence-detection.ts';
 import { configChangeMutants } from './config-change.ts';
+import { workerMutants } from './worker.ts';
+import { bootstrapMutants } from './bootstrap.ts';
 import { engineMutants } from './engine.ts';
-import { formingMutants } from './forming.ts';
-import { hostMutants } from './host.ts';
 import { learnerMutants } from './learner.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
-import { logSharingMutants } from './log-sharing.ts';
-import { logWritingMutants } from './log-writing.ts';
-import { lookingMutants } from './looking.ts';
-import { lostMajorityMutants } from './lost-majorities.ts';
-import { lostStateMutants } from './lost-states.ts';
-import { misuseMutants } from './misuse.ts';
+import { sharedLogMutants } from './shared-log.ts';
+import { logWriteMutants } from './log-writes.ts';
+import { inspectMutants } from './inspect.ts';
+import { quorumLossMutants } from './quorum-loss.ts';
+import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
+import { misconfigurationMutants } from './misconfiguration.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
 import { recoveryMutants } from './recovery.ts';
-import { replicaMutants } from './replica.ts';
+import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverStateMutants } from './server-state.ts';
-import { snapshotStepsMutants } from './snapshot-steps.ts';
-import { sleepMutants } from './sleep.ts';
-import { snapshotBoundMutants } from './snapshot-bounds.ts';
+import { snapshotIoMutants } from './snapshot-io.ts';
+import { quiescenceMutants } from './quiescence.ts';
+import { snapshotLimitMutants } from './snapshot-limits.ts';
 import { snapshotLayerMutants } from './snapshot-layer.ts';
 import { snapshotServerMutants } from './snapshot-server.ts';
 import { snapshotMutants } from './snapshots.ts';
-import { standingMutants } from './standing.ts';
+import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
 import { transportMutants } from './transport.ts';
 
@@ -39,34 +39,34 @@ export const mutants: readonly Mutant[] = [
   ...phase1Mutants,
   ...proposerMutants,
   ...learnerMutants,
-  ...replicaMutants,
+  ...multiPaxosMutants,
   ...readMutants,
   ...leaseMutants,
-  ...hostMutants,
   ...engineMutants,
+  ...workerMutants,
   ...leadershipMutants,
   ...recoveryMutants,
-  ...standingMutants,
-  ...sleepMutants,
+  ...storeRollbackMutants,
+  ...quiescenceMutants,
   ...sessionMutants,
   ...streamMutants,
   ...clientMutants,
-  ...formingMutants,
+  ...bootstrapMutants,
   ...codecMutants,
   ...logFileMutants,
-  ...logWritingMutants,
-  ...logSharingMutants,
-  ...lookingMutants,
+  ...logWriteMutants,
+  ...sharedLogMutants,
+  ...inspectMutants,
   ...snapshotMutants,
   ...serverStateMutants,
-  ...snapshotStepsMutants,
+  ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
-  ...lostStateMutants,
-  ...comparingMutants,
-  ...snapshotBoundMutants,
+  ...awaitingSnapshotMutants,
+  ...divergenceDetectionMutants,
+  ...snapshotLimitMutants,
   ...configChangeMutants,
-  ...lostMajorityMutants,
-  ...misuseMutants,
+  ...quorumLossMutants,
+  ...misconfigurationMutants,
 ];

@@ -1,14 +1,13 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const core = 'packages/core';
-const courierTest = `${core}/src/client/courier.test.ts`;
-const elsewhereTest = `${core}/src/client/courier-elsewhere.test.ts`;
-const gatewayTest = `${core}/src/client/gateway-connection.test.ts`;
-const linkTest = `${core}/src/client/link.test.ts`;
-const queueTest = `${core}/src/client/result-queue.test.ts`;
+const courierTest = 'packages/core/src/client/request-dispatcher.test.ts';
+const elsewhereTest = 'packages/core/src/client/request-dispatcher-failover.test.ts';
+const gatewayTest = 'packages/core/src/client/gateway-connection.test.ts';
+const linkTest = 'packages/core/src/client/replica-connection.test.ts';
+const queueTest = 'packages/core/src/client/result-queue.test.ts';
 
 const couriers = inFile(
-  `${core}/src/client/courier.ts`,
+  'packages/core/src/client/request-dispatcher.ts',
   [courierTest],
   [
     {
@@ -27,12 +26,12 @@ const couriers = inFile(
       name: 'a client acknowledges what it has no results of',
       rule: 'P9',
       find: 'this.#under.acknowledged = this.#proposals.doneThrough;',
-      replace: 'this.#under.acknowledged = this.#proposals.next - 1;',
+      replace: 'this.#under.acknowledged = this.#proposals.nextSequence - 1;',
     },
     {
       name: 'questions are not asked again on another connection',
       rule: 'L6',
-      find: 'this.#questions.again();',
+      find: 'this.#questions.requeueAll();',
       replace: '',
     },
     {
@@ -50,7 +49,7 @@ const couriers = inFile(
     {
       name: 'a client does not go to the leader',
       rule: 'L6',
-      find: 'return this.#link.onHint(message.address);',
+      find: 'return this.#link.onLeaderHint(message.address);',
       replace: 'return;',
     },
     {
@@ -62,14 +61,14 @@ const couriers = inFile(
     {
       name: 'a client outlives its session without a word',
       rule: 'P9',
-      find: 'this.#proposals.giveUpSent(error);',
+      find: 'this.#proposals.rejectSent(error);',
       replace: '',
     },
   ],
 );
 
 const waits = inFile(
-  `${core}/src/client/patience.ts`,
+  'packages/core/src/client/response-timeout.ts',
   [elsewhereTest],
   [
     {
@@ -87,21 +86,21 @@ const waits = inFile(
     {
       name: 'a client leaves silent replicas as soon each time',
       rule: 'L6',
-      find: 'this.#waitMs = Math.min(this.#timings.answerMsMax, 2 * this.#waitMs);',
+      find: 'this.#waitMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#waitMs);',
       replace: '',
     },
   ],
 );
 
 const rests = inFile(
-  `${core}/src/client/rests.ts`,
-  [linkTest, `${core}/src/client/rests.test.ts`],
+  'packages/core/src/client/address-backoff.ts',
+  [linkTest, 'packages/core/src/client/address-backoff.test.ts'],
   [
     {
       name: 'an address that was never reached rests no longer each time',
       rule: 'L6',
-      find: 'Math.min(restMsMax, 2 * last);',
-      replace: 'restMsMin;',
+      find: 'Math.min(cooldownMsMax, 2 * last);',
+      replace: 'cooldownMsMin;',
     },
     {
       name: 'a long stay does not count',
@@ -126,7 +125,7 @@ const rests = inFile(
 
 const tooLarge = [
   ...inFile(
-    `${core}/src/client/courier.ts`,
+    'packages/core/src/client/request-dispatcher.ts',
     [elsewhereTest],
     [
       {
@@ -150,7 +149,7 @@ const tooLarge = [
     ],
   ),
   ...inFile(
-    `${core}/src/client/questions.ts`,
+    'packages/core/src/client/pending-requests.ts',
     [elsewhereTest],
     [
       {
@@ -164,7 +163,7 @@ const tooLarge = [
 ];
 
 const links = inFile(
-  `${core}/src/client/link.ts`,
+  'packages/core/src/client/replica-connection.ts',
   [linkTest],
   [
     {
@@ -188,7 +187,8 @@ const links = inFile(
     {
       name: 'a client goes to and fro between two leaders',
       rule: 'L6',
-      find: ' || !this.#rests.isOver(leader, nowMs)) return;',
+      find: `|| !this.#rests.isAvailable(leader, nowMs))
+      return;`,
       replace: ') return;',
     },
     {
@@ -207,7 +207,7 @@ const links = inFile(
 );
 
 const gateways = inFile(
-  `${core}/src/client/gateway-connection.ts`,
+  'packages/core/src/client/gateway-connection.ts',
   [gatewayTest],
   [
     {
@@ -243,27 +243,27 @@ const gateways = inFile(
     {
       name: 'a client is not told what failed',
       rule: 'P9',
-      find: "this.#say({ kind: 'failed', slot, offset, sequence, problem: problemOf(error) });",
-      replace: 'problemOf(error);',
+      find: "this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });",
+      replace: 'toWireError(error);',
     },
   ],
 );
 
 const largeAnswers = inFile(
-  `${core}/src/client/gateway-connection.ts`,
+  'packages/core/src/client/gateway-connection.ts',
   [gatewayTest],
   [
     {
       name: 'an answer that fits in no frame ends the replica',
       rule: 'bounds',
-      find: "if (!(error instanceof RangeError) || message.kind !== 'answer') throw error;",
+      find: "if (!(error instanceof RangeError) || message.kind !== 'response') throw error;",
       replace: 'if (message.kind !== undefined) throw error;',
     },
   ],
 );
 
 const queues = inFile(
-  `${core}/src/client/result-queue.ts`,
+  'packages/core/src/client/result-queue.ts',
   [queueTest],
   [
     {
@@ -281,16 +281,16 @@ const queues = inFile(
     {
       name: 'a frame of results has no bound',
       rule: 'bounds',
-      find: ` &&
-      last.used + end - start <= frameResultBytesMax;`,
+      find: `&&
+      last.usedBytes + end - start <= frameResultBytesMax;`,
       replace: ';',
     },
   ],
 );
 
 const manyQueries = inFile(
-  `${core}/src/client/many-queries.ts`,
-  [`${core}/src/client/many-queries.test.ts`],
+  'packages/core/src/client/query-batch.ts',
+  ['packages/core/src/client/query-batch.test.ts'],
   [
     {
       name: 'questions that had no room in an answer are given up',

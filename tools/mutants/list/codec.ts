@@ -1,7 +1,7 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const messages = 'packages/core/src/codec/message-codec.test.ts';
-const guards = 'packages/core/test/host/frame-guards.test.ts';
+const guards = 'packages/core/test/codec/frame-guards.test.ts';
 const batches = 'packages/core/test/properties/batch.test.ts';
 
 const checksums = inFile(
@@ -73,7 +73,7 @@ const frames = inFile(
     {
       name: 'a value is a view of the frame',
       rule: 'P12',
-      find: 'const bytes = copied(this.#bytes, this.#at, this.#at + length);',
+      find: 'const bytes = copyBytes(this.#bytes, this.#at, this.#at + length);',
       replace: 'const bytes = this.#bytes.subarray(this.#at, this.#at + length);',
     },
     {

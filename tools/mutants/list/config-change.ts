@@ -1,16 +1,14 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const layer = 'packages/config-change/src/layer';
-const tests = 'packages/config-change/test/layer';
-const goingOn = `${tests}/going-on.test.ts`;
-const leaving = `${tests}/leaving.test.ts`;
-const wishes = `${tests}/wishes.test.ts`;
-const refusals = `${tests}/refusals.test.ts`;
-const rules = `${layer}/change-rules.test.ts`;
+const goingOn = 'packages/config-change/test/protocol/transition.test.ts';
+const leaving = 'packages/config-change/test/protocol/announcements.test.ts';
+const wishes = 'packages/config-change/test/protocol/pending-changes.test.ts';
+const refusals = 'packages/config-change/test/protocol/refusals.test.ts';
+const rules = 'packages/config-change/src/protocol/change-rules.test.ts';
 
 /** One configuration after the other. */
 const chain = inFile(
-  `${layer}/configuration-chain.ts`,
+  'packages/config-change/src/protocol/configuration-chain.ts',
   [goingOn],
   [
     {
@@ -36,13 +34,13 @@ const chain = inFile(
       rule: 'R9',
       find: "{ kind: 'decided-through', slot: released }",
       replace: "{ kind: 'decided-through', slot: released + 1 }",
-      killers: [`${tests}/restarts.test.ts`],
+      killers: ['packages/config-change/test/protocol/restarts.test.ts'],
     },
     {
       name: 'phase 1 skipped after a stop',
       rule: 'R10',
-      find: "if (heir === self && (wasLed || isFresh)) this.#give({ kind: 'stand' }, nowMs);",
-      replace: 'if (heir === self && (wasLed || isFresh)) this.#leads = true;',
+      find: "if (nextLeader === self && (wasLed || isFresh)) this.#give({ kind: 'campaign' }, nowMs);",
+      replace: 'if (nextLeader === self && (wasLed || isFresh)) this.#leads = true;',
     },
     {
       name: 'an heir that did not lead does not stand',
@@ -53,8 +51,8 @@ const chain = inFile(
     {
       name: 'an heir stands whenever it comes',
       rule: 'L1',
-      find: 'heir === self && (wasLed || isFresh)',
-      replace: 'heir === self',
+      find: 'nextLeader === self && (wasLed || isFresh)',
+      replace: 'nextLeader === self',
     },
     {
       name: 'the log does not know the next configuration',
@@ -66,19 +64,19 @@ const chain = inFile(
     {
       name: 'open reads are forgotten at a stop',
       rule: 'R9',
-      find: 'for (const input of this.#carried.again()) this.#give(input, nowMs);',
+      find: 'for (const input of this.#carried.replay()) this.#give(input, nowMs);',
       replace: '',
     },
     {
       name: 'what a leader says early is forgotten',
       rule: 'R10',
-      find: 'for (const input of this.#early.take(next)) this.#give(input, nowMs);',
+      find: 'for (const input of this.#early.drain(next)) this.#give(input, nowMs);',
       replace: '',
     },
     {
       name: 'early words of others than members are taken in',
       rule: 'S2',
-      file: `${layer}/early.ts`,
+      file: 'packages/config-change/src/protocol/early-message-buffer.ts',
       find: 'return isOfIt && isNamed && input.fingerprint === fingerprint;',
       replace: 'return isOfIt && input.fingerprint === fingerprint;',
     },
@@ -94,32 +92,32 @@ const chain = inFile(
 
 /** What is said, and when. */
 const saying = inFile(
-  `${layer}/conversation.ts`,
+  'packages/config-change/src/protocol/config-exchange.ts',
   [leaving],
   [
     {
       name: 'leave a configuration before its stop',
       rule: 'R2',
-      find: 'if (!isVoter(this.#membership, parts.about)) parts.follow(next, nowMs);',
-      replace: 'parts.follow(next, nowMs);',
+      find: 'if (!isVoter(this.#membership, parts.layerContext)) parts.adoptConfiguration(next, nowMs);',
+      replace: 'parts.adoptConfiguration(next, nowMs);',
     },
     {
       name: 'who has no vote waits for the stop',
       rule: 'R2',
-      find: 'if (!isVoter(this.#membership, parts.about)) parts.follow(next, nowMs);',
-      replace: 'if (parts.about.self < 0) parts.follow(next, nowMs);',
+      find: 'if (!isVoter(this.#membership, parts.layerContext)) parts.adoptConfiguration(next, nowMs);',
+      replace: 'if (parts.layerContext.self < 0) parts.adoptConfiguration(next, nowMs);',
     },
     {
       name: 'announce a configuration before it is durable',
       rule: 'R4',
-      find: "this.#parts.out.reveal(to, { kind: 'announce'",
-      replace: "this.#parts.out.say(to, { kind: 'announce'",
+      find: "this.#parts.outbox.sendWhenDurable(to, { kind: 'announce'",
+      replace: "this.#parts.outbox.send(to, { kind: 'announce'",
     },
     {
       name: 'status before durable',
       rule: 'R5',
-      find: "this.#parts.out.reveal(to, { kind: 'status'",
-      replace: "this.#parts.out.say(to, { kind: 'status'",
+      find: "this.#parts.outbox.sendWhenDurable(to, { kind: 'status'",
+      replace: "this.#parts.outbox.send(to, { kind: 'status'",
     },
     {
       name: 'status and announcement go to and fro',
@@ -136,33 +134,34 @@ const saying = inFile(
     {
       name: 'a member is told as one who follows',
       rule: 'L6',
-      find: 'if (memberOf(this.#membership, from, word.store) === undefined) this',
+      find: `if (memberOf(this.#membership, from, word.store) === undefined)
+          this`,
       replace: 'this',
     },
     {
       name: 'whoever follows does not ask less often while nobody leads',
       rule: 'L6',
-      file: `${layer}/following.ts`,
+      file: 'packages/config-change/src/protocol/follow-timer.ts',
       find: 'Math.min(followMs, 2 * this.#searchMs)',
       replace: 'movingMs',
     },
     {
       name: 'whoever was silent for long is taken for gone',
       rule: 'R5',
-      file: `${layer}/peers.ts`,
+      file: 'packages/config-change/src/protocol/peer-tracker.ts',
       find: 'this.#connected.has(id) || ',
       replace: '',
     },
     {
       name: 'who was removed takes any answer for a leader',
       rule: 'R5',
-      find: 'if (isKnown) this.#following.onLed();',
-      replace: 'this.#following.onLed();',
+      find: 'if (isKnown) this.#following.onLeaderKnown();',
+      replace: 'this.#following.onLeaderKnown();',
     },
     {
       name: 'who was removed retires at once',
       rule: 'R5',
-      find: 'if (this.#retires && awaits.length === 0) {',
+      find: 'if (this.#retires && waitingFor.length === 0) {',
       replace: 'if (this.#retires) {',
     },
   ],
@@ -170,7 +169,7 @@ const saying = inFile(
 
 /** Until when old members are needed. */
 const handingOver = inFile(
-  `${layer}/hand-over.ts`,
+  'packages/config-change/src/protocol/config-announcer.ts',
   [leaving],
   [
     {
@@ -195,7 +194,7 @@ const handingOver = inFile(
       name: 'who starts again does not know that there was a stop',
       rule: 'R4',
       file: 'packages/core/src/paxos/roles.ts',
-      find: 'learner.hearThrough(membership.firstSlot - 1);',
+      find: 'learner.noteDecidedThrough(membership.firstSlot - 1);',
       replace: '',
     },
   ],
@@ -204,7 +203,7 @@ const handingOver = inFile(
 /** Which change is made, and what its callers are told. */
 const changing: readonly Mutant[] = [
   ...inFile(
-    `${layer}/change.ts`,
+    'packages/config-change/src/protocol/membership-change.ts',
     [refusals, wishes],
     [
       {
@@ -223,7 +222,7 @@ const changing: readonly Mutant[] = [
         name: 'a store is named that is gone',
         rule: 'S2',
         find: 'const store = peers.storeOf(id, nowMs);',
-        replace: 'const store = peers.of(id)?.store ?? (nowMs < 0 ? id.toString() : undefined);',
+        replace: 'const store = peers.get(id)?.store ?? (nowMs < 0 ? id.toString() : undefined);',
       },
       {
         name: 'a leader that stays gives its place away',
@@ -242,7 +241,7 @@ const changing: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    `${layer}/changes.ts`,
+    'packages/config-change/src/protocol/change-coordinator.ts',
     [refusals, wishes],
     [
       {
@@ -263,8 +262,8 @@ const changing: readonly Mutant[] = [
         name: 'connections with those who were removed end before they do',
         rule: 'R5',
         killers: [leaving],
-        find: 'this.#parts.peers.isThere(id, nowMs)',
-        replace: 'this.#parts.peers.isThere(-id, nowMs)',
+        find: 'this.#parts.peers.isConnectedOrUp(id, nowMs)',
+        replace: 'this.#parts.peers.isConnectedOrUp(-id, nowMs)',
       },
       {
         name: 'a refused change goes on',
@@ -275,49 +274,50 @@ const changing: readonly Mutant[] = [
       {
         name: 'a refused change begins again because it was asked for twice',
         rule: 'R3',
-        find: 'this.#refusals.of(from, word, nowMs) ?? this.#refusal(word, view)',
+        find: 'this.#refusals.get(from, word, nowMs) ?? this.#refusal(word, view)',
         replace: 'this.#refusal(word, view)',
       },
       {
         name: 'a change is refused while its stop is under way',
         rule: 'R9',
-        find: 'scene.room > 0 && nowMs - Math.max(',
+        find: `scene.freeSlots > 0 &&
+      nowMs - Math.max(`,
         replace: 'nowMs - Math.max(',
       },
       {
         name: 'who slept is taken for dead',
         rule: 'L1',
-        find: 'Math.max(this.#ledSinceMs, change.sinceMs)',
+        find: 'Math.max(this.#ledSinceMs, change.firstRequestedMs)',
         replace: 'this.#ledSinceMs',
       },
       {
         name: 'the next change does not wait for the last one',
         rule: 'R5',
-        find: 'why === undefined && isHeld && scene.room > 0',
-        replace: 'why === undefined && scene.room > 0',
+        find: 'why === undefined && isHeld && scene.freeSlots > 0',
+        replace: 'why === undefined && scene.freeSlots > 0',
       },
     ],
   ),
   ...inFile(
-    `${layer}/wishes.ts`,
+    'packages/config-change/src/protocol/pending-changes.ts',
     [refusals, wishes],
     [
       {
         name: 'a later leader refuses what an earlier one has proposed',
         rule: 'R9',
         find: 'if (wish.mayCome) this.#tell(',
-        replace: 'if (wish.mayCome && ticket < 0) this.#tell(',
+        replace: 'if (wish.mayCome && requestId < 0) this.#tell(',
       },
       {
         name: 'a change that was missed is refused',
         rule: 'R2',
         find: 'if (came === undefined) {',
-        replace: 'if (came === undefined && ticket < 0) {',
+        replace: 'if (came === undefined && requestId < 0) {',
       },
     ],
   ),
   ...inFile(
-    `${layer}/change-rules.ts`,
+    'packages/config-change/src/protocol/change-rules.ts',
     [rules],
     [
       {
@@ -353,18 +353,18 @@ const around: readonly Mutant[] = [
   {
     name: 'who refuses a read is asked in a circle',
     rule: 'L6',
-    file: 'packages/core/src/paxos/reads.ts',
+    file: 'packages/core/src/paxos/reads/pending-reads.ts',
     find: ' || nowMs < this.#againMs',
     replace: '',
-    killers: ['packages/core/src/paxos/reads.test.ts'],
+    killers: ['packages/core/src/paxos/reads/pending-reads.test.ts'],
   },
   {
     name: 'a layer does not hear what it reveals to itself',
     rule: 'P2',
-    file: 'packages/core/src/host/effects.ts',
-    find: 'if (to === this.#parts.self) return this.#parts.hear(channel, message);',
+    file: 'packages/core/src/engine/effect-runner.ts',
+    find: 'if (to === this.#parts.self) return this.#parts.deliverLayerMessage(channel, message);',
     replace: '',
-    killers: ['packages/core/test/host/effects.test.ts'],
+    killers: ['packages/core/test/engine/effect-runner.test.ts'],
   },
 ];
 

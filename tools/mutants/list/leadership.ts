@@ -1,13 +1,16 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const units = ['packages/core/src/host/leading.test.ts', 'packages/core/test/leadership.test.ts'];
+const units = [
+  'packages/core/src/application/leadership-tracker.test.ts',
+  'packages/core/test/leadership.test.ts',
+];
 const story = 'packages/core/test/leadership.test.ts';
 const events = 'packages/core/src/events.test.ts';
-const skipped = 'packages/core/test/host/skipping.test.ts';
+const skipped = 'packages/core/test/application/skipped-slots.test.ts';
 const typed = 'packages/core/test/typed.test.ts';
 
 /** What those are told who act outside of the group. */
-const leading = inFile('packages/core/src/host/leading.ts', units, [
+const leading = inFile('packages/core/src/application/leadership-tracker.ts', units, [
   {
     name: 'a fence that is as long as its numbers',
     rule: 'P2',
@@ -29,27 +32,27 @@ const leading = inFile('packages/core/src/host/leading.ts', units, [
 ]);
 
 const effects = inFile(
-  'packages/core/src/host/effects.ts',
+  'packages/core/src/engine/effect-runner.ts',
   [story],
   [
     {
       name: 'who follows does not tell those who act for it',
       rule: 'L2',
-      find: `leading.end();
-        metrics.notLeading();`,
-      replace: 'metrics.notLeading();',
+      find: `application.leadership.end();
+        metrics.onLeadershipLost();`,
+      replace: 'metrics.onLeadershipLost();',
     },
   ],
 );
 
 const host = inFile(
-  'packages/core/src/host/host.ts',
+  'packages/core/src/engine/local-engine.ts',
   [story],
   [
     {
       name: 'who ends does not tell those who act for it',
       rule: 'L2',
-      find: `this.#application.leading.end();
+      find: `this.#application.leadership.end();
     this.#application.close`,
       replace: 'this.#application.close',
     },
@@ -57,9 +60,9 @@ const host = inFile(
       name: 'an older copy leads on for those who act for it',
       rule: 'S2a, L2',
       find: `this.#protocol = undefined;
-    this.#application.leading.end();`,
+    this.#application.leadership.end();`,
       replace: 'this.#protocol = undefined;',
-      killers: ['packages/core/src/host/host.test.ts'],
+      killers: ['packages/core/src/engine/local-engine.test.ts'],
     },
   ],
 );
@@ -91,7 +94,7 @@ const told = inFile(
 /** What a state machine does not see, or is to blame for. */
 const machines = [
   ...inFile(
-    'packages/core/src/host/execution.ts',
+    'packages/core/src/application/state-machine-runner.ts',
     [skipped],
     [
       {
@@ -103,14 +106,14 @@ const machines = [
       {
         name: 'whoever waits for a skipped command hears nothing',
         rule: 'P7',
-        find: 'this.#deliveries.deliver(isSkipped ? new SlotSkippedError(slot) : undefined);',
-        replace: 'this.#deliveries.deliver();',
+        find: 'this.#deliveries.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);',
+        replace: 'this.#deliveries.dispatch();',
       },
       {
         name: 'a skipped slot brings no time and no ballot',
         rule: 'P7, P9, P10',
-        find: "isTaken = kindOf(value) === 'batch' && this.#open(value);",
-        replace: "isTaken = kindOf(value) === 'batch' && !isSkipped && this.#open(value);",
+        find: "isTaken = valueKindOf(value) === 'batch' && this.#open(value);",
+        replace: "isTaken = valueKindOf(value) === 'batch' && !isSkipped && this.#open(value);",
       },
     ],
   ),

@@ -2,11 +2,11 @@ import { inFile, type Mutant } from '../mutant.ts';
 
 const unit = 'packages/core/src/paxos/learner.test.ts';
 const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const standing = 'packages/core/test/paxos/standing.test.ts';
+const standing = 'packages/core/test/paxos/campaign.test.ts';
 const members = 'packages/core/test/paxos/members.test.ts';
 const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const heirs = 'packages/core/test/paxos/heirs.test.ts';
-const stories = 'packages/core/test/paxos/mutant-stories.test.ts';
+const heirs = 'packages/core/test/paxos/next-leader.test.ts';
+const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
 
 const learner = inFile(
   'packages/core/src/paxos/learner.ts',
@@ -46,9 +46,9 @@ const learner = inFile(
     {
       name: 'execute out of order',
       rule: 'P7',
-      find: `const slot = this.releasedThrough + 1;
+      find: `const slot = this.dispatchedThrough + 1;
       const value`,
-      replace: `const slot = this.#decided.keys().next().value ?? this.releasedThrough + 1;
+      replace: `const slot = this.#decided.keys().next().value ?? this.dispatchedThrough + 1;
       const value`,
     },
     {
@@ -82,14 +82,14 @@ const executor = inFile(
     {
       name: 'a stop does not stop',
       rule: 'R9',
-      find: "if (kindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
-      replace: "if (kindOf(value) === 'stop' && slot < 0) {",
+      find: "if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
+      replace: "if (valueKindOf(value) === 'stop' && slot < 0) {",
     },
     {
       name: 'the stop of an earlier configuration ends this one',
       rule: 'R2',
-      find: "if (kindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
-      replace: "if (kindOf(value) === 'stop') {",
+      find: "if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
+      replace: "if (valueKindOf(value) === 'stop') {",
     },
     {
       name: 'what is executed goes back',
@@ -100,15 +100,15 @@ const executor = inFile(
     {
       name: 'an older snapshot is installed',
       rule: 'P7, R8',
-      find: 'if (slot <= this.#releasedThrough) return;',
+      find: 'if (slot <= this.#dispatchedThrough) return;',
       replace: '',
     },
   ],
 );
 
 const learning = inFile(
-  'packages/core/src/paxos/learning.ts',
-  ['packages/core/src/paxos/learning.test.ts', members, heirs],
+  'packages/core/src/paxos/learning/log-repair.ts',
+  ['packages/core/src/paxos/learning/log-repair.test.ts', members, heirs],
   [
     {
       name: 'serve a learn range with a hole',
@@ -154,21 +154,21 @@ const learning = inFile(
     {
       name: 'what is learned however far ahead is kept',
       rule: 'L6',
-      find: 'if (slot > learner.releasedThrough + this.#settings.limits.voteAheadSlotsMax) return;',
+      find: 'if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) return;',
       replace: '',
     },
     {
       name: 'whoever is behind everybody’s log does not say so',
       rule: 'R7',
-      find: 'if (reply.values.length === 0 && reply.firstSlot > need) {',
+      find: 'if (reply.values.length === 0 && reply.firstSlot > neededSlot) {',
       replace: 'if (reply.firstSlot < 0) {',
     },
   ],
 );
 
 const records = inFile(
-  'packages/core/src/paxos/decided-record.ts',
-  ['packages/core/src/paxos/decided-record.test.ts'],
+  'packages/core/src/paxos/learning/decided-through-writer.ts',
+  ['packages/core/src/paxos/learning/decided-through-writer.test.ts'],
   [
     {
       name: 'decided-through passes what is released',
@@ -186,8 +186,8 @@ const records = inFile(
 );
 
 const catchUp = inFile(
-  'packages/core/src/paxos/catch-up.ts',
-  ['packages/core/src/paxos/catch-up.test.ts'],
+  'packages/core/src/paxos/learning/catch-up-scheduler.ts',
+  ['packages/core/src/paxos/learning/catch-up-scheduler.test.ts'],
   [
     {
       name: 'asks at every tick for what is missing',
@@ -205,8 +205,8 @@ const catchUp = inFile(
 );
 
 const cache = inFile(
-  'packages/core/src/paxos/value-cache.ts',
-  ['packages/core/src/paxos/value-cache.test.ts'],
+  'packages/core/src/paxos/learning/value-cache.ts',
+  ['packages/core/src/paxos/learning/value-cache.test.ts'],
   [
     {
       name: 'the cache grows without a bound',

@@ -2,27 +2,27 @@ import { inFile, type Mutant } from '../mutant.ts';
 
 const stories = 'packages/core/test/paxos/leases.test.ts';
 const property = 'packages/core/test/properties/leases.test.ts';
-const grantor = 'packages/core/src/paxos/grantor.test.ts';
-const replica = 'packages/core/src/paxos/replica.ts';
-const watch = 'packages/core/src/host/suspend-watch.test.ts';
-const host = 'packages/core/src/host/host.test.ts';
+const grantor = 'packages/core/src/paxos/reads/lease-grantor.test.ts';
+const replica = 'packages/core/src/paxos/multi-paxos.ts';
+const watch = 'packages/core/src/engine/suspend-detector.test.ts';
+const host = 'packages/core/src/engine/local-engine.test.ts';
 
 const held = inFile(
-  'packages/core/src/paxos/lease.ts',
-  ['packages/core/src/paxos/lease.test.ts', stories],
+  'packages/core/src/paxos/reads/lease.ts',
+  ['packages/core/src/paxos/reads/lease.test.ts', stories],
   [
     {
       name: 'drift',
       rule: 'Q2',
-      find: '(forMs * (1 - drift)) / (1 + drift) - suspendMarginMs',
-      replace: 'forMs - suspendMarginMs',
+      find: '(durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs',
+      replace: 'durationMs - suspendMarginMs',
       killers: [property],
     },
     {
       name: 'drift of one clock only',
       rule: 'Q2',
-      find: '(forMs * (1 - drift)) / (1 + drift)',
-      replace: 'forMs * (1 - drift)',
+      find: '(durationMs * (1 - drift)) / (1 + drift)',
+      replace: 'durationMs * (1 - drift)',
       killers: [property],
     },
     {
@@ -40,15 +40,15 @@ const held = inFile(
     {
       name: 'whoever gave its lease up asks for another',
       rule: 'Q2',
-      find: 'return this.#isGivenUp ? 0 : (this.#terms?.forMs ?? 0);',
-      replace: 'return this.#terms?.forMs ?? 0;',
+      find: 'return this.#isGivenUp ? 0 : (this.#terms?.durationMs ?? 0);',
+      replace: 'return this.#terms?.durationMs ?? 0;',
     },
     {
       name: 'one grant is enough',
       rule: 'Q2, P5',
-      find: 'return this.#quorum.reached(grantedAt) +',
+      find: 'return this.#quorum.highestReached(grantedAt) +',
       replace: 'return Math.max(...this.#grantedAtMs.values(), -Infinity) +',
-      killers: ['packages/core/src/paxos/lease.test.ts'],
+      killers: ['packages/core/src/paxos/reads/lease.test.ts'],
     },
     {
       name: 'a late grant takes a newer one back',
@@ -61,7 +61,7 @@ const held = inFile(
 
 const asked = [
   ...inFile(
-    'packages/core/src/paxos/leader-reads.ts',
+    'packages/core/src/paxos/reads/leader-reads.ts',
     [stories, property],
     [
       {
@@ -79,33 +79,33 @@ const asked = [
       {
         name: 'whoever proposes a stop keeps its lease',
         rule: 'Q2, R10',
-        find: 'this.#reads?.lease.giveUp();',
+        find: 'this.#reads?.lease.relinquish();',
         replace: '',
       },
       {
         name: 'grants of another ballot count',
         rule: 'Q2',
-        find: `onGrant(from: ReplicaId, { ballot, round }: Grant): void {
+        find: `onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;`,
-        replace: `onGrant(from: ReplicaId, { round }: Grant): void {
+        replace: `onLeaseGrant(from: ReplicaId, { round }: LeaseGrant): void {
     if (this.#reads === undefined) return;`,
       },
     ],
   ),
   ...inFile(
-    'packages/core/src/paxos/hand-over.ts',
+    'packages/core/src/paxos/election/leadership-transfer.ts',
     [stories],
     [
       {
         name: 'whoever offers its place keeps its lease',
         rule: 'Q2, L4',
-        find: 'this.#proposer.reads?.lease.giveUp();',
+        find: 'this.#proposer.reads?.lease.relinquish();',
         replace: '',
       },
     ],
   ),
   ...inFile(
-    'packages/core/src/paxos/reading.ts',
+    'packages/core/src/paxos/reads/read-index.ts',
     [stories],
     [
       {
@@ -125,7 +125,7 @@ const asked = [
 ];
 
 const granted = inFile(
-  'packages/core/src/paxos/grantor.ts',
+  'packages/core/src/paxos/reads/lease-grantor.ts',
   [grantor, stories],
   [
     {
@@ -180,25 +180,27 @@ const keeping = inFile(
     {
       name: 'grantor promises',
       rule: 'Q2',
-      find: 'if (!this.grantor.isFree(from, nowMs)) return;\n    if (!this.acceptor.on1a',
+      find: `if (!this.leaseGrantor.canPromise(from, nowMs)) return;
+    if (!this.acceptor.on1a`,
       replace: 'if (!this.acceptor.on1a',
     },
     {
       name: 'grantor stands',
       rule: 'Q2',
-      find: 'if (!this.grantor.isFree(this.#settings.self, nowMs)) return;\n    this.#follow',
+      find: `if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
+    this.#follow`,
       replace: 'this.#follow',
     },
     {
       name: 'grantor lets another stand',
       rule: 'Q2, L1',
-      find: 'if (!this.#mayVote() || !this.grantor.isFree(from, nowMs)) return;',
+      find: 'if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;',
       replace: 'if (!this.#mayVote()) return;',
     },
     {
       name: 'an heir is not freed from the lease of its leader',
       rule: 'L4',
-      find: 'this.grantor.release(freed);',
+      find: 'this.leaseGrantor.release(freed);',
       replace: '',
     },
     {
@@ -210,24 +212,23 @@ const keeping = inFile(
     {
       name: 'a suspend is not heeded',
       rule: 'Q2',
-      find: 'return this.proposer.reads?.lease.giveUp();',
+      find: 'return this.proposer.reads?.lease.relinquish();',
       replace: 'return;',
     },
     {
       name: 'whoever has promised more grants a lease',
       rule: 'Q2',
       find: 'if (!this.#isCurrent(ballot)) {\n      if (!this.#mayVote()) return;',
-      replace:
-        'if (!this.#isCurrent(ballot)) {\n' +
-        '      this.grantor.onHeartbeat(message, nowMs, this.#out);\n' +
-        '      if (!this.#mayVote()) return;',
+      replace: `if (!this.#isCurrent(ballot)) {
+      this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
+      if (!this.#mayVote()) return;`,
     },
   ],
 );
 
 const suspends = [
   ...inFile(
-    'packages/core/src/host/suspend-watch.ts',
+    'packages/core/src/engine/suspend-detector.ts',
     [watch],
     [
       {
@@ -254,13 +255,13 @@ const suspends = [
     ],
   ),
   ...inFile(
-    'packages/core/src/host/host.ts',
+    'packages/core/src/engine/local-engine.ts',
     [host],
     [
       {
         name: 'a suspend is never told',
         rule: 'Q2',
-        find: 'if (suspends?.take()) {',
+        find: 'if (suspendDetector?.consumeSuspend()) {',
         replace: 'if (nowMs < 0) {',
       },
     ],
@@ -269,8 +270,8 @@ const suspends = [
 
 const stored = [
   ...inFile(
-    'packages/core/src/host/recovery.ts',
-    ['packages/core/test/host/remembering.test.ts'],
+    'packages/core/src/engine/recovery.ts',
+    ['packages/core/test/engine/log-recovery.test.ts'],
     [
       {
         name: 'the newest lease is waited for, not the longest',
@@ -281,7 +282,7 @@ const stored = [
     ],
   ),
   ...inFile(
-    'packages/log-parts/src/kept.ts',
+    'packages/storage/src/retained-records.ts',
     ['packages/log-file/test/leases.test.ts'],
     [
       {
@@ -302,8 +303,8 @@ const stored = [
 
 const atLeast = [
   ...inFile(
-    'packages/core/src/host/barriers.ts',
-    ['packages/core/src/host/barriers.test.ts'],
+    'packages/core/src/application/read-barriers.ts',
+    ['packages/core/src/application/read-barriers.test.ts'],
     [
       {
         name: 'whoever gives up a read at a slot is kept until that comes',
@@ -320,25 +321,26 @@ const atLeast = [
     ],
   ),
   ...inFile(
-    'packages/core/src/host/local-application.ts',
-    ['packages/core/src/host/local-application.test.ts'],
+    'packages/core/src/application/local-application.ts',
+    ['packages/core/src/application/local-application.test.ts'],
     [
       {
         name: 'a read at a slot is not told that it is executed',
         rule: 'Q3',
-        find: 'this.#barriers.executed(slot);',
+        find: 'this.#barriers.onExecuted(slot);',
         replace: '',
       },
       {
         name: 'a read at a slot is answered before it is executed',
         rule: 'Q3',
         find: 'this.#execution.execute(slot, value, live);',
-        replace: 'this.#barriers.executed(slot);\n    this.#execution.execute(slot, value, live);',
+        replace: `this.#barriers.onExecuted(slot);
+    this.#execution.execute(slot, value, live);`,
       },
     ],
   ),
   ...inFile(
-    'packages/core/src/host/local-application.ts',
+    'packages/core/src/application/local-application.ts',
     ['packages/core/test/read-levels.test.ts'],
     [
       {

@@ -6,15 +6,15 @@ const direct = 'packages/log-file/test/integration/direct.test.ts';
 const directory = 'packages/log-file/test/directory.test.ts';
 const format = 'packages/log-file/test/format.test.ts';
 const lost = 'packages/log-file/test/lost-values.test.ts';
-const marks = 'packages/log-file/test/marks.test.ts';
+const marks = 'packages/log-file/test/sync-markers.test.ts';
 const renewal = 'packages/log-file/test/renewal.test.ts';
-const record = 'packages/log-file/src/record.test.ts';
-const copied = 'packages/log-file/test/copied.test.ts';
-const stories = 'packages/log-file/test/mutant-stories.test.ts';
+const record = 'packages/log-file/src/format/record.test.ts';
+const copied = 'packages/log-file/test/copy-detection.test.ts';
+const stories = 'packages/log-file/test/mutant-scenarios.test.ts';
 const unsynced = 'packages/log-file/test/integration/unsynced.test.ts';
 
 const recover = inFile(
-  'packages/log-file/src/recover.ts',
+  'packages/log-file/src/read/recover.ts',
   [damage, crash],
   [
     {
@@ -32,7 +32,7 @@ const recover = inFile(
     {
       name: 'torn tail not erased',
       rule: 'S1',
-      find: 'for (const _ of zeroSteps(files, fd, segment.end, eraseTo));',
+      find: 'for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo));',
       replace: '',
       killers: [crash],
     },
@@ -52,7 +52,8 @@ const recover = inFile(
     {
       name: 'a missing first segment is passed over',
       rule: 'S6',
-      find: 'if (sequence > Math.max(last.keepFrom, 1)) throw',
+      find: `if (sequence > Math.max(last.oldestNeededSegment, 1))
+        throw`,
       replace: 'if (sequence < 0) throw',
       killers: [damage, marks],
     },
@@ -67,20 +68,20 @@ const recover = inFile(
 );
 
 const reader = inFile(
-  'packages/log-file/src/segment-reader.ts',
+  'packages/log-file/src/read/segment-reader.ts',
   [damage, marks],
   [
     {
       name: 'later record taken as proof of damage',
       rule: 'S1',
-      find: 'synced = { through: header.markOffset, saidAt: at };',
-      replace: 'synced = { through: at, saidAt: at };',
+      find: 'synced = { through: header.syncedOffset, markerOffset: at };',
+      replace: 'synced = { through: at, markerOffset: at };',
       killers: [crash, damage],
     },
     {
       name: 'a value that fails its checksum is passed on',
       rule: 'S3',
-      find: 'if (valueVerifies(memory.bytes, record)) return true;',
+      find: 'if (isValueIntact(memory.bytes, record)) return true;',
       replace: 'if (record.length >= 0) return true;',
     },
     {
@@ -94,7 +95,7 @@ const reader = inFile(
 );
 
 const records = inFile(
-  'packages/log-file/src/record.ts',
+  'packages/log-file/src/format/record.ts',
   [record, marks],
   [
     {
@@ -119,7 +120,7 @@ const records = inFile(
 );
 
 const identity = inFile(
-  'packages/log-file/src/directory.ts',
+  'packages/log-file/src/format/directory.ts',
   [directory],
   [
     {
@@ -144,7 +145,7 @@ const identity = inFile(
 );
 
 const create = inFile(
-  'packages/log-file/src/create.ts',
+  'packages/log-file/src/write/create-store.ts',
   [stories],
   [
     {
@@ -163,7 +164,7 @@ const create = inFile(
 );
 
 const files = inFile(
-  'packages/log-file/src/files.ts',
+  'packages/log-file/src/format/file-system.ts',
   [crash],
   [
     {
@@ -203,8 +204,8 @@ const files = inFile(
 );
 
 const freeing = inFile(
-  'packages/log-file/src/freeing.ts',
-  ['packages/log-file/test/freeing.test.ts'],
+  'packages/log-file/src/write/throttled-deleter.ts',
+  ['packages/log-file/test/throttled-deleter.test.ts'],
   [
     {
       name: 'a segment is freed in steps though it has another name',
@@ -217,19 +218,19 @@ const freeing = inFile(
 
 const others = [
   ...inFile(
-    'packages/log-file/src/visit.ts',
-    ['packages/log-file/test/freeing.test.ts'],
+    'packages/log-file/src/read/replay.ts',
+    ['packages/log-file/test/throttled-deleter.test.ts'],
     [
       {
         name: 'segments leave while they are recovered',
         rule: 'S6',
-        find: 'reading([...state.segments],',
-        replace: 'reading([],',
+        find: 'withPinnedSegments([...state.segments],',
+        replace: 'withPinnedSegments([],',
       },
     ],
   ),
   ...inFile(
-    'packages/log-file/src/segment-header.ts',
+    'packages/log-file/src/format/segment-header.ts',
     [format],
     [
       {
@@ -248,7 +249,7 @@ const others = [
     ],
   ),
   ...inFile(
-    'packages/directory-lock/src/index.ts',
+    'packages/storage/src/directory-lock.ts',
     [stories],
     [
       {
@@ -260,7 +261,7 @@ const others = [
     ],
   ),
   ...inFile(
-    'packages/log-parts/src/origin.ts',
+    'packages/storage/src/file-origin.ts',
     [copied],
     [
       {
@@ -280,7 +281,7 @@ const others = [
 ];
 
 const unsyncedLogs = inFile(
-  'packages/log-file/src/unsynced.ts',
+  'packages/log-file/src/write/unsynced-flag.ts',
   [unsynced],
   [
     {

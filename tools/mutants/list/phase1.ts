@@ -1,14 +1,14 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/phase1.test.ts';
-const phaseOne = 'packages/core/test/paxos/phase-one.test.ts';
+const unit = 'packages/core/src/paxos/election/phase1.test.ts';
+const phaseOne = 'packages/core/test/paxos/phase1.test.ts';
 const truncation = 'packages/core/test/paxos/truncation.test.ts';
 const quorum = 'packages/core/src/paxos/quorum.test.ts';
 const members = 'packages/core/test/paxos/members.test.ts';
 
 /** What a proposer may propose. */
 const adoption = inFile(
-  'packages/core/src/paxos/phase1.ts',
+  'packages/core/src/paxos/election/phase1.ts',
   [unit, phaseOne],
   [
     {
@@ -32,7 +32,7 @@ const adoption = inFile(
     {
       name: 'propose without a quorum of promises',
       rule: 'P4',
-      find: 'if (!this.#quorum.includes(this.#complete)) return undefined;',
+      find: 'if (!this.#quorum.isMetBy(this.#complete)) return undefined;',
       replace: '',
     },
     {
@@ -71,9 +71,9 @@ const adoption = inFile(
     {
       name: 'propose below what it has released itself meanwhile',
       rule: 'P8',
-      find: 'this.#heardThrough + 1, releasedThrough + 1);',
+      find: 'this.#heardThrough + 1, dispatchedThrough + 1);',
       replace: 'this.#heardThrough + 1);',
-      killers: [unit, 'packages/core/test/paxos/standing.test.ts'],
+      killers: [unit, 'packages/core/test/paxos/campaign.test.ts'],
     },
     {
       name: 'a member that lost its vote counts for that slot',
@@ -111,7 +111,7 @@ const adoption = inFile(
 
 /** What a candidate asks for, and when. */
 const asking = inFile(
-  'packages/core/src/paxos/candidacy.ts',
+  'packages/core/src/paxos/election/candidacy.ts',
   [phaseOne],
   [
     {
@@ -145,7 +145,7 @@ const asking = inFile(
       rule: 'L6',
       find: 'if (!isOwn) this.#wasTold = true;',
       replace: 'this.#wasTold = true;',
-      killers: ['packages/core/src/paxos/replica.test.ts'],
+      killers: ['packages/core/src/paxos/multi-paxos.test.ts'],
     },
   ],
 );

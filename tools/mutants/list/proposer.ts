@@ -3,11 +3,11 @@ import { inFile, type Mutant } from '../mutant.ts';
 const unit = 'packages/core/src/paxos/proposer.test.ts';
 const deciding = 'packages/core/test/paxos/deciding.test.ts';
 const durability = 'packages/core/test/paxos/durability.test.ts';
-const standing = 'packages/core/test/paxos/standing.test.ts';
-const reading = 'packages/core/test/paxos/reading.test.ts';
+const standing = 'packages/core/test/paxos/campaign.test.ts';
+const reading = 'packages/core/test/paxos/read-index.test.ts';
 const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const handOver = 'packages/core/test/paxos/hand-over.test.ts';
-const stories = 'packages/core/test/paxos/mutant-stories.test.ts';
+const handOver = 'packages/core/test/paxos/leadership-transfer.test.ts';
+const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
 
 const proposing = inFile(
   'packages/core/src/paxos/proposer.ts',
@@ -75,7 +75,7 @@ const proposing = inFile(
     {
       name: 'a leader tells more than is decided',
       rule: 'P8',
-      find: 'decidedThrough: this.#options.learner.releasedThrough,',
+      find: 'decidedThrough: this.#options.learner.dispatchedThrough,',
       replace: 'decidedThrough: this.#nextSlot - 1,',
     },
     {
@@ -107,7 +107,7 @@ const proposing = inFile(
     {
       name: 'stuck below firstSlot',
       rule: 'R7',
-      find: 'return this.unlearnedMs(nowMs) > this.#options.settings.timings.learnStallMs;',
+      find: 'return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;',
       replace: 'return false;',
       killers: [truncation],
     },
@@ -129,30 +129,30 @@ const proposing = inFile(
       name: 'an heir without a vote',
       rule: 'L3',
       find: `quorum.voters.includes(id) &&
-        hasAnswered`,
-      replace: 'hasAnswered',
+        hasReplied`,
+      replace: 'hasReplied',
       killers: [handOver, unit, stories],
     },
     {
       name: 'an heir that lacks decided slots',
       rule: 'L3',
-      find: 'through >= learner.releasedThrough &&',
+      find: 'through >= learner.dispatchedThrough &&',
       replace: '',
       killers: [handOver, unit, stories],
     },
     {
       name: 'a candidate stands anew while its ballot is being written',
       rule: 'L6',
-      find: 'return this.#candidacy?.isWriting ?? false;',
+      find: 'return this.#candidacy?.isPersistingPromise ?? false;',
       replace: 'return false;',
-      killers: [unit, 'packages/core/src/paxos/replica.test.ts', stories],
+      killers: [unit, 'packages/core/src/paxos/multi-paxos.test.ts', stories],
     },
   ],
 );
 
 const progress = inFile(
-  'packages/core/src/paxos/progress.ts',
-  ['packages/core/src/paxos/progress.test.ts', unit],
+  'packages/core/src/paxos/follower-progress.ts',
+  ['packages/core/src/paxos/follower-progress.test.ts', unit],
   [
     {
       name: 'a follower’s watermark goes back',
@@ -176,14 +176,14 @@ const progress = inFile(
     {
       name: 'everything is sent again to whoever never answered',
       rule: 'L6',
-      find: 'if (this.next === this.through + 1 || !this.hasAnswered) return false;',
+      find: 'if (this.next === this.through + 1 || !this.hasReplied) return false;',
       replace: 'if (this.next === this.through + 1) return false;',
     },
   ],
 );
 
 const handOvers = inFile(
-  'packages/core/src/paxos/hand-over.ts',
+  'packages/core/src/paxos/election/leadership-transfer.ts',
   [handOver],
   [
     {
@@ -195,7 +195,7 @@ const handOvers = inFile(
     {
       name: 'a leader that needs a snapshot keeps its place',
       rule: 'L3',
-      find: 'const isBehind = this.#proposer.unlearnedMs(nowMs) > this.#stallMs;',
+      find: 'const isBehind = this.#proposer.learnStalledMs(nowMs) > this.#stallMs;',
       replace: 'const isBehind = false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },
@@ -204,24 +204,24 @@ const handOvers = inFile(
       rule: 'L3',
       find: 'isBehind ? this.#proposer.base - 1 : 0',
       replace: '0',
-      killers: ['packages/core/src/paxos/hand-over.test.ts'],
+      killers: ['packages/core/src/paxos/election/leadership-transfer.test.ts'],
     },
     {
       name: 'an heir without room',
       rule: 'S5',
-      find: '!progress.full && ms < this.#stallMs / 2',
+      find: '!progress.isDiskFull && ms < this.#stallMs / 2',
       replace: 'ms < this.#stallMs / 2',
     },
     {
       name: 'an heir whose log is slow too',
       rule: 'L3',
-      find: '!progress.full && ms < this.#stallMs / 2',
-      replace: '!progress.full',
+      find: '!progress.isDiskFull && ms < this.#stallMs / 2',
+      replace: '!progress.isDiskFull',
     },
     {
       name: 'the place is offered at every tick',
       rule: 'L6',
-      find: '|| this.isOffered(nowMs)) return;',
+      find: '|| this.isInProgress(nowMs)) return;',
       replace: ') return;',
     },
     {

@@ -1,11 +1,11 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const reading = 'packages/core/test/paxos/reading.test.ts';
-const leaders = 'packages/core/test/paxos/leaders.test.ts';
-const leaderReads = 'packages/core/src/paxos/leader-reads.test.ts';
+const reading = 'packages/core/test/paxos/read-index.test.ts';
+const leaders = 'packages/core/test/paxos/leader-changes.test.ts';
+const leaderReads = 'packages/core/src/paxos/reads/leader-reads.test.ts';
 
 const rounds = inFile(
-  'packages/core/src/paxos/leader-reads.ts',
+  'packages/core/src/paxos/reads/leader-reads.ts',
   [leaderReads, reading],
   [
     {
@@ -13,7 +13,7 @@ const rounds = inFile(
       rule: 'Q1',
       find: 'this.#waiting.push(read);',
       replace: `if (this.#running === undefined) this.#waiting.push(read);
-    else (this.#running.asked as ReadAsked[]).push(read);`,
+    else (this.#running.requests as ReadIndexRequest[]).push(read);`,
     },
     {
       name: 'answers to an earlier heartbeat confirm a round',
@@ -24,7 +24,7 @@ const rounds = inFile(
     {
       name: 'a round is confirmed by nobody',
       rule: 'Q1',
-      find: 'if (this.#quorum.reached(answered) < running.number) return undefined;',
+      find: 'if (this.#quorum.highestReached(answered) < running.number) return undefined;',
       replace: '',
     },
     {
@@ -37,40 +37,40 @@ const rounds = inFile(
     {
       name: 'the running round is not refused at the end',
       rule: 'Q1',
-      find: '...(this.#running?.asked ?? []), ',
+      find: '...(this.#running?.requests ?? []),',
       replace: '',
     },
   ],
 );
 
 const targets = inFile(
-  'packages/core/src/paxos/reading.ts',
-  ['packages/core/src/paxos/reading.test.ts', reading],
+  'packages/core/src/paxos/reads/read-index.ts',
+  ['packages/core/src/paxos/reads/read-index.test.ts', reading],
   [
     {
       name: 'read before the barrier',
       rule: 'Q1',
-      find: 'Math.max(this.#executor.releasedThrough, barrier)',
-      replace: 'this.#executor.releasedThrough',
+      find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
+      replace: 'this.#executor.dispatchedThrough',
     },
     {
       name: 'read before what was decided when it came',
       rule: 'Q1',
-      find: 'Math.max(this.#executor.releasedThrough, barrier)',
+      find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
       replace: 'barrier',
     },
     {
       name: 'read what is released and not executed',
       rule: 'Q1',
-      find: 'this.#reads.release(this.#executor.executedThrough, out);',
-      replace: 'this.#reads.release(this.#executor.releasedThrough, out);',
+      find: 'this.#reads.emitReady(this.#executor.executedThrough, out);',
+      replace: 'this.#reads.emitReady(this.#executor.dispatchedThrough, out);',
     },
   ],
 );
 
 const own = inFile(
-  'packages/core/src/paxos/reads.ts',
-  ['packages/core/src/paxos/reads.test.ts', reading],
+  'packages/core/src/paxos/reads/pending-reads.ts',
+  ['packages/core/src/paxos/reads/pending-reads.test.ts', reading],
   [
     {
       name: 'an answer to an earlier request serves a later one',

@@ -1,11 +1,11 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const recovery = 'packages/core/src/host/recovery.test.ts';
-const remembering = 'packages/core/test/host/remembering.test.ts';
+const recovery = 'packages/core/src/engine/recovery.test.ts';
+const remembering = 'packages/core/test/engine/log-recovery.test.ts';
 
 /** What a start takes from the log. */
 export const recoveryMutants: readonly Mutant[] = inFile(
-  'packages/core/src/host/recovery.ts',
+  'packages/core/src/engine/recovery.ts',
   [recovery, remembering],
   [
     {

@@ -1,24 +1,25 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const state = 'apps/server/src/state';
 const views = 'apps/server/test/frozen-views.test.ts';
 const maps = 'packages/snapshot/src/snapshot-map.test.ts';
 
 const keyspace = inFile(
-  `${state}/keyspace.ts`,
+  'apps/server/src/state/keyspace.ts',
   [views],
   [
     {
       name: 'an entry that a view has is changed in place',
       rule: 'P9',
-      find: 'if (entry.born >= this.#frozen) return entry;',
-      replace: 'if (entry.born >= 0) return entry;',
+      find: 'if (entry.generation >= this.#frozen) return entry;',
+      replace: 'if (entry.generation >= 0) return entry;',
     },
     {
       name: 'a value is put into an entry that a view has',
       rule: 'P9',
-      find: 'found.born >= this.#frozen\n          ? found',
-      replace: 'found.born >= 0\n          ? found',
+      find: `found.generation >= this.#frozen
+          ? found`,
+      replace: `found.generation >= 0
+          ? found`,
     },
     {
       name: 'an entry is copied, and its expiry stays with the old one',
@@ -29,14 +30,14 @@ const keyspace = inFile(
     {
       name: 'a large hash or set is changed while a view has it',
       rule: 'P9',
-      find: 'for (const view of this.#views) view.keep(entry);',
+      find: 'for (const view of this.#views) view.preserve(entry);',
       replace: '',
     },
   ],
 );
 
 const view = inFile(
-  `${state}/keyspace-view.ts`,
+  'apps/server/src/state/keyspace-view.ts',
   [views],
   [
     {
@@ -49,7 +50,7 @@ const view = inFile(
 );
 
 const table = inFile(
-  `${state}/entry-table.ts`,
+  'apps/server/src/state/entry-table.ts',
   [views],
   [
     {
@@ -62,7 +63,7 @@ const table = inFile(
 );
 
 const lists = inFile(
-  `${state}/list.ts`,
+  'apps/server/src/state/list.ts',
   ['apps/server/src/state/list.test.ts'],
   [
     {
@@ -75,14 +76,14 @@ const lists = inFile(
 );
 
 const large = inFile(
-  `${state}/save.ts`,
+  'apps/server/src/state/save.ts',
   [views],
   [
     {
       name: 'a large hash is saved as a small one',
       rule: 'P7',
-      find: 'return value instanceof LargeHash ? savedKinds.largeHash',
-      replace: 'return value instanceof LargeHash ? savedKinds.hash',
+      find: 'return value instanceof LargeHash ? snapshotEntryKinds.largeHash',
+      replace: 'return value instanceof LargeHash ? snapshotEntryKinds.hash',
     },
   ],
 );

@@ -1,16 +1,15 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const core = 'packages/core';
-const session = `${core}/src/sessions/session.test.ts`;
-const table = `${core}/src/sessions/sessions.test.ts`;
-const model = `${core}/test/properties/sessions.test.ts`;
-const slots = `${core}/test/properties/slot-plan.test.ts`;
-const cluster = `${core}/test/sessions.test.ts`;
-const segments = `${core}/src/codec/segment.test.ts`;
+const session = 'packages/core/src/sessions/session-state.test.ts';
+const table = 'packages/core/src/sessions/session-table.test.ts';
+const model = 'packages/core/test/properties/sessions.test.ts';
+const slots = 'packages/core/test/properties/slot-plan.test.ts';
+const cluster = 'packages/core/test/sessions.test.ts';
+const segments = 'packages/core/src/codec/segment.test.ts';
 
 /** One client's sequences. */
 const sequences = inFile(
-  `${core}/src/sessions/session.ts`,
+  'packages/core/src/sessions/session-state.ts',
   [session, model],
   [
     {
@@ -74,7 +73,7 @@ const sequences = inFile(
 
 /** All sessions. */
 const sessions = inFile(
-  `${core}/src/sessions/sessions.ts`,
+  'packages/core/src/sessions/session-table.ts',
   [table, model],
   [
     {
@@ -86,7 +85,7 @@ const sessions = inFile(
     {
       name: 'use does not keep a session open',
       rule: 'P9',
-      find: 'session.usedMs = this.ledMs;',
+      find: 'session.lastUsedMs = this.leaderTimeMs;',
       replace: '',
     },
     {
@@ -102,7 +101,7 @@ const sessions = inFile(
       replace: '',
     },
     {
-      killers: [`${core}/src/sessions/sessions-bounds.test.ts`],
+      killers: ['packages/core/src/sessions/session-table-limits.test.ts'],
       name: 'results of all sessions may grow without end',
       rule: 'bounds',
       find: 'while (this.bytes > resultBytesMax) this.#forgetOldest();',
@@ -132,8 +131,8 @@ const sessions = inFile(
     {
       name: 'a session ends before its time',
       rule: 'P9',
-      find: 'if (next.endMs >= this.ledMs) break;',
-      replace: 'if (next.endMs - 1 >= this.ledMs) break;',
+      find: 'if (next.expiresAtMs >= this.leaderTimeMs) break;',
+      replace: 'if (next.expiresAtMs - 1 >= this.leaderTimeMs) break;',
     },
     {
       name: 'a session that ends keeps its bytes',
@@ -146,14 +145,14 @@ const sessions = inFile(
 
 /** What becomes of the commands of one slot. */
 const plans = inFile(
-  `${core}/src/host/slot-plan.ts`,
+  'packages/core/src/application/slot-plan.ts',
   [slots, cluster],
   [
     {
       name: 'an unknown session is made by use',
       rule: 'P9',
-      find: 'const session = this.#sessions.use(part);',
-      replace: 'const session = this.#sessions.use(part) ?? this.#sessions.open(part, 1_000);',
+      find: 'const session = this.#sessions.touch(part);',
+      replace: 'const session = this.#sessions.touch(part) ?? this.#sessions.open(part, 1_000);',
     },
     {
       name: 'what a client has acknowledged is not taken in',
@@ -170,7 +169,7 @@ const plans = inFile(
     {
       name: 'a closed session is not told of',
       rule: 'P9',
-      find: 'this.closed.push(session);',
+      find: 'this.closedSessions.push(session);',
       replace: '',
     },
     {
@@ -194,7 +193,7 @@ const plans = inFile(
     {
       name: 'a result is kept only where a caller waits for it',
       rule: 'P9',
-      find: 'return !this.#isWhole && this.#runOf[this.placeOf(i)] !== 0;',
+      find: 'return !this.#isWhole && this.#runOf[this.positionOf(i)] !== 0;',
       replace: 'return false;',
     },
     {
@@ -208,13 +207,13 @@ const plans = inFile(
 
 /** The results of one slot. */
 const results = inFile(
-  `${core}/src/host/slot-results.ts`,
-  [`${core}/src/host/slot-results.test.ts`, slots],
+  'packages/core/src/application/slot-results.ts',
+  ['packages/core/src/application/slot-results.test.ts', slots],
   [
     {
       name: 'the next slot writes into results that are kept',
       rule: 'P9',
-      find: 'bytes: copied(this.#bytes, from, to)',
+      find: 'bytes: copyBytes(this.#bytes, from, to)',
       replace: 'bytes: this.#bytes.subarray(from, to)',
     },
     {
@@ -227,14 +226,14 @@ const results = inFile(
 );
 
 const executions = inFile(
-  `${core}/src/host/execution.ts`,
+  'packages/core/src/application/state-machine-runner.ts',
   [slots, cluster],
   [
     {
       name: 'no time passes for sessions',
       rule: 'P9',
-      find: 'this.sessions.pass(reader.ledMs);',
-      replace: 'this.sessions.pass(0);',
+      find: 'this.sessions.advanceTime(reader.leaderTimeMs);',
+      replace: 'this.sessions.advanceTime(0);',
     },
     {
       name: 'the state machine does not hear of sessions that end',
@@ -260,14 +259,14 @@ const executions = inFile(
 
 /** A leader's count of the time in which it could propose. */
 const ledTime = inFile(
-  `${core}/src/host/commands.ts`,
-  [`${core}/test/host/commands.test.ts`],
+  'packages/core/src/engine/batcher.ts',
+  ['packages/core/test/engine/batcher.test.ts'],
   [
     {
       name: 'time in which nothing can be proposed ends sessions',
       rule: 'P9, S5',
-      find: 'if (canPropose) this.#ledMs +=',
-      replace: 'if (nowMs > 0) this.#ledMs +=',
+      find: 'if (canPropose) this.#leaderTimeMs +=',
+      replace: 'if (nowMs > 0) this.#leaderTimeMs +=',
     },
     {
       name: 'a stall of the leader ends sessions',
@@ -278,19 +277,20 @@ const ledTime = inFile(
     {
       name: 'time before a ballot ends sessions',
       rule: 'P9',
-      find: 'const ledMs = isFirst ? 0 : Math.floor(this.#ledMs);',
-      replace: 'const ledMs = Math.floor(this.#ledMs);',
+      find: 'const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);',
+      replace: 'const leaderTimeMs = Math.floor(this.#leaderTimeMs);',
     },
     {
       name: 'led time is counted twice',
       rule: 'P9',
-      find: 'this.#ledMs = isFirst ? 0 : this.#ledMs - ledMs;',
+      find: 'this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;',
       replace: '',
     },
     {
       name: 'nobody brings the time at which a session ends',
       rule: 'P9',
-      find: 'if (endsInMs !== undefined && Math.floor(this.#ledMs) >= endsInMs) return true;',
+      find: `if (nextExpiryInMs !== undefined && Math.floor(this.#leaderTimeMs) >= nextExpiryInMs)
+      return true;`,
       replace: '',
     },
   ],
@@ -298,8 +298,8 @@ const ledTime = inFile(
 
 /** Where commands of sessions come from. */
 const callers = inFile(
-  `${core}/src/host/own-session.ts`,
-  [`${core}/src/host/own-session.test.ts`, cluster],
+  'packages/core/src/application/local-session.ts',
+  ['packages/core/src/application/local-session.test.ts', cluster],
   [
     {
       name: 'an idle session is not used',
@@ -329,26 +329,26 @@ const callers = inFile(
 );
 
 const pending = inFile(
-  `${core}/src/host/proposals.ts`,
-  [`${core}/src/host/proposals-sessions.test.ts`],
+  'packages/core/src/proposals/proposal-queue.ts',
+  ['packages/core/src/proposals/proposal-queue-sessions.test.ts'],
   [
     {
       name: 'commands of two sessions share a segment',
       rule: 'P9',
-      find: 'if (under !== this.#ring.under[first]) return false;',
+      find: 'if (under !== this.#ring.sessions[first]) return false;',
       replace: '',
     },
     {
       name: 'a segment skips sequences of its session',
       rule: 'P9',
-      find: 'if (under === undefined || under === control) return true;',
+      find: 'if (under === undefined || under === controlMarker) return true;',
       replace: 'if (from > 0) return true;',
     },
   ],
 );
 
 const layout = inFile(
-  `${core}/src/codec/segment.ts`,
+  'packages/core/src/codec/segment.ts',
   [segments],
   [
     {

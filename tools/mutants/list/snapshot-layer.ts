@@ -1,16 +1,14 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const layer = 'packages/snapshot/src/layer';
-const tests = 'packages/snapshot/test/layer';
-const stories = `${tests}/far-behind.test.ts`;
-const fetching = `${tests}/fetching.property.test.ts`;
-const around = `${tests}/snapshot-layer.test.ts`;
-const wishes = `${tests}/wish.test.ts`;
-const windows = `${tests}/chunk-window.test.ts`;
+const stories = 'packages/snapshot/test/protocol/far-behind.test.ts';
+const fetching = 'packages/snapshot/test/protocol/fetching.property.test.ts';
+const around = 'packages/snapshot/test/protocol/snapshot-layer.test.ts';
+const wishes = 'packages/snapshot/test/protocol/fetch-target.test.ts';
+const windows = 'packages/snapshot/test/protocol/chunk-window.test.ts';
 
 /** Installing is one turn for the protocol (R8). */
 const installing: readonly Mutant[] = inFile(
-  `${layer}/snapshot-layer.ts`,
+  'packages/snapshot/src/protocol/snapshot-layer.ts',
   [around],
   [
     {
@@ -28,14 +26,14 @@ const installing: readonly Mutant[] = inFile(
     {
       name: 'what was kept is heard before the snapshot',
       rule: 'R8',
-      find: 'this.#bytes.forget(slot + 1);',
+      find: 'this.#bytes.truncateBefore(slot + 1);',
       replace: 'this.#giveKept(nowMs);',
     },
     {
       name: 'what was kept during an install is forgotten',
       rule: 'R8',
-      find: `for (const input of this.#kept.take()) this.#give(input, nowMs);`,
-      replace: 'this.#kept.take();',
+      find: 'for (const input of this.#kept.drain()) this.#give(input, nowMs);',
+      replace: 'this.#kept.drain();',
     },
     {
       name: 'after an install that failed nothing that was kept is heard',
@@ -47,12 +45,13 @@ const installing: readonly Mutant[] = inFile(
       name: 'proposals are kept while a snapshot is installed',
       rule: 'R8',
       find: "case 'propose': {",
-      replace: "case 'stand': {\n        if (input.kind !== ('propose' as string)) return;",
+      replace: `case 'campaign': {
+        if (input.kind !== ('propose' as string)) return;`,
     },
     {
       name: 'a leader has room while a snapshot is installed',
       rule: 'R8',
-      find: 'return this.#fetcher.isInstalling ? { ...view, room: 0 } : view;',
+      find: 'return this.#fetcher.isInstalling ? { ...view, freeSlots: 0 } : view;',
       replace: 'return view;',
     },
     {
@@ -73,8 +72,8 @@ const installing: readonly Mutant[] = inFile(
 
 /** How much of the log can go. */
 const cutting: readonly Mutant[] = inFile(
-  `${layer}/truncation.ts`,
-  [`${tests}/truncation.test.ts`],
+  'packages/snapshot/src/protocol/truncation.ts',
+  ['packages/snapshot/test/protocol/truncation.test.ts'],
   [
     {
       name: 'the log is cut above the newest durable snapshot',
@@ -112,27 +111,27 @@ const cutting: readonly Mutant[] = inFile(
 /** A copy goes on where it stopped, from whoever has it. */
 const copying: readonly Mutant[] = [
   ...inFile(
-    `${layer}/fetcher.ts`,
+    'packages/snapshot/src/protocol/snapshot-fetcher.ts',
     [stories, fetching],
     [
       {
         name: 'a late answer of the store is taken for the next copy',
         rule: 'L6',
         killers: [around],
-        find: 'if (answer.ticket !== state.copy.ticket) return;',
+        find: 'if (answer.requestId !== state.copy.requestId) return;',
         replace: '',
       },
       {
         name: 'a snapshot is installed that the log has overtaken',
         rule: 'P7',
         killers: [stories],
-        find: 'if (this.#wish.isOver) return this.#leave(nowMs, out);',
+        find: 'if (this.#wish.isObsolete) return this.#leave(nowMs, out);',
         replace: '',
       },
       {
         name: 'a copy is never given up',
         rule: 'L6',
-        find: 'if (!copy.isForsaken(forMs, nowMs)) return false;',
+        find: 'if (!copy.hasNoLiveSource(forMs, nowMs)) return false;',
         replace: 'return false;',
       },
       {
@@ -145,8 +144,8 @@ const copying: readonly Mutant[] = [
       {
         name: 'a copy is given up at once',
         rule: 'L6',
-        find: 'copy.isForsaken(forMs, nowMs)',
-        replace: 'copy.isForsaken(0, nowMs)',
+        find: 'copy.hasNoLiveSource(forMs, nowMs)',
+        replace: 'copy.hasNoLiveSource(0, nowMs)',
       },
       {
         name: 'one that is gone before any of it has come is waited for',
@@ -158,14 +157,15 @@ const copying: readonly Mutant[] = [
         name: 'a copy that is no good is repeated at once, for ever',
         rule: 'L6',
         killers: [stories],
-        find: 'const waitMs = this.#failures === 1 ? 0 :',
+        find: `const waitMs =
+      this.#failures === 1 ? 0 :`,
         replace: 'const waitMs = this.#failures > 0 ? 0 :',
       },
       {
         name: 'whoever gave what is no good is asked again first',
         rule: 'L6',
         killers: [stories],
-        find: 'for (const peer of givers) this.#sources.failed(peer, 4);',
+        find: 'for (const peer of givers) this.#sources.recordFailure(peer, 4);',
         replace: '',
       },
       {
@@ -179,21 +179,23 @@ const copying: readonly Mutant[] = [
         name: 'a full medium loses what is there of a copy',
         rule: 'S5',
         killers: [stories],
-        find: 'this.#wish.begun(copy.meta, nowMs);\n      return this.#ask(this',
-        replace: 'this.#wish.forget();\n      return this.#ask(this',
+        find: `this.#wish.onCopyStarted(copy.meta, nowMs);
+      return this.#ask(this`,
+        replace: `this.#wish.clearPartialCopy();
+      return this.#ask(this`,
       },
       {
         name: 'nobody is told that a copy is over',
         rule: 'L6',
         killers: [stories],
-        find: `for (const peer of copy.asked) out.say(peer, { kind: 'done', digest: meta.digest });
+        find: `for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest: meta.digest });
     this.#giver`,
         replace: 'this.#giver',
       },
     ],
   ),
   ...inFile(
-    `${layer}/wish.ts`,
+    'packages/snapshot/src/protocol/fetch-target.ts',
     [stories, wishes],
     [
       {
@@ -205,19 +207,19 @@ const copying: readonly Mutant[] = [
       {
         name: 'the one that was begun is not waited for',
         rule: 'L6',
-        find: 'if (!haveAllSaid && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find: 'if (!allPeersResponded && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
         replace: '',
       },
       {
         name: 'the one that was begun is waited for although all say that it is gone',
         rule: 'L6',
-        find: '!haveAllSaid && ',
+        find: '!allPeersResponded &&',
         replace: '',
       },
       {
         name: 'the one that was begun is waited for for ever',
         rule: 'L6',
-        find: 'if (!haveAllSaid && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find: 'if (!allPeersResponded && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
         replace: 'return undefined;',
       },
       {
@@ -229,13 +231,13 @@ const copying: readonly Mutant[] = [
       {
         name: 'a snapshot is fetched that does not cover what is needed',
         rule: 'R8',
-        find: 'slot < this.goal.need',
+        find: 'slot < this.goal.neededSlot',
         replace: 'slot < 0',
       },
     ],
   ),
   ...inFile(
-    `${layer}/copy.ts`,
+    'packages/snapshot/src/protocol/snapshot-download.ts',
     [stories, fetching],
     [
       {
@@ -247,34 +249,34 @@ const copying: readonly Mutant[] = [
       {
         name: 'a source that is gone is waited for',
         rule: 'L6',
-        killers: [`${tests}/copy.test.ts`],
+        killers: ['packages/snapshot/test/protocol/snapshot-download.test.ts'],
         find: 'if (from !== this.#source) return;',
         replace: 'if (from === this.#source) return;',
       },
       {
         name: 'another source is not asked for what the last one did not give',
         rule: 'L6',
-        find: 'isNew ? window.askAnew(nowMs) : window',
+        find: 'isNew ? window.retryAll(nowMs) : window',
         replace: 'window',
       },
       {
         name: 'chunks are taken from whoever was not asked',
         rule: 'S6',
-        killers: [`${tests}/copy.test.ts`],
-        find: '|| !this.asked.has(from)',
+        killers: ['packages/snapshot/test/protocol/snapshot-download.test.ts'],
+        find: '|| !this.usedSources.has(from)',
         replace: '',
       },
     ],
   ),
   ...inFile(
-    `${layer}/chunk-window.ts`,
+    'packages/snapshot/src/protocol/chunk-window.ts',
     [windows, fetching],
     [
       {
         name: 'more is asked for than the window holds',
         rule: 'S5',
-        find: 'this.openBytes + bytes > this.#windowBytes',
-        replace: 'this.openBytes > this.#windowBytes',
+        find: 'this.inFlightBytes + bytes > this.#windowBytes',
+        replace: 'this.inFlightBytes > this.#windowBytes',
       },
       {
         name: 'what is on its way over a slow link is asked for again',
@@ -297,7 +299,7 @@ const copying: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    `${layer}/sources.ts`,
+    'packages/snapshot/src/protocol/source-selector.ts',
     [wishes],
     [
       {

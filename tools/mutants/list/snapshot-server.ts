@@ -1,25 +1,23 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const layer = 'packages/snapshot/src/layer';
-const tests = 'packages/snapshot/test/layer';
-const server = `${tests}/server.test.ts`;
+const server = 'packages/snapshot/test/protocol/snapshot-server.test.ts';
 
 /** What peers can make a replica do. */
 export const snapshotServerMutants: readonly Mutant[] = [
   ...inFile(
-    `${layer}/server.ts`,
+    'packages/snapshot/src/protocol/snapshot-server.ts',
     [server],
     [
       {
         name: 'a peer can ask for any number of chunks at a time',
         rule: 'S5',
-        find: 'isKnown || open.length >= this.#options.asksPerPeerMax',
+        find: 'isKnown || open.length >= this.#options.requestsPerPeerMax',
         replace: 'isKnown',
       },
       {
         name: 'a peer can ask for any number of bytes at a time',
         rule: 'S5',
-        find: 'Math.min(bytesMax, chunkBytesMax, meta.bytes - offset)',
+        find: 'Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset)',
         replace: 'Math.min(bytesMax, meta.bytes - offset)',
       },
       {
@@ -31,7 +29,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'the bandwidth has no limit',
         rule: 'S5',
-        find: 'ask === undefined || !this.#allowance.take(ask.bytesMax, nowMs)',
+        find: 'ask === undefined || !this.#allowance.tryConsume(ask.bytesMax, nowMs)',
         replace: 'ask === undefined',
       },
       {
@@ -43,19 +41,20 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'what cannot be read is gone for nobody',
         rule: 'L6',
-        find: "for (const each of peers) out.say(each, { kind: 'gone', digest });",
+        find: "for (const each of peers) out.send(each, { kind: 'unavailable', digest });",
         replace: '',
       },
       {
         name: 'what nobody reads stays open',
         rule: 'S5',
-        find: "=== digest);\n      out.order({ kind: 'release', digest });",
+        find: `=== digest);
+      out.request({ kind: 'release', digest });`,
         replace: '=== digest);',
       },
     ],
   ),
   ...inFile(
-    `${layer}/pins.ts`,
+    'packages/snapshot/src/protocol/snapshot-pins.ts',
     [server],
     [
       {
@@ -85,13 +84,14 @@ export const snapshotServerMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    `${layer}/snapshot-codec.ts`,
-    [`${tests}/snapshot-codec.test.ts`],
+    'packages/snapshot/src/protocol/snapshot-codec.ts',
+    ['packages/snapshot/test/protocol/snapshot-codec.test.ts'],
     [
       {
         name: 'a list of snapshots of any length is read',
         rule: 'S5',
-        find: 'if (count > listedMax) throw',
+        find: `if (count > offeredSnapshotsMax)
+    throw`,
         replace: 'if (count > 255) throw',
       },
       {
@@ -103,14 +103,14 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'a chunk of any length is read',
         rule: 'S5',
-        find: 'bytes.length === 0 || bytes.length > chunkBytesMax',
+        find: 'bytes.length === 0 || bytes.length > wireChunkBytesMax',
         replace: 'bytes.length === 0',
       },
       {
         name: 'chunks travel with votes',
         rule: 'L1',
         find: "=== 'chunk' ? 'bulk' : 'votes'",
-        replace: "=== 'have' ? 'bulk' : 'votes'",
+        replace: "=== 'offer' ? 'bulk' : 'votes'",
       },
     ],
   ),

@@ -1,21 +1,21 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const state = 'packages/core/src/host/replicated-state.test.ts';
-const start = 'packages/core/src/host/kept-state.test.ts';
-const kit = 'packages/snapshot/test/conformance.test.ts';
-const governs = 'packages/snapshot/src/keeper/governing.test.ts';
-const crash = 'packages/snapshot/test/crash.test.ts';
-const keeperPace = 'packages/snapshot/test/keeper-pace.test.ts';
-const keeperCrash = 'packages/snapshot/test/keeper-crash.test.ts';
-const orders = 'packages/snapshot/test/keeper-orders.test.ts';
-const stories = 'packages/snapshot/test/keeper-stories.test.ts';
-const bad = 'packages/snapshot/test/keeper-bad-media.test.ts';
-const policy = 'packages/snapshot/src/keeper/save-policy.test.ts';
+const state = 'packages/core/src/application/replicated-state.test.ts';
+const start = 'packages/core/src/application/snapshot-source.test.ts';
+const kit = 'packages/snapshot/test/store/conformance.test.ts';
+const governs = 'packages/snapshot/src/service/applied-membership.test.ts';
+const crash = 'packages/snapshot/test/store/crash.test.ts';
+const keeperPace = 'packages/snapshot/test/service/throttling.test.ts';
+const keeperCrash = 'packages/snapshot/test/service/crash.test.ts';
+const orders = 'packages/snapshot/test/service/requests.test.ts';
+const stories = 'packages/snapshot/test/service/scenarios.test.ts';
+const bad = 'packages/snapshot/test/service/disk-faults.test.ts';
+const policy = 'packages/snapshot/src/service/save-policy.test.ts';
 const generators = 'packages/snapshot/test/generator-save.test.ts';
-const telling = 'packages/snapshot/src/telling.test.ts';
+const telling = 'packages/snapshot/src/protocol/membership-notifier.test.ts';
 
 const image = inFile(
-  'packages/core/src/host/image.ts',
+  'packages/core/src/application/image.ts',
   [state],
   [
     {
@@ -28,13 +28,13 @@ const image = inFile(
 );
 
 const execution = inFile(
-  'packages/core/src/host/execution.ts',
+  'packages/core/src/application/state-machine-runner.ts',
   [state],
   [
     {
       name: 'session table missing from the snapshot',
       rule: 'P9',
-      find: 'this.sessions.become(sessions);',
+      find: 'this.sessions.replaceWith(sessions);',
       replace: '',
     },
     {
@@ -46,27 +46,27 @@ const execution = inFile(
     {
       name: 'what was sent before a snapshot was installed is sent again',
       rule: 'P9',
-      find: 'this.#proposals.passOver();',
+      find: 'this.#proposals.onSnapshotInstalled();',
       replace: '',
     },
   ],
 );
 
 const sessions = inFile(
-  'packages/core/src/sessions/sessions.ts',
+  'packages/core/src/sessions/session-table.ts',
   [state],
   [
     {
       name: 'the order in which results are forgotten is missing from the snapshot',
       rule: 'P9',
-      find: 'for (const session of restored.holding()) this.#holding.set(session.id, session);',
+      find: 'for (const session of restored.sessionsWithResults()) this.#holding.set(session.id, session);',
       replace: '',
     },
   ],
 );
 
 const replicated = inFile(
-  'packages/core/src/host/replicated-state.ts',
+  'packages/core/src/application/replicated-state.ts',
   [state],
   [
     {
@@ -84,14 +84,14 @@ const replicated = inFile(
     {
       name: 'a newer state of its own is replaced by an older snapshot',
       rule: 'P7',
-      find: 'if (!this.#execution.reflects(slot)) await',
+      find: 'if (!this.#execution.hasApplied(slot)) await',
       replace: 'await',
       killers: [start],
     },
     {
       name: 'a state machine that is ahead is saved as if it were not',
       rule: 'P9',
-      find: 'return !this.isLoading && !this.#execution.isAhead;',
+      find: 'return !this.isLoading && !this.#execution.isMachineAhead;',
       replace: 'return !this.isLoading;',
       killers: [start],
     },
@@ -99,7 +99,7 @@ const replicated = inFile(
 );
 
 const saved = inFile(
-  'packages/core/src/host/saved-image.ts',
+  'packages/core/src/application/saved-image.ts',
   [state],
   [
     {
@@ -127,7 +127,7 @@ const saved = inFile(
 );
 
 const recovery = inFile(
-  'packages/core/src/host/recovery.ts',
+  'packages/core/src/engine/recovery.ts',
   [start],
   [
     {
@@ -139,20 +139,20 @@ const recovery = inFile(
     {
       name: 'a state that nobody will give is waited for',
       rule: 'S6',
-      find: "if (begun !== 'stateless') throw",
-      replace: "if (begun === 'stateless') throw",
+      find: "if (begun !== 'awaiting-snapshot') throw",
+      replace: "if (begun === 'awaiting-snapshot') throw",
     },
     {
       name: 'what was executed in an earlier life is live again behind a state that was found',
       rule: 'P7',
-      find: 'execution.await(decidedThrough);',
-      replace: 'execution.await(0);',
+      find: 'execution.awaitSnapshot(decidedThrough);',
+      replace: 'execution.awaitSnapshot(0);',
     },
   ],
 );
 
 const loading = inFile(
-  'packages/snapshot/src/keeper/loading.ts',
+  'packages/snapshot/src/service/snapshot-loader.ts',
   [bad],
   [
     {
@@ -177,38 +177,39 @@ const loading = inFile(
 );
 
 const keeper = inFile(
-  'packages/snapshot/src/keeper/keeper.ts',
+  'packages/snapshot/src/service/snapshot-service.ts',
   [orders],
   [
     {
       name: 'half an install',
       rule: 'R8',
-      find: "if (codeOf(error) === 'RSL_LOAD_FAILED') return host.fail(error);",
+      find: "if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return host.fail(error);",
       replace: '',
     },
     {
       name: 'what could not be installed is offered again',
       rule: 'S6',
-      find: "if (codeOf(error) !== 'RSL_STORAGE_FAILED') await kept.condemn(meta, error);",
+      find: "if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await kept.quarantine(meta, error);",
       replace: '',
     },
     {
       name: 'a medium that cannot be read for a while costs the last snapshot',
       rule: 'S6',
-      find: "if (codeOf(error) !== 'RSL_STORAGE_FAILED') await",
+      find: "if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await",
       replace: 'await',
     },
     {
       name: 'a save goes on while another state is installed',
       rule: 'R8',
-      find: 'await saver.hold();\n    try {',
+      find: `await saver.suspend();
+    try {`,
       replace: 'try {',
     },
   ],
 );
 
 const governing = inFile(
-  'packages/snapshot/src/keeper/governing.ts',
+  'packages/snapshot/src/service/applied-membership.ts',
   [governs],
   [
     {
@@ -221,14 +222,14 @@ const governing = inFile(
     {
       name: 'snapshot with the newest membership that was heard of',
       rule: 'R8',
-      find: 'if (from > this.#slot + 1) return;',
+      find: 'if (fromSlot > this.#slot + 1) return;',
       replace: '',
     },
   ],
 );
 
 const readers = inFile(
-  'packages/snapshot/src/keeper/readers.ts',
+  'packages/snapshot/src/service/reader-pool.ts',
   [orders],
   [
     {
@@ -241,38 +242,38 @@ const readers = inFile(
 );
 
 const kept = inFile(
-  'packages/snapshot/src/keeper/kept.ts',
+  'packages/snapshot/src/service/snapshot-catalog.ts',
   [stories, bad],
   [
     {
       name: 'one snapshot fewer is kept',
       rule: 'S6',
-      find: 'const oldest = this.metas[this.#keep - 1];',
-      replace: 'const oldest = this.metas[this.#keep - 2];',
+      find: 'const oldest = this.snapshots[this.#keep - 1];',
+      replace: 'const oldest = this.snapshots[this.#keep - 2];',
     },
   ],
 );
 
 const saver = inFile(
-  'packages/snapshot/src/keeper/saver.ts',
+  'packages/snapshot/src/service/snapshot-saver.ts',
   [stories, bad],
   [
     {
       name: 'a full disk is written to again at once',
       rule: 'S5',
-      find: 'this.#retryAtMs = clock.nowMs() + saveAgainMs;',
+      find: 'this.#retryAtMs = clock.nowMs() + saveRetryMs;',
       replace: 'this.#retryAtMs = clock.nowMs() + 1;',
     },
     {
       name: 'a save that failed is not tried again',
       rule: 'S5',
-      find: 'policy.missing();',
+      find: 'policy.markMissing();',
       replace: '',
     },
     {
       name: 'a save does not wait for its pace',
       rule: 'L3',
-      find: 'pace.took(bytes, clock.nowMs());',
+      find: 'pace.recordWrite(bytes, clock.nowMs());',
       replace: '',
       killers: [keeperPace],
     },
@@ -287,7 +288,7 @@ const saver = inFile(
 );
 
 const saves = inFile(
-  'packages/snapshot/src/keeper/save-policy.ts',
+  'packages/snapshot/src/service/save-policy.ts',
   [policy],
   [
     {
@@ -300,20 +301,20 @@ const saves = inFile(
 );
 
 const tells = inFile(
-  'packages/snapshot/src/telling.ts',
+  'packages/snapshot/src/protocol/membership-notifier.ts',
   [telling],
   [
     {
       name: 'what governs behind a stop is not said',
       rule: 'R8',
-      find: "this.#membership = kindOf(value) === 'stop' ? undefined : membership;",
+      find: "this.#membership = valueKindOf(value) === 'stop' ? undefined : membership;",
       replace: 'this.#membership = membership;',
     },
   ],
 );
 
 const file = inFile(
-  'packages/snapshot/src/snapshot-file.ts',
+  'packages/snapshot/src/store/file-format.ts',
   [bad, kit, stories],
   [
     {
@@ -326,7 +327,7 @@ const file = inFile(
 );
 
 const writer = inFile(
-  'packages/snapshot/src/snapshot-writer.ts',
+  'packages/snapshot/src/store/snapshot-writer.ts',
   [crash, keeperCrash],
   [
     {
@@ -344,21 +345,23 @@ const writer = inFile(
     {
       name: 'truncate before the snapshot is durable',
       rule: 'R8',
-      find: 'await onMedium(name, async () => {\n      await this.#opened.write([end]',
-      replace: 'void onMedium(name, async () => {\n      await this.#opened.write([end]',
+      find: `await withStorageErrors(name, async () => {
+      await this.#opened.write([end]`,
+      replace: `void withStorageErrors(name, async () => {
+      await this.#opened.write([end]`,
     },
     {
       name: 'a copy is taken for what it was to be',
       rule: 'S6',
-      find: '(wanted.bytes !== bytes || wanted.digest !== digest)) {',
-      replace: 'wanted.bytes < 0) {',
+      find: '(expected.bytes !== bytes || expected.digest !== digest)) {',
+      replace: 'expected.bytes < 0) {',
       killers: [kit],
     },
   ],
 );
 
 const fileStore = inFile(
-  'packages/snapshot/src/file-snapshot-store.ts',
+  'packages/snapshot/src/store/file-snapshot-store.ts',
   [crash],
   [
     {

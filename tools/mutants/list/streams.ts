@@ -1,34 +1,33 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const host = 'packages/core/src/host';
-const units = `${host}/executed-slots.test.ts`;
+const units = 'packages/core/src/application/executed-slots.test.ts';
 const histories = 'packages/core/test/properties/executed-stream.test.ts';
 const sessions = 'packages/core/test/properties/slot-plan.test.ts';
 const cluster = 'packages/core/test/executed-stream.test.ts';
 
 /** What those are told who follow a group from outside. */
 const kept = inFile(
-  `${host}/execution.ts`,
+  'packages/core/src/application/state-machine-runner.ts',
   [histories],
   [
     {
       name: 'a stream tells of commands that are void or skipped',
       rule: 'P9',
       find: 'this.#keep(slot, isTaken && !isSkipped ? value : undefined);',
-      replace: "this.#keep(slot, kindOf(value) === 'batch' ? value : undefined);",
+      replace: "this.#keep(slot, valueKindOf(value) === 'batch' ? value : undefined);",
     },
     {
       name: 'a stream tells of repeated commands, and of words about sessions',
       rule: 'P9',
-      find: ': { value: batch, places: plan.places };',
-      replace: ': { value: batch, places: undefined };',
+      find: ': { value: batch, positions: plan.positions };',
+      replace: ': { value: batch, positions: undefined };',
       killers: [sessions],
     },
   ],
 );
 
 const slots = inFile(
-  `${host}/executed-slots.ts`,
+  'packages/core/src/application/executed-slots.ts',
   [units, histories],
   [
     {
@@ -58,9 +57,9 @@ const slots = inFile(
     {
       name: 'a stream waits for ever for a replica that has ended',
       rule: 'L6',
-      find: `    this.begin(this.#next - 1);
+      find: `this.reset(this.#next - 1);
     this.#wake();`,
-      replace: '    this.begin(this.#next - 1);',
+      replace: 'this.reset(this.#next - 1);',
     },
     {
       name: 'the end of a replica is not the end of its streams',
@@ -72,7 +71,7 @@ const slots = inFile(
 );
 
 const streams = inFile(
-  `${host}/executed-stream.ts`,
+  'packages/core/src/application/executed-stream.ts',
   [cluster],
   [
     {

@@ -1,6 +1,6 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
-const strangers = 'packages/transport-tcp/test/strangers.test.ts';
+const strangers = 'packages/transport-tcp/test/misbehaving-peers.test.ts';
 const handshake = 'packages/peering/test/handshake.test.ts';
 const links = 'packages/transport-tcp/test/links.test.ts';
 const flood = 'packages/transport-tcp/test/integration/flood.test.ts';
@@ -9,14 +9,14 @@ const runtime = 'packages/core/test/runtime.test.ts';
 const clientKit = 'packages/transport-tcp/test/client-conformance.test.ts';
 const clientHandshake = 'packages/transport-tcp/test/client-handshake.test.ts';
 const clients = 'packages/transport-tcp/test/clients.test.ts';
-const clientTime = 'packages/transport-tcp/test/client-time.test.ts';
+const clientTime = 'packages/transport-tcp/test/client-timeouts.test.ts';
 const memoryClients = 'packages/core/test/client-network.test.ts';
 const lanes = 'packages/core/src/lanes/lanes.test.ts';
 const liveness = 'packages/peering/test/liveness.test.ts';
 
 export const transportMutants: readonly Mutant[] = [
   ...inFile(
-    'packages/peering/src/handshake.ts',
+    'packages/peering/src/connection/handshake.ts',
     [handshake],
     [
       {
@@ -28,26 +28,26 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/peering/src/introduction.ts',
+    'packages/peering/src/link/admission.ts',
     [strangers],
     [
       {
         name: 'a join for another replica is accepted',
         rule: 'S2',
-        find: 'if (join.id === 0 || (join.asked !== 0 && join.asked !== local.id)) return',
+        find: 'if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return',
         replace: 'if (join.id === 0) return',
         killers: [strangers, groups],
       },
       {
         name: 'a hello of another version is welcome',
         rule: 'S8',
-        find: 'hello.versionMin > versionSpoken || hello.versionMax < versionSpoken',
+        find: 'hello.versionMin > protocolVersion || hello.versionMax < protocolVersion',
         replace: 'hello.versionMin < 0',
       },
     ],
   ),
   ...inFile(
-    'packages/peering/src/neighbour.ts',
+    'packages/peering/src/link/remote-process.ts',
     [strangers, links],
     [
       {
@@ -59,14 +59,14 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'two that dial each other drop both links',
         rule: 'L6',
-        find: 'this.around.process() < this.process',
-        replace: 'this.around.process() !== this.process',
+        find: 'this.context.processId() < this.processId',
+        replace: 'this.context.processId() !== this.processId',
         killers: [links],
       },
     ],
   ),
   ...inFile(
-    'packages/peering/src/link.ts',
+    'packages/peering/src/link/link.ts',
     [strangers],
     [
       {
@@ -103,7 +103,7 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/peering/src/peer.ts',
+    'packages/peering/src/transport/peer.ts',
     [links, groups],
     [
       {
@@ -116,7 +116,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'whoever answers a join is the one that was asked for',
         rule: 'S2',
-        find: 'peer.id !== this.id || peer.asked !== this.#host.local.id',
+        find: 'peer.id !== this.id || peer.targetId !== this.#host.local.id',
         replace: 'peer.id === 0',
         killers: [strangers],
       },
@@ -137,13 +137,13 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/peering/src/outgoing.ts',
+    'packages/peering/src/connection/write-scheduler.ts',
     [groups],
     [
       {
         name: 'one group’s flood goes before what others have to say',
         rule: 'bounds',
-        find: 'this.#pieces.takeAbout(turnBytes)',
+        find: 'this.#pieces.takeFrames(channelQuantumBytes)',
         replace: 'this.#pieces.takeAll()',
       },
       {
@@ -192,7 +192,7 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/peering/src/connection.ts',
+    'packages/peering/src/connection/connection.ts',
     [clientTime],
     [
       {
@@ -204,7 +204,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'a side that is paused gives no sign of life',
         rule: 'bounds',
-        find: 'if (this.#liveness.isQuiet(nowMs)) this.#pinged',
+        find: `if (this.#liveness.isPingDue(nowMs))
+        this.#pinged`,
         replace: 'if (this.#over) this.#pinged',
       },
     ],
@@ -228,7 +229,7 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/transport-tcp/src/client-connection.ts',
+    'packages/transport-tcp/src/tcp-client-connection.ts',
     [clients, clientKit],
     [
       {
@@ -259,8 +260,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'connections of clients without a bound',
         rule: 'bounds',
-        find: 'this.around.wires.size >= this.#connectionsMax',
-        replace: 'this.around.wires.size < 0',
+        find: 'this.context.sockets.size >= this.#connectionsMax',
+        replace: 'this.context.sockets.size < 0',
       },
       {
         name: 'clients are taken in before serve',
@@ -284,8 +285,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'a connector ticks for ever',
         rule: 'bounds',
-        find: 'if (wires.size > 0) return;',
-        replace: 'if (wires.size >= 0) return;',
+        find: 'if (sockets.size > 0) return;',
+        replace: 'if (sockets.size >= 0) return;',
       },
     ],
   ),
@@ -324,13 +325,13 @@ export const transportMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/peering/src/connection.ts',
+    'packages/peering/src/connection/connection.ts',
     [liveness],
     [
       {
         name: 'who takes long to read is taken for dead',
         rule: 'bounds',
-        find: 'if (waitingBytes < this.#waitingBytes) this.#liveness.heard(nowMs);',
+        find: 'if (waitingBytes < this.#waitingBytes) this.#liveness.recordActivity(nowMs);',
         replace: '',
       },
     ],
@@ -342,26 +343,26 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'a twin on the other of two transports is heard',
         rule: 'S2',
-        find: 'if (!contact.isAt(way)) {',
-        replace: 'if (contact.up === undefined) {',
+        find: 'if (!contact.isActiveOn(way)) {',
+        replace: 'if (contact.activePeer === undefined) {',
       },
       {
         name: 'nobody is told when one of two transports has lost frames',
         rule: 'L6',
-        find: 'const breaks = !isUp && contact.isAt(way);',
-        replace: 'const breaks = !isUp && contact.isAt(way) && !contact.isOneAtBoth;',
+        find: 'const breaks = !isUp && contact.isActiveOn(way);',
+        replace: 'const breaks = !isUp && contact.isActiveOn(way) && !contact.isSamePeerOnBoth;',
       },
     ],
   ),
   ...inFile(
-    'packages/core/src/lanes/contact.ts',
+    'packages/core/src/lanes/peer-routes.ts',
     [lanes],
     [
       {
         name: 'a lane does not take the other transport when its own is gone',
         rule: 'L6',
-        find: "this.wayOf.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;",
-        replace: "this.wayOf.votes = votes ? 'votes' : undefined;",
+        find: "this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;",
+        replace: "this.transportByLane.votes = votes ? 'votes' : undefined;",
       },
     ],
   ),

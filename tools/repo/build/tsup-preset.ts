@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync } from 'node:fs';
 import type { Options } from 'tsup';
 
-export type PackageBuild = {
+export type PackageBuildOptions = {
   /** Maps each entry point's name (its path below dist/production) to its source file. */
   readonly entry: Readonly<Record<string, string>>;
   /** Dependencies to bundle. Their licences are copied to dist/licenses. */
@@ -15,13 +15,15 @@ export type PackageBuild = {
  * Builds dist/production (without contracts), dist/development (with them) and dist/types.
  * `tsup --out-dir dist/production` builds only that one.
  */
-export function buildsOf(wanted: PackageBuild): (commandLine: Options) => Options[] {
+export function createBuildConfig(
+  wanted: PackageBuildOptions,
+): (commandLine: Options) => Options[] {
   const builds = [javascript('production', wanted), javascript('development', wanted)];
   if (wanted.dts !== false) builds.push(declarations(wanted));
   return ({ outDir }) => builds.filter((build) => outDir === undefined || build.outDir === outDir);
 }
 
-function declarations({ entry }: PackageBuild): Options {
+function declarations({ entry }: PackageBuildOptions): Options {
   const compilerOptions = {
     // Read other packages' declarations instead of checking their sources again.
     customConditions: [],
@@ -39,7 +41,7 @@ function declarations({ entry }: PackageBuild): Options {
   };
 }
 
-function javascript(name: 'development' | 'production', wanted: PackageBuild): Options {
+function javascript(name: 'development' | 'production', wanted: PackageBuildOptions): Options {
   const bundle = wanted.bundle ?? [];
   return {
     entry: { ...wanted.entry },
@@ -55,9 +57,7 @@ function javascript(name: 'development' | 'production', wanted: PackageBuild): O
     noExternal: [
       '@rsl/addon',
       '@rsl/contracts',
-      '@rsl/direct-io',
-      '@rsl/directory-lock',
-      '@rsl/log-parts',
+      '@rsl/storage',
       '@rsl/peering',
       ...bundle.map((dependency) => new RegExp(`^${dependency}(/|$)`)),
     ],

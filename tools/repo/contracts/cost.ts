@@ -5,12 +5,12 @@
  *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs \
  *     tools/repo/contracts/cost.ts
  */
-import { Simulation } from '@rsl/core/testing';
+import { Simulation } from '@rsl/core/simulator';
 import { parseArgs } from 'node:util';
 
 const { values: options } = parseArgs({ options: { seeds: { type: 'string', default: '20' } } });
 const seeds = Number(options.seeds);
-const short = { durationMs: 10_000, stormMs: 4_000 };
+const short = { durationMs: 10_000, faultPhaseMs: 4_000 };
 
 // The sources ask the global each time; in a build the calls are gone altogether.
 const world = globalThis as { CONTRACTS?: boolean };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { contractsDocument, namedIn } from './document.ts';
-import type { HeardTest } from './heard.ts';
-import { byContract } from './mutants.ts';
+import { renderContractsDocument, parseDocumentedTests } from './document.ts';
+import type { TestCoverage } from './test-coverage.ts';
+import { groupByContract } from './mutants.ts';
 import type { Contract } from './scan.ts';
 
 const contract: Contract = {
@@ -9,32 +9,38 @@ const contract: Contract = {
   sentence: 'x-1 a | b',
   kind: 'ensures',
   file: 'packages/core/src/paxos/x.ts',
-  place: 'X.add',
+  scope: 'X.add',
   isConditional: true,
 };
 const [mine, other] = [contract.sentence, 'y-1 another'];
 
-const heard = (file: string, title: string, ...spoke: string[]): HeardTest => ({
+const heard = (file: string, title: string, ...spoke: string[]): TestCoverage => ({
   file: `packages/core/${file}`,
   title,
-  spoke: new Set(spoke),
+  applied: new Set(spoke),
   checked: new Set(spoke),
 });
 
 /** The cells of the contract's row. */
 function cells(
-  tests: readonly HeardTest[],
+  tests: readonly TestCoverage[],
   mutants: ReadonlyMap<string, readonly string[]> = new Map(),
   before = '',
 ): string[] {
-  const rows = contractsDocument([contract], { tests, mutants, before: namedIn(before) }).split(
-    '\n',
-  );
+  const rows = renderContractsDocument([contract], {
+    tests,
+    mutants,
+    previous: parseDocumentedTests(before),
+  }).split('\n');
   return (rows.find((row) => row.startsWith('| x-1 ')) ?? '').split(' | ').slice(4);
 }
 
 test('a contract has a row below its file', () => {
-  const text = contractsDocument([contract], { tests: [], mutants: new Map(), before: new Map() });
+  const text = renderContractsDocument([contract], {
+    tests: [],
+    mutants: new Map(),
+    previous: new Map(),
+  });
   expect(text).toContain('## core: paxos/x.ts\n');
   expect(text).toContain('| x-1 | `X.add` | a \\| b | ensures, *when* |  |  |  |\n');
 });
@@ -58,10 +64,10 @@ test('else it is the test of that very file, or the one that reaches the fewest 
 
 test('what was named before stays while it still reaches the contract', () => {
   const [a, b] = [heard('src/a.test.ts', 'one', mine), heard('src/b.test.ts', 'two', mine)];
-  const before = contractsDocument([contract], {
+  const before = renderContractsDocument([contract], {
     tests: [b],
     mutants: new Map(),
-    before: new Map(),
+    previous: new Map(),
   });
   expect(cells([a, b], new Map(), before)[0]).toBe('*b: “two”*');
   expect(cells([a], new Map(), before)[0]).toBe('*a: “one”*');
@@ -79,7 +85,7 @@ test('of the properties in which it spoke the most particular one is named', () 
 });
 
 test('mutants that it was the first to report are named, others are not', () => {
-  const mutants = byContract([
+  const mutants = groupByContract([
     { mutant: 'vote below', contract: 'x-1 a | b' },
     { mutant: 'no raise', contract: 'x-1' },
     { mutant: 'by a test', contract: null },

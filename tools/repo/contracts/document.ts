@@ -1,19 +1,19 @@
-/** docs/contracts.md: what stands there follows from the sources and from which contract spoke. */
-import { type HeardTest, isAbout } from './heard.ts';
+/** docs/internals/contracts.md: what stands there follows from the sources and from which contract spoke. */
+import { type TestCoverage, targetsContract } from './test-coverage.ts';
 import type { Contract } from './scan.ts';
 
 /** The tests in a row of the document. */
-export interface Named {
+export interface DocumentedTests {
   readonly test: string;
   readonly property: string;
 }
 
-export interface Evidence {
-  readonly tests: readonly HeardTest[];
+export interface ContractEvidence {
+  readonly tests: readonly TestCoverage[];
   /** Mutants by the id of the contract that was the first to report them. */
   readonly mutants: ReadonlyMap<string, readonly string[]>;
   /** What the document has named until now. */
-  readonly before: ReadonlyMap<string, Named>;
+  readonly previous: ReadonlyMap<string, DocumentedTests>;
 }
 
 const head = `# Contracts
@@ -36,7 +36,10 @@ time: \`tools/repo/contracts/cost.ts\` measures it, and checks that they do not 
 - **mutants**: broken on purpose, they were reported by this contract before anything else.
 `;
 
-export function contractsDocument(contracts: readonly Contract[], evidence: Evidence): string {
+export function renderContractsDocument(
+  contracts: readonly Contract[],
+  evidence: ContractEvidence,
+): string {
   const files = [...new Set(contracts.map(({ file }) => file))].toSorted();
   const sections = files.map((file) => {
     const rows = contracts.filter((each) => each.file === file).map((each) => row(each, evidence));
@@ -47,11 +50,11 @@ export function contractsDocument(contracts: readonly Contract[], evidence: Evid
   return `${head}\n${sections.join('\n')}`;
 }
 
-function row(contract: Contract, evidence: Evidence): string {
-  const { id, kind, place, sentence, isConditional } = contract;
+function row(contract: Contract, evidence: ContractEvidence): string {
+  const { id, kind, scope, sentence, isConditional } = contract;
   const cells = [
     id,
-    `\`${place}\``,
+    `\`${scope}\``,
     sentence.slice(id.length + 1),
     isConditional ? `${kind}, *when*` : kind,
     testOf(contract, evidence),
@@ -61,36 +64,38 @@ function row(contract: Contract, evidence: Evidence): string {
   return `| ${cells.map(escaped).join(' | ')} |`;
 }
 
-const isProperty = ({ file }: HeardTest): boolean => file.includes('/test/properties/');
-const isSimulation = ({ file }: HeardTest): boolean => /\/simulate(-seeds)?\.test\.ts$/.test(file);
+const isProperty = ({ file }: TestCoverage): boolean => file.includes('/test/properties/');
+const isSimulation = ({ file }: TestCoverage): boolean =>
+  /\/simulate(-seeds)?\.test\.ts$/.test(file);
 
 /** On time that is given to them: what such tests reach is the same in every run. */
-const isPure = ({ file }: HeardTest): boolean => /^packages\/core\/(src|test)\/paxos\//.test(file);
+const isPure = ({ file }: TestCoverage): boolean =>
+  /^packages\/core\/(src|test)\/paxos\//.test(file);
 
-function testOf(contract: Contract, { before, tests }: Evidence): string {
-  const targeted = tests.find((test) => isAbout(test, contract));
+function testOf(contract: Contract, { previous, tests }: ContractEvidence): string {
+  const targeted = tests.find((test) => targetsContract(test, contract));
   if (targeted !== undefined) return `\`${nameOf(targeted.file)}\``;
-  const reaching = tests.filter((test) => test.spoke.has(contract.sentence));
+  const reaching = tests.filter((test) => test.applied.has(contract.sentence));
   const plain = reaching.filter((test) => !isProperty(test) && !isSimulation(test));
   const own = plain.filter(({ file }) => nameOf(file) === nameOf(contract.file));
   const near = own.length > 0 ? own : plain;
-  const pure = near.filter(isPure).toSorted((a, b) => a.spoke.size - b.spoke.size);
+  const pure = near.filter(isPure).toSorted((a, b) => a.applied.size - b.applied.size);
   const cells = [...pure, ...near, ...plain].map(
     ({ file, title }) => `*${nameOf(file)}: “${title}”*`,
   );
-  return kept(cells, before.get(contract.id)?.test);
+  return kept(cells, previous.get(contract.id)?.test);
 }
 
-function propertyOf({ id, sentence }: Contract, { before, tests }: Evidence): string {
+function propertyOf({ id, sentence }: Contract, { previous, tests }: ContractEvidence): string {
   const byFile = new Map<string, Set<string>>();
-  for (const { file, spoke } of tests.filter(isProperty)) {
-    byFile.set(file, new Set([...(byFile.get(file) ?? []), ...spoke]));
+  for (const { file, applied } of tests.filter(isProperty)) {
+    byFile.set(file, new Set([...(byFile.get(file) ?? []), ...applied]));
   }
   const speaking = [...byFile].filter(([, spoke]) => spoke.has(sentence));
   const closest = speaking.toSorted(([, a], [, b]) => a.size - b.size);
   const cells = closest.map(([file]) => `\`${nameOf(file)}\``);
-  const isSimulated = tests.some((test) => isSimulation(test) && test.spoke.has(sentence));
-  return kept([...cells, ...(isSimulated ? ['`simulate`'] : [])], before.get(id)?.property);
+  const isSimulated = tests.some((test) => isSimulation(test) && test.applied.has(sentence));
+  return kept([...cells, ...(isSimulated ? ['`simulate`'] : [])], previous.get(id)?.property);
 }
 
 /** The best, or what was named before while it still holds: threads and sockets vary a little. */
@@ -101,7 +106,7 @@ function kept(cells: readonly string[], before: string | undefined): string {
 const escaped = (cell: string): string => cell.replaceAll('|', '\\|');
 
 /** What a document names, by the id of the contract. */
-export function namedIn(document: string): ReadonlyMap<string, Named> {
+export function parseDocumentedTests(document: string): ReadonlyMap<string, DocumentedTests> {
   const rows = document
     .split('\n')
     .map((line) => line.split(/(?<!\\)\|/).map((cell) => cell.trim()));

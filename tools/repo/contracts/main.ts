@@ -1,8 +1,8 @@
 /**
- * `npm run check -- contracts`: fails if no test reaches a contract, or if docs/contracts.md is out
+ * `npm run check -- contracts`: fails if no test reaches a contract, or if docs/internals/contracts.md is out
  * of date.
  *
- *   --write            updates docs/contracts.md instead of comparing it
+ *   --write            updates docs/internals/contracts.md instead of comparing it
  *   --reports FOLDER   uses what both test tiers wrote under RSL_CONTRACT_REPORTS=FOLDER,
  *                      instead of running the tests
  */
@@ -11,30 +11,41 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { ContractReport } from '../test/hear-contracts.ts';
+import type { ContractReport } from '../test/record-contracts.ts';
 import * as source from '../conventions/source-files.ts';
-import { contractsDocument, namedIn } from './document.ts';
-import { heardTests, readReports, silentContracts, unknownSentences } from './heard.ts';
-import { reportedMutants } from './mutants.ts';
-import { scan, shippedFiles } from './scan.ts';
+import { renderContractsDocument, parseDocumentedTests } from './document.ts';
+import {
+  collectTestCoverage,
+  readReports,
+  findUncoveredContracts,
+  findUnknownContracts,
+} from './test-coverage.ts';
+import { loadMutantsByContract } from './mutants.ts';
+import { scanContracts, shippedFiles } from './scan.ts';
 
-const document = 'docs/contracts.md';
+const document = 'docs/internals/contracts.md';
 
 const { values: options } = parseArgs({
   options: { write: { type: 'boolean', default: false }, reports: { type: 'string' } },
 });
 
-const { contracts, faults: written } = scan(shippedFiles().map(source.parse));
-const tests = heardTests(options.reports === undefined ? heard() : readReports(options.reports));
+const { contracts, problems: written } = scanContracts(shippedFiles().map(source.parse));
+const tests = collectTestCoverage(
+  options.reports === undefined ? heard() : readReports(options.reports),
+);
 const faults = [
   ...written,
-  ...silentContracts(contracts, tests),
-  ...unknownSentences(contracts, tests),
+  ...findUncoveredContracts(contracts, tests),
+  ...findUnknownContracts(contracts, tests),
 ];
-const mutants = reportedMutants(join(source.root, 'tools/mutants/results.json'));
+const mutants = loadMutantsByContract(join(source.root, 'tools/mutants/results.json'));
 const path = join(source.root, document);
 const there = existsSync(path) ? readFileSync(path, 'utf8') : '';
-const text = contractsDocument(contracts, { tests, mutants, before: namedIn(there) });
+const text = renderContractsDocument(contracts, {
+  tests,
+  mutants,
+  previous: parseDocumentedTests(there),
+});
 
 if (options.write) writeFileSync(path, text);
 else faults.push(...differences(text));

@@ -9,12 +9,12 @@ export interface MutantResult {
 }
 
 /** Names of mutants by the id of the contract. Empty if no mutants have been run. */
-export function reportedMutants(file: string): ReadonlyMap<string, readonly string[]> {
+export function loadMutantsByContract(file: string): ReadonlyMap<string, readonly string[]> {
   if (!existsSync(file)) return new Map();
-  return byContract(JSON.parse(readFileSync(file, 'utf8')) as readonly MutantResult[]);
+  return groupByContract(JSON.parse(readFileSync(file, 'utf8')) as readonly MutantResult[]);
 }
 
-export function byContract(
+export function groupByContract(
   results: readonly MutantResult[],
 ): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, string[]>();

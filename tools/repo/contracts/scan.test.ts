@@ -1,14 +1,14 @@
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { scan } from './scan.ts';
+import { scanContracts } from './scan.ts';
 
 const file = (text: string, name = 'a.ts'): ts.SourceFile =>
   ts.createSourceFile(name, text, ts.ScriptTarget.ES2023, true);
 
-const faultsOf = (text: string): readonly string[] => scan([file(text)]).faults;
+const faultsOf = (text: string): readonly string[] => scanContracts([file(text)]).problems;
 
 test('a contract is known by its id, its sentence, its kind and its place', () => {
-  const found = scan([
+  const found = scanContracts([
     file(`
       class Acceptor {
         vote() {
@@ -16,29 +16,29 @@ test('a contract is known by its id, its sentence, its kind and its place', () =
           ensures(() => a > 2, 'vote-2 kept', () => b);
         }
       }
-      function rolesOf() { invariant(() => true, 'I3 so'); }
+      function createRoles() { invariant(() => true, 'I3 so'); }
     `),
   ]);
   const common = { file: 'a.ts', isConditional: false };
   expect(found).toEqual({
-    faults: [],
+    problems: [],
     contracts: [
       {
         ...common,
         id: 'vote-1',
         sentence: 'vote-1 not too low (P1)',
         kind: 'requires',
-        place: 'Acceptor.vote',
+        scope: 'Acceptor.vote',
       },
       {
         ...common,
         id: 'vote-2',
         sentence: 'vote-2 kept',
         kind: 'ensures',
-        place: 'Acceptor.vote',
+        scope: 'Acceptor.vote',
         isConditional: true,
       },
-      { ...common, id: 'I3', sentence: 'I3 so', kind: 'invariant', place: 'rolesOf' },
+      { ...common, id: 'I3', sentence: 'I3 so', kind: 'invariant', scope: 'createRoles' },
     ],
   });
 });
@@ -49,8 +49,8 @@ test('a table is found where it stands, and is what it is checked as, in whateve
     '2a-2 at times': { when: (s) => s.now, holds: (s) => s.ok },
   } satisfies Clauses<Step>;`;
   const use = 'invariantAll(clauses, () => step);';
-  const { contracts, faults } = scan([file(table), file(use, 'b.ts')]);
-  expect(faults).toEqual([]);
+  const { contracts, problems } = scanContracts([file(table), file(use, 'b.ts')]);
+  expect(problems).toEqual([]);
   expect(contracts.map(({ id, isConditional, kind }) => [id, kind, isConditional])).toEqual([
     ['2a-1', 'invariant', false],
     ['2a-2', 'invariant', true],
@@ -82,7 +82,9 @@ test('a sentence is a plain string that begins with an id', () => {
 
 test('an id is used once, in whatever file', () => {
   const one = `requires(() => a, 'x-1 so');`;
-  expect(scan([file(one), file(one, 'b.ts')]).faults).toEqual(['b.ts: x-1 is also in a.ts']);
+  expect(scanContracts([file(one), file(one, 'b.ts')]).problems).toEqual([
+    'b.ts: x-1 is also in a.ts',
+  ]);
 });
 
 test('clauses that are not written out are not taken on trust', () => {

@@ -11,15 +11,15 @@ export interface Contract {
   readonly kind: ContractKind;
   readonly file: string;
   /** The function that it stands in, or the name of its table. */
-  readonly place: string;
+  readonly scope: string;
   /** It speaks only of some cases (`when`). */
   readonly isConditional: boolean;
 }
 
-export interface Scan {
+export interface ScanResult {
   readonly contracts: readonly Contract[];
   /** What is wrong with them, each with its place. */
-  readonly faults: readonly string[];
+  readonly problems: readonly string[];
 }
 
 const idThenWords = /^(?<id>[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*) \S/;
@@ -39,7 +39,7 @@ export function shippedFiles(): readonly string[] {
     .toSorted();
 }
 
-export function scan(files: readonly ts.SourceFile[]): Scan {
+export function scanContracts(files: readonly ts.SourceFile[]): ScanResult {
   const found = files.flatMap((file) => source.nodes(file).map((node) => ({ file, node })));
   const kinds = new Map(found.flatMap(({ node }) => checkedTable(node)));
   const results = found.flatMap(({ file, node }) => [
@@ -48,7 +48,7 @@ export function scan(files: readonly ts.SourceFile[]): Scan {
   ]);
   const contracts = results.filter((each) => typeof each !== 'string');
   const faults = results.filter((each) => typeof each === 'string');
-  return { contracts, faults: [...faults, ...repeatedIds(contracts)] };
+  return { contracts, problems: [...faults, ...repeatedIds(contracts)] };
 }
 
 function repeatedIds(contracts: readonly Contract[]): readonly string[] {
@@ -71,8 +71,8 @@ function inlineContract(file: ts.SourceFile, node: ts.Node): readonly (Contract 
   const kind = inlineKinds.find((each) => each === name);
   if (kind === undefined || !ts.isCallExpression(node)) return [];
   const [, sentence, when] = node.arguments;
-  const [place, isConditional] = [enclosing(node), when !== undefined];
-  return [contractOf(file, { node, sentence, kind, place, isConditional })];
+  const [scope, isConditional] = [enclosing(node), when !== undefined];
+  return [contractOf(file, { node, sentence, kind, scope, isConditional })];
 }
 
 /** The name of the table that this call checks, and as what. */
@@ -94,16 +94,16 @@ function tableContracts(
   const isSatisfied = initializer !== undefined && ts.isSatisfiesExpression(initializer);
   const type = isSatisfied ? initializer.type : node.type;
   if (type === undefined || !type.getText(file).startsWith('Clauses<')) return [];
-  const place = node.name.text;
-  const kind = kinds.get(place);
-  if (kind === undefined) return [`${at(file, node)} nobody checks the table ${place}`];
+  const scope = node.name.text;
+  const kind = kinds.get(scope);
+  if (kind === undefined) return [`${at(file, node)} nobody checks the table ${scope}`];
   const clauses = isSatisfied ? initializer.expression : initializer;
   if (clauses === undefined || !ts.isObjectLiteralExpression(clauses)) {
-    return [`${at(file, node)} the table ${place} is not written out`];
+    return [`${at(file, node)} the table ${scope} is not written out`];
   }
   return clauses.properties.map((clause) => {
     const isConditional = hasAntecedent(clause);
-    return contractOf(file, { node: clause, sentence: clause.name, kind, place, isConditional });
+    return contractOf(file, { node: clause, sentence: clause.name, kind, scope, isConditional });
   });
 }
 
@@ -114,7 +114,7 @@ function hasAntecedent(clause: ts.ObjectLiteralElementLike): boolean {
   return initializer.properties.some(({ name }) => name?.getText() === 'when');
 }
 
-interface Written extends Pick<Contract, 'kind' | 'place' | 'isConditional'> {
+interface Written extends Pick<Contract, 'kind' | 'scope' | 'isConditional'> {
   readonly node: ts.Node;
   readonly sentence: ts.Node | undefined;
 }
@@ -132,7 +132,7 @@ function at(file: ts.SourceFile, node: ts.Node): string {
   return `${file.fileName}:${source.lineOf(file, node)}`;
 }
 
-/** `Acceptor.vote`, `rolesOf`: the nearest function that has a name. */
+/** `Acceptor.vote`, `createRoles`: the nearest function that has a name. */
 function enclosing(node: ts.Node): string {
   for (let each = node.parent; !ts.isSourceFile(each); each = each.parent) {
     if (ts.isFunctionDeclaration(each)) return each.name?.text ?? '';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { scan, shippedFiles } from '../contracts/scan.ts';
+import { scanContracts, shippedFiles } from '../contracts/scan.ts';
 import { parse } from './source-files.ts';
 
-const { contracts, faults } = scan(shippedFiles().map(parse));
+const { contracts, problems } = scanContracts(shippedFiles().map(parse));
 
 test('every contract has a sentence that begins with an id of its own', () => {
-  expect(faults).toEqual([]);
+  expect(problems).toEqual([]);
 });
 
 test('the handler of 2a has at least 16 contracts', () => {
@@ -16,14 +16,14 @@ test('the handler of 2a has at least 16 contracts', () => {
 /** What changes the state of the protocol, and where it says what it guarantees. */
 const handlers = [
   'Acceptor.on2a',
-  'Acceptor.stand',
+  'Acceptor.promiseOwnBallot',
   'Acceptor.vote',
   'Acceptor.truncate',
-  'Executor.release',
+  'Executor.dispatch',
   'Executor.onExecuted',
   'Learner.decide',
-  'Learner.hear',
-  'Learner.release',
+  'Learner.onLeaderDecided',
+  'Learner.dispatchDecided',
   'Phase1.on1b',
   'Proposer.propose',
   'Proposer.on2b',
@@ -37,6 +37,6 @@ const handlers = [
 ];
 
 test('what changes the state of the protocol keeps its contracts', () => {
-  const places = new Set(contracts.map(({ place }) => place));
+  const places = new Set(contracts.map(({ scope }) => scope));
   expect(handlers.filter((place) => !places.has(place))).toEqual([]);
 });

@@ -15,8 +15,8 @@ function titlesOf(text: string): number {
   return outsideOfCode.match(/^# /gm)?.length ?? 0;
 }
 
-test('every error code is in docs/errors.md, and no other', () => {
-  const [code, document] = ['packages/core/src/error-codes.ts', 'docs/errors.md'];
+test('every error code is in docs/reference/errors.md, and no other', () => {
+  const [code, document] = ['packages/core/src/errors/codes.ts', 'docs/reference/errors.md'];
   expect(codesIn(source.read(document))).toEqual(codesIn(source.read(code)));
 });
 
@@ -24,8 +24,11 @@ function codesIn(text: string): string[] {
   return [...new Set(text.match(/\bRSL_[A-Z_]+\b/g))].toSorted();
 }
 
-test('every invariant is in docs/invariants.md, by its name', () => {
-  const [code, document] = ['packages/core/src/paxos/invariants.ts', 'docs/invariants.md'];
+test('every invariant is in docs/internals/invariants.md, by its name', () => {
+  const [code, document] = [
+    'packages/core/src/paxos/contracts/invariants.ts',
+    'docs/internals/invariants.md',
+  ];
   const names = source
     .nodes(source.parse(code))
     .filter((node) => ts.isPropertyAssignment(node) || ts.isMethodDeclaration(node))

@@ -5,20 +5,12 @@ export const lineCharactersMax = 100;
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/addon': ['@rsl/core'],
   'packages/contracts': [],
-  'packages/direct-io': [],
-  'packages/directory-lock': ['@rsl/core'],
   'packages/core': ['@rsl/contracts', 'msgpackr'],
   'packages/config-change': ['@rsl/contracts', '@rsl/core'],
-  'packages/log-file': [
-    '@rsl/contracts',
-    '@rsl/core',
-    '@rsl/direct-io',
-    '@rsl/directory-lock',
-    '@rsl/log-parts',
-  ],
-  'packages/log-nvm': ['@rsl/addon', '@rsl/contracts', '@rsl/core', '@rsl/log-parts'],
-  'packages/log-parts': ['@rsl/core'],
-  'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/direct-io', '@rsl/directory-lock'],
+  'packages/log-file': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
+  'packages/log-nvm': ['@rsl/addon', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
+  'packages/storage': ['@rsl/core'],
+  'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],
   'packages/transport-rdma': ['@rsl/addon', '@rsl/core', '@rsl/peering'],
   'packages/transport-tcp': ['@rsl/core', '@rsl/peering'],
@@ -53,14 +45,18 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** For tests only, also inside the package that has them; and for what measures. */
-export const testKits = ['@rsl/core/conformance', '@rsl/core/testing'];
-export const measuring: readonly string[] = ['apps/bench'];
+export const testOnlyEntries = [
+  '@rsl/core/conformance',
+  '@rsl/core/simulator',
+  '@rsl/core/testing',
+];
+export const benchmarkPackages: readonly string[] = ['apps/bench'];
 
 /** All below them, and all that it imports, is pure: time and chance are arguments. */
 export const pureFolders = [
-  'packages/config-change/src/layer/',
+  'packages/config-change/src/protocol/',
   'packages/core/src/paxos/',
-  'packages/snapshot/src/layer/',
+  'packages/snapshot/src/protocol/',
 ];
 
 /** What is pure may import of other packages: contracts, words and errors. */

@@ -52,7 +52,7 @@ export function importsOf(path: string): readonly string[] {
 }
 
 /** A relative import as a path from the root; undefined for the name of a package. */
-export function resolved(path: string, name: string): string | undefined {
+export function resolveImport(path: string, name: string): string | undefined {
   return name.startsWith('.') ? join(path, '..', name) : undefined;
 }
 

@@ -29,7 +29,7 @@ test('what decides is pure, and so is everything that it imports', () => {
     if (pure.has(path)) return;
     pure.add(path);
     for (const name of source.importsOf(path)) {
-      const to = source.resolved(path, name);
+      const to = source.resolveImport(path, name);
       if (to !== undefined && existsSync(join(source.root, to))) add(to);
     }
   };
@@ -44,7 +44,7 @@ function impurities(path: string): string[] {
   const file = source.parse(path);
   const packages = source
     .importsOf(path)
-    .filter((name) => source.resolved(path, name) === undefined)
+    .filter((name) => source.resolveImport(path, name) === undefined)
     .filter((name) => !rules.pureImports.includes(name))
     .map((name) => `${path} imports ${name}`);
   const named = source.nodes(file).flatMap((node) => {
@@ -67,10 +67,10 @@ test('packages import only what the architecture allows', () => {
   const forbidden = shipped.flatMap((path) => {
     const of = source.packageOf(path);
     const allowed = rules.allowedImports[of] ?? [];
-    const kits = rules.measuring.includes(of) ? [] : rules.testKits;
+    const kits = rules.benchmarkPackages.includes(of) ? [] : rules.testOnlyEntries;
     return source
       .importsOf(path)
-      .filter((name) => source.resolved(path, name) === undefined && !name.startsWith('node:'))
+      .filter((name) => source.resolveImport(path, name) === undefined && !name.startsWith('node:'))
       .filter((name) => !allowed.includes(packageNamed(name)) || kits.includes(name))
       .map((name) => `${path} imports ${name}`);
   });
@@ -87,7 +87,7 @@ function packageNamed(name: string): string {
 test('relative imports name a file that exists, with its ending, in the same package', () => {
   const wrong = inPackages.flatMap((path) =>
     source.importsOf(path).flatMap((name) => {
-      const to = source.resolved(path, name);
+      const to = source.resolveImport(path, name);
       if (to === undefined) return [];
       const same = source.packageOf(to) === source.packageOf(path);
       return same && existsSync(join(source.root, to)) ? [] : [`${path} imports ${name}`];

@@ -16,7 +16,7 @@ const { status } = spawnSync(
     'run',
     'packages/core/src/paxos',
     '--coverage.enabled',
-    '--coverage.include=packages/core/src/paxos/*.ts',
+    '--coverage.include=packages/core/src/paxos/{*,election/*,learning/*,reads/*}.ts',
     `--coverage.reportsDirectory=${folder}`,
     '--coverage.reporter=json-summary',
     '--coverage.reporter=text',

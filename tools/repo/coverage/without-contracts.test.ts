@@ -16,11 +16,11 @@ test('contracts go, and what only they used goes with them', () => {
         requires(() => isFine(by), 'some-1 fine');
         const before = old(() => this.#snapshot());
         this.#n += by;
-        ensures(() => this.#isLater(before), 'some-2 later', () => by > 0);
+        ensures(() => this.#isNewerVersion(before), 'some-2 later', () => by > 0);
         if (CONTRACTS) checkAll(this);
         return by > 3 ? this.#n : 0;
       }
-      #isLater(before: number): boolean {
+      #isNewerVersion(before: number): boolean {
         return before < this.#snapshot();
       }
       #snapshot(): number {

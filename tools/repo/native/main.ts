@@ -1,6 +1,6 @@
 // Builds the native addon of the package in the current folder: for `build:native`, and before
 // tests. What it says is why this machine cannot.
-import { buildHere } from './build-here.ts';
+import { ensureAddonBuilt } from './ensure-addon.ts';
 
-const whyNot = buildHere(process.cwd());
+const whyNot = ensureAddonBuilt(process.cwd());
 if (whyNot !== undefined) console.log(whyNot);

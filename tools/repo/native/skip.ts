@@ -5,7 +5,7 @@ import { root } from '../conventions/all-files.ts';
 import { addonsNeededBy } from './needed-addons.ts';
 
 const reason = addonsNeededBy(relative(root, expect.getState().testPath ?? ''))
-  .map((folder) => inject('whyNoAddon')[folder])
+  .map((folder) => inject('addonSkipReasons')[folder])
   .find((each) => each !== '');
 
 if (reason !== undefined) beforeEach((context) => context.skip(reason));

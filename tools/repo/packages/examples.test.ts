@@ -29,7 +29,7 @@ test.each(paths)('%s asks for what is here, in exactly these versions', (path) =
 });
 
 test('a log store of one’s own takes no more than 150 lines, beside its table', () => {
-  const lines = source.read('examples/own-store/own-log.ts').trimEnd().split('\n');
+  const lines = source.read('examples/custom-log-store/sqlite-log.ts').trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 

@@ -2,7 +2,7 @@
 // tarballs, in an empty folder. The last line is JSON.
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inFolder, packed, root, run, Seconds } from './tarballs.ts';
+import { withTempDir, packTarballs, root, run, StepTimer } from './tarballs.ts';
 
 const only = process.argv.slice(2);
 const names = readdirSync(join(root, 'examples'))
@@ -12,16 +12,16 @@ const names = readdirSync(join(root, 'examples'))
 /** What somebody has built there is not the example. */
 const filter = (path: string): boolean => !/[/\\](node_modules|dist)$/.test(path);
 
-inFolder('examples', (folder) => {
-  const seconds = new Seconds();
-  seconds.timed('install', () => install(folder, packed(folder)));
+withTempDir('examples', (folder) => {
+  const seconds = new StepTimer();
+  seconds.time('install', () => install(folder, packTarballs(folder)));
   for (const name of names) {
     const cwd = join(folder, name);
     cpSync(join(root, 'examples', name), cwd, { recursive: true, filter });
     console.log(`--- ${name}`);
-    console.log(seconds.timed(name, () => run('npm', ['start', '--silent'], cwd)).trim());
+    console.log(seconds.time(name, () => run('npm', ['start', '--silent'], cwd)).trim());
   }
-  console.log(JSON.stringify({ examples: names, seconds: seconds.all }));
+  console.log(JSON.stringify({ examples: names, seconds: seconds.secondsByStep }));
 });
 
 /** Once for all: what each asks for, with the tarballs in the place of the packages. */

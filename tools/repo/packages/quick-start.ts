@@ -2,12 +2,12 @@
 // by pnpm, without approving any install script. The last line is JSON.
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { inFolder, packages, packed, root, run, Seconds } from './tarballs.ts';
-import { buildsWhatIsMissing } from './without-addon.ts';
+import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
+import { checkAddonRebuild } from './without-addon.ts';
 
 const programs = [
   'quick-start/memory',
-  'quick-start/fence',
+  'quick-start/fencing-token',
   'quick-start/account',
   'quick-start/client',
   'quick-start/stream',
@@ -18,13 +18,13 @@ const programs = [
   'quick-start/files',
 ];
 
-inFolder('quick-start', (folder) => {
-  const tarballs = packed(folder);
-  const seconds = new Seconds();
-  seconds.timed('npm', () => withNpm(join(folder, 'npm'), tarballs));
-  seconds.timed('pnpm', () => withPnpm(join(folder, 'pnpm'), tarballs));
+withTempDir('quick-start', (folder) => {
+  const tarballs = packTarballs(folder);
+  const seconds = new StepTimer();
+  seconds.time('npm', () => withNpm(join(folder, 'npm'), tarballs));
+  seconds.time('pnpm', () => withPnpm(join(folder, 'pnpm'), tarballs));
   const examples = [...programs, 'quick-start/files again'];
-  console.log(JSON.stringify({ packages, examples, seconds: seconds.all }));
+  console.log(JSON.stringify({ packages, examples, seconds: seconds.secondsByStep }));
 });
 
 function withNpm(cwd: string, tarballs: ReadonlyMap<string, string>): void {
@@ -51,5 +51,5 @@ function examples(cwd: string): void {
   for (const program of [...programs, 'quick-start/files']) {
     console.log(run(process.execPath, [`${basename(program)}.mjs`], cwd).trim());
   }
-  buildsWhatIsMissing(cwd, 'nvm.mjs');
+  checkAddonRebuild(cwd, 'nvm.mjs');
 }

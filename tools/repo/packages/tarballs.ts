@@ -17,7 +17,7 @@ export const packages = [
 ];
 
 /** An empty folder, gone when the work is done. */
-export function inFolder(name: string, work: (folder: string) => void): void {
+export function withTempDir(name: string, work: (folder: string) => void): void {
   const folder = mkdtempSync(join(tmpdir(), `rsl-${name}-`));
   try {
     work(folder);
@@ -27,7 +27,7 @@ export function inFolder(name: string, work: (folder: string) => void): void {
 }
 
 /** Name to tarball, of every package that is published for others. */
-export function packed(folder: string): ReadonlyMap<string, string> {
+export function packTarballs(folder: string): ReadonlyMap<string, string> {
   const to = join(folder, 'packed');
   mkdirSync(to);
   for (const name of packages) {
@@ -54,13 +54,13 @@ export function run(command: string, args: readonly string[], cwd: string): stri
 }
 
 /** Seconds that each piece of work has taken, by name. */
-export class Seconds {
-  readonly all: Record<string, number> = {};
+export class StepTimer {
+  readonly secondsByStep: Record<string, number> = {};
 
-  timed<T>(name: string, work: () => T): T {
+  time<T>(name: string, work: () => T): T {
     const startedMs = performance.now();
     const result = work();
-    this.all[name] = Math.round((performance.now() - startedMs) / 100) / 10;
+    this.secondsByStep[name] = Math.round((performance.now() - startedMs) / 100) / 10;
     return result;
   }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
  * On a machine that the tarball has no addon for, a program that needs one says which command
  * builds it; after that command the program runs.
  */
-export function buildsWhatIsMissing(cwd: string, program: string): void {
+export function checkAddonRebuild(cwd: string, program: string): void {
   rmSync(join(cwd, 'node_modules/@rsl/log-nvm/prebuilds'), { recursive: true });
   const { status, stderr } = spawnSync(process.execPath, [program], { cwd, encoding: 'utf8' });
   const [, command] = /build it with "node ([^"]+)"/.exec(stderr) ?? [];

@@ -1,24 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { CurvePoint, Summary } from '../summary.ts';
-import { draw, type ReportData } from './draw.ts';
+import type { CurvePoint, WorkloadSummary } from '../summary.ts';
+import { drawCharts, type ReportData } from './charts.ts';
 
 /** One page with everything in it: it needs no other file, and no network. */
-export function reportOf(summary: Summary, curve: readonly CurvePoint[]): string {
-  const { commandsPerSecond, machine, p50Us, p99Us, runs, workload, yardstickRatio } = summary;
+export function renderReport(summary: WorkloadSummary, curve: readonly CurvePoint[]): string {
+  const { commandsPerSecond, machine, p50Us, p99Us, runs, workload, baselineRatio } = summary;
   const { inFlight, payloadBytes, perSecond, replicas, server, store } = workload;
   const load = perSecond === undefined ? `${inFlight} in flight` : `${perSecond} due a second`;
   const what = server === undefined ? `${replicas} replicas, ${store}` : `group ${server.name}`;
   const title = `${what}, ${payloadBytes} bytes, ${load}`;
   const compared =
-    yardstickRatio === undefined
+    baselineRatio === undefined
       ? ''
-      : `;\n${yardstickRatio} of what a bare pipeline does on the same machine`;
+      : `;\n${baselineRatio} of what a bare pipeline does on the same machine`;
   const data: ReportData = {
     title,
     curve: [...curve, { inFlight, commandsPerSecond, p50Us, p99Us }],
     percentiles: summary.percentiles,
-    timeline: runs.map(({ tenths }) => tenths),
+    timeline: runs.map(({ completedPer100Ms }) => completedPer100Ms),
   };
   const rate = commandsPerSecond.toLocaleString('en');
   return `<!doctype html>
@@ -39,7 +39,7 @@ h1 { font-size: 1.5rem } h2 { font-size: 1.1rem; margin-top: 2rem } strong { fon
 <h2>Throughput over time</h2><div id="timeline"></div>
 <script>${library('uPlot.iife.min.js')}</script>
 <script>${keepsNames}
-(${draw.toString()})(${scriptSafe(data)}, uPlot);</script>
+(${drawCharts.toString()})(${scriptSafe(data)}, uPlot);</script>
 </html>
 `;
 }

@@ -2,7 +2,13 @@
 // client and three replicas run in this process, without a disk or a network.
 import { type HeapProfiler, Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Batch, type Results, silentLogger, type StateMachine, startReplica } from '@rsl/core';
+import {
+  type Batch,
+  type BatchResults,
+  silentLogger,
+  type StateMachine,
+  startReplica,
+} from '@rsl/core';
 import { type Client, connectClient, serveClients } from '@rsl/core/client';
 import { MemoryClientNetwork, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import type { Verdict } from '../verdict.ts';
@@ -21,7 +27,7 @@ class Sum implements StateMachine {
   readonly #result = new Uint8Array(4);
   sum = 0;
 
-  execute(batch: Batch, results: Results): void {
+  execute(batch: Batch, results: BatchResults): void {
     const { bytes, count } = batch;
     for (let i = 0; i < count; i += 1) {
       const at = batch.start(i);
@@ -76,7 +82,7 @@ function startLoad(client: Client, inFlight: number): () => number {
     free = 0;
     client.proposeMany(
       given,
-      { result: answered, resultIn: answered, error },
+      { result: answered, resultRange: answered, error },
       { timeoutMs: 30_000 },
     );
   }
@@ -122,11 +128,11 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   visit(profile.head, places);
   const bytes = [...places.values()].reduce((a, b) => a + b, 0) / counted;
   const most = [...places].sort(([, a], [, b]) => b - a).slice(0, 10);
-  console.table(most.map(([place, sum]) => ({ place, bytes: Math.round(sum / counted) })));
+  console.table(most.map(([callSite, sum]) => ({ callSite, bytes: Math.round(sum / counted) })));
   const bytesPerCommand = Math.round(bytes);
   const cpuUsPerCommand = Number(microseconds.toFixed(2));
   console.log(JSON.stringify({ inFlight, cpuUsPerCommand, bytesPerCommand, bytesMax }));
-  return { isRight: bytesPerCommand <= bytesMax, isFast: true };
+  return { isCorrect: bytesPerCommand <= bytesMax, isFast: true };
 }
 
 function visit(

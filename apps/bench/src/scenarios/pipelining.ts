@@ -12,8 +12,8 @@ const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}`
 
 async function slotsPerSecond(window: number, measureMs: number): Promise<number> {
   const network = new MemoryNetwork({
-    later: (delayMs, task) => setTimeout(task, delayMs),
-    fate: () => [frameDelayMs],
+    schedule: (delayMs, task) => setTimeout(task, delayMs),
+    deliveryDelays: () => [frameDelayMs],
   });
   const replicas = await Promise.all(
     members.map(({ id }) =>
@@ -64,8 +64,8 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
     commandsPerSecond[window] = await slotsPerSecond(window, 1_000 * seconds);
   }
   const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
-  const isRight = Object.values(commandsPerSecond).every((rate) => rate > 0);
-  const verdict = { isRight, isFast: ratio >= ratioMin };
+  const isCorrect = Object.values(commandsPerSecond).every((rate) => rate > 0);
+  const verdict = { isCorrect, isFast: ratio >= ratioMin };
   console.log(
     JSON.stringify({
       frameDelayMs,

@@ -10,7 +10,7 @@ import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import type { Verdict } from '../verdict.ts';
 import { waitFor } from '../wait-for.ts';
-import { patchOf, Values } from './shared/values.ts';
+import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts';
 
 const MiB = 1024 * 1024;
 /** The longest history may cost so many times what the shortest does. */
@@ -68,7 +68,7 @@ async function start(group: Group, id: number): Promise<void> {
   const replica = await startReplica({
     group: 'restarted',
     self: id,
-    stateMachine: new Values({ valueBytes, holding: 'strings' }),
+    stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
     // Nobody is behind for long; what stays of the log is not what is looked at.
@@ -96,7 +96,7 @@ async function drive(group: Group, commands: number): Promise<void> {
 
 function call(leader: Replica, number: number): Promise<void> {
   const commands = Array.from({ length: commandsPerCall }, (_, i) =>
-    patchOf((number * commandsPerCall + i * 7_919) % keys, commandBytes),
+    encodePatch((number * commandsPerCall + i * 7_919) % keys, commandBytes),
   );
   return new Promise((resolve, reject) => {
     let left = commands.length;
@@ -188,7 +188,9 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
     restartMs: growth((row) => row.restartMsMedian),
     bytes: growth((row) => row.logBytesMax + row.snapshotBytesMax),
   };
-  const verdict = { isRight: grew.bytes <= growthMax, isFast: grew.restartMs <= growthMax };
-  console.log(JSON.stringify({ keys, valueBytes, everyBytes, rows, grew, growthMax, ...verdict }));
+  const verdict = { isCorrect: grew.bytes <= growthMax, isFast: grew.restartMs <= growthMax };
+  console.log(
+    JSON.stringify({ keys, valueBytes, everyBytes, rows, growth: grew, growthMax, ...verdict }),
+  );
   return verdict;
 }

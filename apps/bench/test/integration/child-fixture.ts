@@ -1,5 +1,5 @@
 /** The child process of child.test.ts. */
-import { serve } from '../../src/child.ts';
+import { serveRpc } from '../../src/child.ts';
 
 const functions = {
   add: (a: number, b: number): number => a + b,
@@ -10,6 +10,6 @@ const functions = {
   },
 };
 
-export type Fixture = typeof functions;
+export type FixtureFunctions = typeof functions;
 
-serve(functions);
+serveRpc(functions);

@@ -1,14 +1,14 @@
 // Calls to a child process, and what happens to them when the child fails or dies.
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Child } from '../../src/child.ts';
-import type { Fixture } from './child-fixture.ts';
+import { ChildRpc } from '../../src/child.ts';
+import type { FixtureFunctions } from './child-fixture.ts';
 
 const program = fileURLToPath(new URL('child-fixture.ts', import.meta.url));
-let child: Child<Fixture>;
+let child: ChildRpc<FixtureFunctions>;
 
 beforeEach(() => {
-  child = new Child('fixture', { program });
+  child = new ChildRpc('fixture', { program });
 });
 afterEach(() => child.kill());
 

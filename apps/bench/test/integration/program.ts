@@ -6,35 +6,35 @@ import { promisify } from 'node:util';
 const build = process.env['RSL_BUILD'] === 'production' ? 'production' : 'development';
 
 /** The arguments with which Node runs the program of the package in apps/`app`. */
-export const programOf = (app: 'bench' | 'server'): string[] => [
+export const nodeArgsFor = (app: 'bench' | 'server'): string[] => [
   `--conditions=${build}`,
   fileURLToPath(new URL(`../../../${app}/dist/${build}/main.js`, import.meta.url)),
 ];
 
 /** One short run. A run lasts until it has a result, so a slow machine only makes it longer. */
-export const quick = ['--warm-up', '0', '--seconds', '0.2', '--json'];
+export const quickRunFlags = ['--warm-up', '0', '--seconds', '0.2', '--json'];
 
-export interface Outcome {
+export interface ProcessResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 const exec = (args: readonly string[]) =>
-  promisify(execFile)(process.execPath, [...programOf('bench'), ...args]);
+  promisify(execFile)(process.execPath, [...nodeArgsFor('bench'), ...args]);
 
-export const lastJsonOf = (stdout: string): unknown =>
+export const parseLastJsonLine = (stdout: string): unknown =>
   JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
 
 /** Runs rsl-bench and parses its last line. Rejects unless the exit code is 0. */
-export async function lastLine(...args: readonly string[]): Promise<unknown> {
-  return lastJsonOf((await exec(args)).stdout);
+export async function runBenchForJson(...args: readonly string[]): Promise<unknown> {
+  return parseLastJsonLine((await exec(args)).stdout);
 }
 
 /** Runs rsl-bench and resolves whatever the exit code is. */
-export function outcomeOf(...args: readonly string[]): Promise<Outcome> {
+export function runBench(...args: readonly string[]): Promise<ProcessResult> {
   return exec(args).then(
     (output) => ({ ...output, code: 0 }),
-    (error: unknown) => error as Outcome,
+    (error: unknown) => error as ProcessResult,
   );
 }

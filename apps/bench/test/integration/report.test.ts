@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { lastLine, quick } from './program.ts';
+import { runBenchForJson, quickRunFlags } from './program.ts';
 
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'rsl-report-'));
@@ -24,9 +24,9 @@ test('a page of its own shows the measurement in three charts', async (context) 
   const browser = await run('chromium', ['--version']).catch(() => undefined);
   if (browser === undefined) context.skip('there is no chromium to open the page in');
   const file = join(folder, 'report.html');
-  const once = [...quick, '--runs', '1', '--store', 'memory'];
+  const once = [...quickRunFlags, '--runs', '1', '--store', 'memory'];
   const wanted = ['--in-flight', '64', '--curve', '1,16', '--html', file];
-  const summary = (await lastLine(...once, ...wanted)) as { commandsPerSecond: number };
+  const summary = (await runBenchForJson(...once, ...wanted)) as { commandsPerSecond: number };
   const { complaints, page } = await opened(file);
   expect(complaints).toEqual([]);
   for (const chart of ['curve', 'percentiles', 'timeline']) {

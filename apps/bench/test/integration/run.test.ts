@@ -1,10 +1,10 @@
 // The whole program, on small workloads: every command answered, each with its own result.
 import { expect, test } from 'vitest';
-import type { Summary } from '../../src/summary.ts';
-import { lastJsonOf, lastLine, outcomeOf, quick } from './program.ts';
+import type { WorkloadSummary } from '../../src/summary.ts';
+import { parseLastJsonLine, runBenchForJson, runBench, quickRunFlags } from './program.ts';
 
-const measured = async (...given: readonly string[]): Promise<Summary> =>
-  (await lastLine(...quick, '--runs', '1', ...given)) as Summary;
+const measured = async (...given: readonly string[]): Promise<WorkloadSummary> =>
+  (await runBenchForJson(...quickRunFlags, '--runs', '1', ...given)) as WorkloadSummary;
 
 test('a group of three on files, with a number of commands on their way', async () => {
   const summary = await measured('--in-flight', '256');
@@ -12,7 +12,7 @@ test('a group of three on files, with a number of commands on their way', async 
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
   expect(summary.p50Us).toBeGreaterThan(0);
   expect(summary.p99Us).toBeGreaterThanOrEqual(summary.p50Us);
-  expect(summary.yardstick.every(({ commandsPerSecond }) => commandsPerSecond > 0)).toBe(true);
+  expect(summary.baseline.every(({ commandsPerSecond }) => commandsPerSecond > 0)).toBe(true);
   expect(summary.runs[0]?.cores).toHaveLength(3);
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 120_000);
@@ -20,8 +20,8 @@ test('a group of three on files, with a number of commands on their way', async 
 test('one replica in memory, with commands that are due at a rate', async () => {
   const summary = await measured('--replicas', '1', '--store', 'memory', '--rate', '2000');
   expect(summary.errors).toBe(0);
-  expect(summary.runs[0]?.duePerSecond).toBeGreaterThan(1_000);
-  expect(summary.runs[0]?.duePerSecond).toBeLessThanOrEqual(2_000);
+  expect(summary.runs[0]?.offeredPerSecond).toBeGreaterThan(1_000);
+  expect(summary.runs[0]?.offeredPerSecond).toBeLessThanOrEqual(2_000);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
 }, 60_000);
 
@@ -30,8 +30,8 @@ test('clients in several processes share a rate', async () => {
   const summary = await measured(...given, '--rate', '2000');
   expect(summary.errors).toBe(0);
   // Neither the share of one of them, nor all of it for each.
-  expect(summary.runs[0]?.duePerSecond).toBeGreaterThan(1_000);
-  expect(summary.runs[0]?.duePerSecond).toBeLessThanOrEqual(2_000);
+  expect(summary.runs[0]?.offeredPerSecond).toBeGreaterThan(1_000);
+  expect(summary.runs[0]?.offeredPerSecond).toBeLessThanOrEqual(2_000);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
   await expect(measured(...given, '--in-flight', '3')).rejects.toThrow(/--clients: more than/);
 }, 60_000);
@@ -83,9 +83,9 @@ test.each(['linearizable', 'at-least', 'local'])(
 
 test('slower than it must be is a failure', async () => {
   const given = ['--runs', '1', '--store', 'memory', '--in-flight', '1', '--ratio-min', '1'];
-  const { code, stderr, stdout } = await outcomeOf(...quick, ...given);
+  const { code, stderr, stdout } = await runBench(...quickRunFlags, ...given);
   // The ratio is almost always below 1, but a stall of the bare pipeline must not fail the test.
-  const isSlow = ((lastJsonOf(stdout) as Summary).yardstickRatio ?? NaN) < 1;
+  const isSlow = ((parseLastJsonLine(stdout) as WorkloadSummary).baselineRatio ?? NaN) < 1;
   expect(code).toBe(isSlow ? 3 : 0);
   expect(stderr).toMatch(isSlow ? /of the bare pipeline, below --ratio-min 1/ : /^$/);
 }, 60_000);

@@ -1,16 +1,16 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { HostPort } from '@rsl/transport-tcp';
-import { addRecover, type RecoverActions } from '../recover/recover-command.ts';
+import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
 
 /** What `rsl-server backup` was told. */
-export interface Backup {
+export interface BackupOptions {
   readonly client: HostPort;
   /** A directory of snapshots; made if missing. */
   readonly to: string;
 }
 
 /** What `rsl-server restore` was told. */
-export interface Restore {
+export interface RestoreOptions {
   /** A directory of snapshots, or the file of one. */
   readonly backup: string;
   /** Of a replica that does not exist yet. */
@@ -20,7 +20,7 @@ export interface Restore {
 }
 
 /** What `rsl-server replay` was told. */
-export interface Replay {
+export interface ReplayOptions {
   /** Of a replica; nothing in it is changed. */
   readonly data: string;
   /** Undefined: everything that is known to be decided. */
@@ -31,9 +31,9 @@ export interface Replay {
 }
 
 export interface BackupActions extends RecoverActions {
-  backup(this: void, given: Backup): Promise<void>;
-  restore(this: void, given: Restore): Promise<void>;
-  replay(this: void, given: Replay): Promise<void>;
+  backup(this: void, given: BackupOptions): Promise<void>;
+  restore(this: void, given: RestoreOptions): Promise<void>;
+  replay(this: void, given: ReplayOptions): Promise<void>;
 }
 
 /** How options that other commands have too are read. */
@@ -45,14 +45,14 @@ interface Parsers {
 }
 
 /** `backup`, `restore`, `replay` and `recover`. */
-export function addBackup(root: Command, actions: BackupActions, parse: Parsers): void {
+export function addBackupCommands(root: Command, actions: BackupActions, parse: Parsers): void {
   const { address, group, id, slots } = parse;
   root
     .command('backup')
     .description('Saves the state of a running server, and copies it into a directory.')
     .requiredOption(address.flags, 'where the server listens for clients', address.parse)
     .requiredOption('--to <directory>', 'a directory of snapshots; made if missing')
-    .action((given: Backup) => actions.backup(given));
+    .action((given: BackupOptions) => actions.backup(given));
   root
     .command('restore')
     .description('Makes a backup what a new replica, and with others its group, begins with.')
@@ -60,7 +60,7 @@ export function addBackup(root: Command, actions: BackupActions, parse: Parsers)
     .requiredOption('--data <directory>', 'of the new replica: empty, or made')
     .requiredOption('--id <n>', 'the new replica, 1 … 65535', id)
     .option('--group <name>', 'of the new group, the same on all members', group, 'default')
-    .action((backup: string, given: Omit<Restore, 'backup'>) =>
+    .action((backup: string, given: Omit<RestoreOptions, 'backup'>) =>
       actions.restore({ backup, ...given }),
     );
   root
@@ -70,8 +70,8 @@ export function addBackup(root: Command, actions: BackupActions, parse: Parsers)
     .option('--through <slot>', 'the last slot to execute, if not all that is decided', slotOf)
     .option('--skip-slot <n>', 'as the servers of the group are started', slots, [])
     .option('--to <directory>', 'write a snapshot of that state there: empty, or made')
-    .action((given: Replay) => actions.replay(given));
-  addRecover(root, actions, parse);
+    .action((given: ReplayOptions) => actions.replay(given));
+  addRecoverCommand(root, actions, parse);
 }
 
 function slotOf(text: string): number {

@@ -1,6 +1,6 @@
 import type { Args } from '../args.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
-import { execId } from './execute.ts';
+import { execCommandId } from './execute.ts';
 import { varintLength, writeVarint } from './varint.ts';
 
 const capacityMin = 256;
@@ -61,7 +61,7 @@ export class BundleWriter {
     const length = execLength(watched, queued);
     this.#reserve(length + varintLength(length));
     let at = writeVarint(this.#bytes, this.#at, length);
-    this.#bytes[at++] = execId;
+    this.#bytes[at++] = execCommandId;
     at = writeVarint(this.#bytes, at, watched.size);
     for (const [key, version] of watched) {
       at = writeVarint(this.#bytes, at, key.length);

@@ -1,22 +1,22 @@
 import { type CommandCodec, InvalidOptionError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter } from '../bundle/bundle-writer.ts';
-import { hasArity, type StateCommand } from '../commands/command.ts';
-import { stateCommands } from '../commands/state-commands.ts';
-import { isReading } from '../bundle/only-reads.ts';
-import { type Bulk, type Reply, replyIn } from './reply-reader.ts';
+import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { stateCommands } from '../state-commands/state-commands.ts';
+import { isReadOnlyCommand } from '../bundle/read-only.ts';
+import { type BulkFormat, type Reply, decodeReply } from './reply-reader.ts';
 
 /** A name or an argument: text goes as UTF-8, bytes as they are. */
-export type Word = string | Uint8Array;
+export type CommandArg = string | Uint8Array;
 /** `['SET', 'greeting', 'hello']`: a name, however capitalised, and its arguments. */
-export type Words = readonly Word[];
+export type CommandArgs = readonly CommandArg[];
 /** One command; or several that execute in one place, as by EXEC: then an array of replies. */
-export type Command = Words | { readonly multi: readonly Words[] };
+export type Command = CommandArgs | { readonly multi: readonly CommandArgs[] };
 
 const named = new Map(stateCommands.map((command) => [command.name.toUpperCase(), command]));
 
 /**
- * What `connectClient` of `@rsl/core/client` needs to speak to `rsl-server --clients`. Commands are
+ * What `connectClient` of `@rsl/core/client` needs to speak to `rsl-server --session-listen`. Commands are
  * those on keys, and PING and ECHO. `query` takes those that only read; TTL and PTTL are none, for
  * what they answer depends on the time that the log gives them.
  *
@@ -30,12 +30,12 @@ export const textCodec: CommandCodec<Command, Reply> = codecOf('text');
 /** The same for values that are no UTF-8: what is a text in replies of `textCodec` is bytes. */
 export const bytesCodec: CommandCodec<Command, Reply> = codecOf('bytes');
 
-function codecOf(bulk: Bulk): CommandCodec<Command, Reply> {
+function codecOf(bulk: BulkFormat): CommandCodec<Command, Reply> {
   return {
     encodeCommand: (command) => encoded(command, () => true),
-    encodeQuestion: (question) => encoded(question as Command, isReading),
-    decodeResult: (bytes) => replyIn(bytes, bulk),
-    decodeAnswer: (bytes) => replyIn(bytes, bulk),
+    encodeQuery: (question) => encoded(question as Command, isReadOnlyCommand),
+    decodeResult: (bytes) => decodeReply(bytes, bulk),
+    decodeQueryResult: (bytes) => decodeReply(bytes, bulk),
   };
 }
 
@@ -52,14 +52,14 @@ function encoded(command: Command, isAllowed: (command: StateCommand) => boolean
 }
 
 function add(
-  words: Words,
+  words: CommandArgs,
   bundle: BundleWriter,
   isAllowed: (command: StateCommand) => boolean,
 ): void {
   const [name = '', ...rest] = words.map((word) => Buffer.from(word as Uint8Array));
   const command = named.get(String(name).toUpperCase());
   if (command === undefined) throw refused(`'${String(name).slice(0, 40)}' is none on keys`);
-  if (!hasArity(command, words.length)) {
+  if (!matchesArity(command, words.length)) {
     throw refused(`${command.name} does not take ${words.length - 1} arguments`);
   }
   if (!isAllowed(command)) throw refused(`${command.name} does not only read: propose it`);

@@ -1,7 +1,7 @@
 import { CommandFailedError, FrameError, RslError } from '@rsl/core';
 
 /** What bulk strings become: texts of UTF-8, or bytes. */
-export type Bulk = 'text' | 'bytes';
+export type BulkFormat = 'text' | 'bytes';
 
 /** Integers beyond 2^53 − 1 are bigints; an error stands only among the replies of a `multi`. */
 export type Reply =
@@ -14,7 +14,7 @@ export type Reply =
   | readonly Reply[];
 
 /** The one reply that these bytes are, of RESP2. Throws CommandFailedError if it is an error. */
-export function replyIn(result: Uint8Array, bulk: Bulk): Reply {
+export function decodeReply(result: Uint8Array, bulk: BulkFormat): Reply {
   if (result.length === 0) {
     const why = 'executed; its reply was larger than 64 MiB';
     throw new RslError('RSL_RESULT_GONE', 'executed', why);
@@ -28,10 +28,10 @@ export function replyIn(result: Uint8Array, bulk: Bulk): Reply {
 
 class ReplyReader {
   readonly #bytes: Buffer;
-  readonly #bulk: Bulk;
+  readonly #bulk: BulkFormat;
   #at = 0;
 
-  constructor(bytes: Uint8Array, bulk: Bulk) {
+  constructor(bytes: Uint8Array, bulk: BulkFormat) {
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#bulk = bulk;
   }

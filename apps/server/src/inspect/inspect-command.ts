@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 /** What `rsl-server inspect log` was told, checked. */
-export interface LogInspection {
+export interface InspectLogOptions {
   readonly directory: string;
   readonly json: boolean;
   /** Undefined: all groups of the log. */
@@ -14,7 +14,7 @@ export interface LogInspection {
 }
 
 /** What `rsl-server inspect snapshots` was told. */
-export interface SnapshotsInspection {
+export interface InspectSnapshotsOptions {
   readonly directory: string;
   readonly json: boolean;
   /** Reads all content. */
@@ -22,15 +22,18 @@ export interface SnapshotsInspection {
 }
 
 export interface InspectActions {
-  inspectLog(this: void, given: LogInspection): Promise<void>;
-  inspectSnapshots(this: void, given: SnapshotsInspection): Promise<void>;
+  inspectLog(this: void, given: InspectLogOptions): Promise<void>;
+  inspectSnapshots(this: void, given: InspectSnapshotsOptions): Promise<void>;
 }
 
 const slotMax = Number.MAX_SAFE_INTEGER;
 const jsonAbout = 'JSON, an object on each line; the last one says all but the records';
 
 /** `inspect log` and `inspect snapshots`. */
-export function addInspect(root: Command, { inspectLog, inspectSnapshots }: InspectActions): void {
+export function addInspectCommands(
+  root: Command,
+  { inspectLog, inspectSnapshots }: InspectActions,
+): void {
   const inspect = root
     .command('inspect')
     .description('Looks into what a replica has stored, and changes nothing; see README.md.');
@@ -43,7 +46,7 @@ export function addInspect(root: Command, { inspectLog, inspectSnapshots }: Insp
     .addOption(slotOption('--from <slot>', 'leave out records of slots below', 0))
     .addOption(slotOption('--to <slot>', 'leave out records of slots above', slotMax))
     .option('--values', 'print the bytes of values too', false)
-    .action((directory: string, given: Omit<LogInspection, 'directory'>) => {
+    .action((directory: string, given: Omit<InspectLogOptions, 'directory'>) => {
       if (given.from > given.to) throw new InvalidArgumentError('--from is above --to.');
       return inspectLog({ directory, ...given });
     });
@@ -53,7 +56,7 @@ export function addInspect(root: Command, { inspectLog, inspectSnapshots }: Insp
     .argument('<directory>', 'of the snapshots')
     .option('--json', jsonAbout, false)
     .option('--verify', 'read all content, and check it', false)
-    .action((directory: string, given: Omit<SnapshotsInspection, 'directory'>) =>
+    .action((directory: string, given: Omit<InspectSnapshotsOptions, 'directory'>) =>
       inspectSnapshots({ directory, ...given }),
     );
 }

@@ -1,26 +1,26 @@
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import {
-  type FoundGroup,
-  type FoundRecord,
+  type InspectedGroup,
+  type InspectedRecord,
   inspectLog,
   type LogReport,
 } from '@rsl/log-file/inspect';
-import type { LogInspection } from './inspect-command.ts';
-import { logLines } from './log-lines.ts';
-import type { Output } from './output.ts';
-import { recordObject, recordText } from './record-text.ts';
+import type { InspectLogOptions } from './inspect-command.ts';
+import { formatLogReport } from './format-log.ts';
+import type { TextWriter } from './text-writer.ts';
+import { recordToJson, formatRecord } from './format-record.ts';
 
 const namesMax = 10;
 
 /** Prints what is in a log; gives what was found. */
-export async function printLog(given: LogInspection, output: Output): Promise<LogReport> {
+export async function printLog(given: InspectLogOptions, output: TextWriter): Promise<LogReport> {
   const { directory, group, json } = given;
-  const visit = (found: FoundGroup): Promise<void> => printGroup(found, given, output);
+  const visit = (found: InspectedGroup): Promise<void> => printGroup(found, given, output);
   const whole = await inspectLog(directory, { visit });
   const report = group === undefined ? whole : only(whole, group);
-  if (json) await output.line(JSON.stringify({ kind: 'log', ...report }));
-  else for (const line of logLines(report)) await output.line(line);
+  if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
+  else for (const line of formatLogReport(report)) await output.writeLine(line);
   return report;
 }
 
@@ -34,9 +34,9 @@ function only(report: LogReport, group: string): LogReport {
 }
 
 async function printGroup(
-  { file, records }: FoundGroup,
-  given: LogInspection,
-  output: Output,
+  { file, records }: InspectedGroup,
+  given: InspectLogOptions,
+  output: TextWriter,
 ): Promise<void> {
   const name = path.basename(file);
   for (const found of records) {
@@ -44,20 +44,23 @@ async function printGroup(
     const { record } = found;
     const text = given.json ? objectOf(name, found) : lineOf(name, found, given);
     const value = 'value' in record && given.values ? record.value : undefined;
-    if (value === undefined) await output.line(text);
+    if (value === undefined) await output.writeLine(text);
     else if (given.json) {
       await output.write(`${text.slice(0, -1)},"value":"`);
-      await output.bytes(value, 'base64');
-      await output.line('"}');
+      await output.writeBytes(value, 'base64');
+      await output.writeLine('"}');
     } else {
       await output.write(`${text}: `);
-      await output.bytes(value, 'escaped');
-      await output.line('');
+      await output.writeBytes(value, 'escaped');
+      await output.writeLine('');
     }
   }
 }
 
-function isWanted({ group, record }: FoundRecord, { from, group: wanted, to }: LogInspection) {
+function isWanted(
+  { group, record }: InspectedRecord,
+  { from, group: wanted, to }: InspectLogOptions,
+) {
   if (wanted !== undefined && group !== wanted) return false;
   if (!('slot' in record) || record.kind === 'decided-through' || record.kind === 'first-slot') {
     return true;
@@ -65,11 +68,11 @@ function isWanted({ group, record }: FoundRecord, { from, group: wanted, to }: L
   return from <= record.slot && record.slot <= to;
 }
 
-const objectOf = (file: string, { copied, group, offset, record }: FoundRecord): string =>
-  JSON.stringify({ file, offset, group, ...(copied ? { copied } : {}), ...recordObject(record) });
+const objectOf = (file: string, { copied, group, offset, record }: InspectedRecord): string =>
+  JSON.stringify({ file, offset, group, ...(copied ? { copied } : {}), ...recordToJson(record) });
 
-function lineOf(file: string, found: FoundRecord, given: LogInspection): string {
+function lineOf(file: string, found: InspectedRecord, given: InspectLogOptions): string {
   const { copied, group, offset, record } = found;
   const whose = given.group === undefined ? `${JSON.stringify(group)}  ` : '';
-  return `${file}:${offset}  ${whose}${recordText(record)}${copied ? ' (a copy)' : ''}`;
+  return `${file}:${offset}  ${whose}${formatRecord(record)}${copied ? ' (a copy)' : ''}`;
 }

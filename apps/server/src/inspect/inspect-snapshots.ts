@@ -5,37 +5,37 @@ import {
   inspectSnapshots,
   type SnapshotsReport,
 } from '@rsl/snapshot/inspect';
-import { damageLines, usedLine } from './common-lines.ts';
-import type { SnapshotsInspection } from './inspect-command.ts';
-import { membershipText } from './membership-text.ts';
-import type { Output } from './output.ts';
+import { formatDamage, formatInUseWarning } from './format-common.ts';
+import type { InspectSnapshotsOptions } from './inspect-command.ts';
+import { formatMembership } from './format-membership.ts';
+import type { TextWriter } from './text-writer.ts';
 
 /** Prints which snapshots there are; gives what was found. */
 export async function printSnapshots(
-  { directory, json, verify }: SnapshotsInspection,
-  output: Output,
+  { directory, json, verify }: InspectSnapshotsOptions,
+  output: TextWriter,
 ): Promise<SnapshotsReport> {
   const report = await inspectSnapshots(directory, { verify });
-  if (json) await output.line(JSON.stringify({ kind: 'snapshots', ...report }));
-  else for (const line of snapshotLines(report)) await output.line(line);
+  if (json) await output.writeLine(JSON.stringify({ kind: 'snapshots', ...report }));
+  else for (const line of snapshotLines(report)) await output.writeLine(line);
   return report;
 }
 
 function* snapshotLines(report: SnapshotsReport): Generator<string> {
-  const { condemned, copies, directory, drafts, snapshots, usedBy } = report;
+  const { quarantined, copies, directory, drafts, snapshots, usedBy } = report;
   yield `${directory}: committed snapshots: ${snapshots.length}`;
-  if (usedBy !== undefined) yield usedLine(usedBy);
+  if (usedBy !== undefined) yield formatInUseWarning(usedBy);
   for (const snapshot of snapshots) yield* linesOf(snapshot);
   for (const copy of copies) yield copyLine(copy);
   for (const { file, fileBytes } of drafts) {
     yield `${path.basename(file)}  ${fileBytes} bytes, not finished`;
   }
-  if (condemned !== undefined) {
+  if (quarantined !== undefined) {
     yield 'set aside, because it could not be verified:';
-    yield* linesOf(condemned);
+    yield* linesOf(quarantined);
   }
   yield '';
-  yield* damageLines(report);
+  yield* formatDamage(report);
 }
 
 function* linesOf(snapshot: InspectedSnapshot): Generator<string> {
@@ -50,7 +50,7 @@ function* linesOf(snapshot: InspectedSnapshot): Generator<string> {
   yield `${name}  group ${JSON.stringify(group)}, slot ${slot}, ${bytes} bytes, ${content}`;
   yield `  SHA-256 ${digest}`;
   yield `  layout ${layout}, chunks of ${chunkBytes} bytes, ${fileBytes} bytes in the file`;
-  yield `  configuration ${membershipText(membership)}`;
+  yield `  configuration ${formatMembership(membership)}`;
 }
 
 function copyLine({ bytes, digest, file, fileBytes, slot }: InspectedCopy): string {

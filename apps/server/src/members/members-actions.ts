@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Awaited } from '@rsl/config-change';
+import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
-import { type ServerConnection, withServer } from '../process/server-connection.ts';
+import { type AdminClient, withAdminClient } from '../cli/admin-client.ts';
 import type { MembersActions } from './members-command.ts';
-import type { MembersState } from './members-desk.ts';
-import { membersTable } from './members-table.ts';
+import type { MembersState } from './members-admin.ts';
+import { formatMembersTable } from './members-table.ts';
 
 /** How often one who waits is told whom for. */
 const lookMs = 250;
@@ -21,29 +21,33 @@ export const membersActions: MembersActions = {
       return `${id}=${tcp}${clients === undefined ? '' : `/${clients}`}`;
     });
     const words = ['INIT', list.join(','), 'TIMEOUT', timeoutMs];
-    print(await withServer(client, (server) => server.askPatiently('RSL.MEMBERS', ...words)));
+    print(
+      await withAdminClient(client, (server) =>
+        server.requestWithoutTimeout('RSL.MEMBERS', ...words),
+      ),
+    );
   },
 
-  async membersList({ client, json }) {
-    const state = await withServer(client, stateAt);
+  async listMembers({ client, json }) {
+    const state = await withAdminClient(client, stateAt);
     if (json) print(JSON.stringify(state));
     else if (state === null) print('this server is in no group yet; see rsl-server init and join');
-    else print(membersTable(state));
+    else print(formatMembersTable(state));
   },
 
-  async membersChange({ client, force, name, timeoutMs, words }) {
+  async changeMembers({ client, force, name, timeoutMs, args }) {
     if (force) warn(forceRisk);
     const options = [...(force ? ['FORCE'] : []), 'TIMEOUT', timeoutMs];
     const ended = new AbortController();
     const progress = tellWaits(client, ended.signal);
     try {
-      const answer = await withServer(client, async (server) => {
+      const answer = await withAdminClient(client, async (server) => {
         // Who cannot be reached has been told nothing.
         await stateAt(server);
         return server
-          .askPatiently('RSL.MEMBERS', name, ...words, ...options)
+          .requestWithoutTimeout('RSL.MEMBERS', name, ...args, ...options)
           .catch((error: unknown) => {
-            throw server.isLost ? mayStillCome(error) : error;
+            throw server.isDisconnected ? mayStillCome(error) : error;
           });
       });
       print(answer);
@@ -64,35 +68,37 @@ function mayStillCome(error: unknown): ChangeUnfinishedError {
 /** On a connection of its own, for the other one waits; without it the change is made as well. */
 async function tellWaits(client: HostPort, ended: AbortSignal): Promise<void> {
   let told = '';
-  const look = async (server: ServerConnection): Promise<void> => {
+  const look = async (server: AdminClient): Promise<void> => {
     while (true) {
       await setTimeout(lookMs, undefined, { signal: ended });
-      const waits = (await stateAt(server))?.waits ?? [];
+      const waits = (await stateAt(server))?.changeWaitingFor ?? [];
       const line = waits.map(textOf).join('; ');
       if (line !== told && line !== '') warn(`waits for ${line}`);
       told = line;
     }
   };
-  await withServer(client, look).catch(() => undefined);
+  await withAdminClient(client, look).catch(() => undefined);
 }
 
-const textOf = ({ behindSlots, id }: Awaited): string =>
+const textOf = ({ behindSlots, id }: LaggingMember): string =>
   behindSlots === undefined ? `${id}: not heard of yet` : `${id}: ${behindSlots} slots behind`;
 
 /** It is in force, and those who were removed are still needed. */
 function warnOfAwaited(answer: string): void {
-  const { awaits } = JSON.parse(answer) as { readonly awaits: readonly number[] };
-  if (awaits.length === 0) return;
+  const { waitingFor } = JSON.parse(answer) as { readonly waitingFor: readonly number[] };
+  if (waitingFor.length === 0) return;
   warn(
-    `the members have changed, and ${awaits.join(', ')} have still to learn what was before: ` +
+    `the members have changed, and ${waitingFor.join(', ')} have still to learn what was before: ` +
       'leave those that were removed up, and their data in place, until `members list` says that ' +
       'nobody has to learn any more',
   );
   process.exitCode = 3;
 }
 
-async function stateAt(server: ServerConnection): Promise<MembersState | null> {
-  return JSON.parse((await server.ask('RSL.MEMBERS', 'LIST')).toString()) as MembersState | null;
+async function stateAt(server: AdminClient): Promise<MembersState | null> {
+  return JSON.parse(
+    (await server.request('RSL.MEMBERS', 'LIST')).toString(),
+  ) as MembersState | null;
 }
 
 const print = (line: Buffer | string): void => void process.stdout.write(`${line.toString()}\n`);

@@ -1,16 +1,16 @@
-import { replicaAddress } from '../process/replica-transport.ts';
-import type { MembersState } from './members-desk.ts';
+import { formatReplicaAddress } from '../cli/replica-transport.ts';
+import type { MembersState } from './members-admin.ts';
 
 const heads = ['id', 'role', 'address', 'slots behind', 'silent for', 'store'] as const;
 
 /** `rsl-server members list` for people. */
-export function membersTable(state: MembersState): string {
-  const { awaits, change, cookie, firstSlot, members, number, waits } = state;
-  const rows = members.map(({ addresses, behindSlots, id, role, silentMs, store }) => [
+export function formatMembersTable(state: MembersState): string {
+  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
+  const rows = members.map(({ addresses, lagSlots, id, role, silentMs, store }) => [
     String(id),
     role,
-    replicaAddress(addresses),
-    String(behindSlots),
+    formatReplicaAddress(addresses),
+    String(lagSlots),
     silentMs === undefined ? 'never heard' : `${(silentMs / 1_000).toFixed(1)} s`,
     store,
   ]);
@@ -30,7 +30,9 @@ export function membersTable(state: MembersState): string {
     ...rows.map(line),
     ...(cookie === undefined ? [] : [`cookie: ${JSON.stringify(cookie)}`]),
     ...(change === undefined ? [] : [`changes to: ${change.members.join(', ')}`]),
-    ...(waits.length === 0 ? [] : [`the change waits for: ${ids(waits)}`]),
-    ...(awaits.length === 0 ? [] : [`still to learn what was before: ${awaits.join(', ')}`]),
+    ...(changeWaitingFor.length === 0 ? [] : [`the change waits for: ${ids(changeWaitingFor)}`]),
+    ...(waitingFor.length === 0
+      ? []
+      : [`still to learn what was before: ${waitingFor.join(', ')}`]),
   ].join('\n');
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
 /** What `rsl-server recover` was told. */
-export interface Recover {
+export interface RecoverOptions {
   /** Of the survivor. */
   readonly data: string;
   /** Of the new group's first replica: empty, or made. */
@@ -15,7 +15,7 @@ export interface Recover {
 }
 
 export interface RecoverActions {
-  recover(this: void, given: Recover): Promise<void>;
+  recover(this: void, given: RecoverOptions): Promise<void>;
 }
 
 /** How options that other commands have too are read. */
@@ -25,8 +25,8 @@ interface Parsers {
   readonly slots: (text: string, before: readonly number[]) => readonly number[];
 }
 
-/** `recover`: read docs/operations.md first. */
-export function addRecover(root: Command, actions: RecoverActions, parse: Parsers): void {
+/** `recover`: read docs/guide/operations.md first. */
+export function addRecoverCommand(root: Command, actions: RecoverActions, parse: Parsers): void {
   root
     .command('recover')
     .description('Forms a new group of one survivor, when a majority is gone for good.')
@@ -36,5 +36,5 @@ export function addRecover(root: Command, actions: RecoverActions, parse: Parser
     .option('--group <name>', 'of the new group, if not that of the old one', parse.group)
     .option('--skip-slot <n>', 'as the servers of the group were started', parse.slots, [])
     .option('--yes', 'do it without asking', false)
-    .action((given: Recover) => actions.recover(given));
+    .action((given: RecoverOptions) => actions.recover(given));
 }

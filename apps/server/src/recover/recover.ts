@@ -1,30 +1,33 @@
 import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { type HeldLog, holdLog } from '@rsl/log-file';
-import { isEmpty } from '../backup/is-empty.ts';
-import { type Operator, operator } from './operator.ts';
-import type { Recover } from './recover-command.ts';
-import { nextSteps, whatIsLeft } from './recover-words.ts';
-import { type Survivor, survivorIn } from './survivor.ts';
+import { type LockedLog, lockLog } from '@rsl/log-file';
+import { isEmptyDirectory } from '../backup/is-empty-directory.ts';
+import { type OperatorConsole, createOperatorConsole } from './operator-console.ts';
+import type { RecoverOptions } from './recover-command.ts';
+import { formatNextSteps, formatSurvivorSummary } from './messages.ts';
+import { type Survivor, loadSurvivor } from './survivor.ts';
 
 /**
  * `rsl-server recover`: the state of a survivor becomes what a new group begins with, and then the
  * old store is given up. Whatever ends it between leaves an old store that can do nothing alone.
  * Without an answer nothing is written at all.
  */
-export async function recover(given: Recover, by: Operator = operator()): Promise<void> {
+export async function recover(
+  given: RecoverOptions,
+  by: OperatorConsole = createOperatorConsole(),
+): Promise<void> {
   const { data, to, yes } = given;
-  if (!(await isEmpty(to))) {
+  if (!(await isEmptyDirectory(to))) {
     throw new InvalidOptionError('to', `${to} is not empty; a new group begins in one that is`);
   }
-  if (!yes && by.ask === undefined) {
-    by.tell(whatIsLeft(await survivorIn(given), Date.now()));
+  if (!yes && by.prompt === undefined) {
+    by.print(formatSurvivorSummary(await loadSurvivor(given), Date.now()));
     throw refused('nobody was there to answer: if that is what you want, run it with --yes');
   }
-  const held = await holdLog(join(data, 'log'));
+  const held = await lockLog(join(data, 'log'));
   try {
-    const survivor = await survivorIn(given);
-    by.tell(whatIsLeft(survivor, Date.now()));
+    const survivor = await loadSurvivor(given);
+    by.print(formatSurvivorSummary(survivor, Date.now()));
     if (!yes) await expectAnswer(survivor.log.name, by);
     await goOn(given, survivor, held, by);
   } finally {
@@ -32,8 +35,8 @@ export async function recover(given: Recover, by: Operator = operator()): Promis
   }
 }
 
-async function expectAnswer(name: string, { ask }: Operator): Promise<void> {
-  const answer = await ask?.(`\nTo go on, type the name of the old group (${name}): `);
+async function expectAnswer(name: string, { prompt }: OperatorConsole): Promise<void> {
+  const answer = await prompt?.(`\nTo go on, type the name of the old group (${name}): `);
   if (answer?.trim() !== name) throw refused('that was not the name of the old group');
 }
 
@@ -41,21 +44,21 @@ const refused = (why: string): InvalidOptionError =>
   new InvalidOptionError('yes', `nothing was written, for ${why}`);
 
 async function goOn(
-  { data, group, id, to }: Recover,
-  { log, replayed }: Survivor,
-  held: HeldLog,
-  by: Operator,
+  { data, group, id, to }: RecoverOptions,
+  { log, replayResult }: Survivor,
+  held: LockedLog,
+  by: OperatorConsole,
 ): Promise<void> {
   const member = { group: group ?? log.name, self: id ?? log.replica };
-  const came = await replayed.found({ ...member, to: join(to, 'snapshots') });
-  const { digest, slot } = came.founding;
+  const came = await replayResult.writeInitialState({ ...member, to: join(to, 'snapshots') });
+  const { digest, slot } = came.initialState;
   try {
-    held.giveUp({ slot, digest, where: resolve(to) });
+    held.abandon({ slot, digest, where: resolve(to) });
   } catch (error) {
-    by.tell(`${data} could not be given up, but ${to} was written: never start both.`);
+    by.print(`${data} could not be given up, but ${to} was written: never start both.`);
     throw error;
   }
-  by.tell(nextSteps({ ...member, to }));
-  const { bytes, founding, where } = came;
-  process.stdout.write(`${JSON.stringify({ ...founding, bytes, where })}\n`);
+  by.print(formatNextSteps({ ...member, to }));
+  const { bytes, initialState, location } = came;
+  process.stdout.write(`${JSON.stringify({ ...initialState, bytes, location })}\n`);
 }

@@ -15,7 +15,7 @@ test('every reply in both versions', () => {
     writer.error('ERR two\r\nlines');
     writer.integer(-1234567890123);
     writer.integer(0);
-    writer.digits('9223372036854775807');
+    writer.integerString('9223372036854775807');
     writer.bulk('é\r\n');
     writer.bulk('');
     writer.null();

@@ -1,4 +1,4 @@
-import type { Reply } from './reply.ts';
+import type { ReplySink } from './reply-sink.ts';
 import type { Slab } from './slab.ts';
 
 export type RespVersion = 2 | 3;
@@ -15,7 +15,7 @@ const noBytes = Buffer.alloc(0);
  * as one piece of memory that nobody writes again. A reply that would make it longer than
  * `bytesMax` is dropped from there on, and `overflowed` says so.
  */
-export class ReplyWriter implements Reply {
+export class ReplyWriter implements ReplySink {
   version: RespVersion = 2;
   overflowed = false;
   readonly #slab: Slab;
@@ -61,7 +61,7 @@ export class ReplyWriter implements Reply {
     this.#header(0x3a, value);
   }
 
-  digits(digits: string): void {
+  integerString(digits: string): void {
     this.#line(0x3a, digits);
   }
 
@@ -103,7 +103,7 @@ export class ReplyWriter implements Reply {
   }
 
   /** RESP that was rendered before. */
-  rendered(bytes: Uint8Array): void {
+  appendEncoded(bytes: Uint8Array): void {
     if (!this.#room(bytes.length)) return;
     this.#bytes.set(bytes, this.#at);
     this.#at += bytes.length;

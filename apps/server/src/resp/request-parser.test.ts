@@ -116,7 +116,7 @@ test('a large command in small chunks is copied a few times at most', () => {
   let held = 0;
   for (const chunk of cut(bytes, new Array<number>(1_023).fill(512))) {
     parser.push(chunk);
-    if (parser.args.bytes.length !== held) copied += parser.heldBytes;
+    if (parser.args.bytes.length !== held) copied += parser.bufferedBytes;
     held = parser.args.bytes.length;
     if (parser.next()) expect(parser.args.length(1)).toBe(512 * 1024);
   }
@@ -129,7 +129,7 @@ test('nothing is kept of commands that were taken', () => {
   parser.push(bytesOf(encoded(['SET', 'a', 'x'.repeat(2_000)])));
   expect(parser.next()).toBe(true);
   expect(parser.next()).toBe(false);
-  expect(parser.heldBytes).toBe(0);
-  expect(parser.midway).toBe(false);
+  expect(parser.bufferedBytes).toBe(0);
+  expect(parser.hasPartialCommand).toBe(false);
   expect(parser.args.bytes.length).toBe(0);
 });

@@ -46,12 +46,12 @@ export class RequestParser {
   }
 
   /** Bytes that are held back: half a command, or what has not been asked for with `next`. */
-  get heldBytes(): number {
+  get bufferedBytes(): number {
     return this.#end - this.#base;
   }
 
   /** True in the middle of a command. */
-  get midway(): boolean {
+  get hasPartialCommand(): boolean {
     return this.#end > this.#base;
   }
 
@@ -199,10 +199,10 @@ export class RequestParser {
 
   /** Moves what is held to a buffer of our own with room for so much more. */
   #makeRoom(more: number): void {
-    const bytes = Buffer.allocUnsafeSlow(2 * (this.heldBytes + more));
+    const bytes = Buffer.allocUnsafeSlow(2 * (this.bufferedBytes + more));
     this.#bytes.copy(bytes, 0, this.#base, this.#end);
     const by = this.#base;
-    this.args.moved(bytes, by);
+    this.args.rebase(bytes, by);
     this.nameStart -= by;
     this.nameEnd -= by;
     this.#searched = Math.max(0, this.#searched - by);

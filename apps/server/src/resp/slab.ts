@@ -7,23 +7,23 @@ const slabBytes = 64 * 1024;
 export class Slab {
   bytes: Buffer = Buffer.alloc(0);
   /** Everything before it is somebody's. */
-  at = 0;
+  offset = 0;
 
   /** Where a piece of that many bytes begins, in `bytes`. */
   reserve(length: number): number {
-    if (this.at + length > this.bytes.length) {
+    if (this.offset + length > this.bytes.length) {
       this.bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, length));
-      this.at = 0;
+      this.offset = 0;
     }
-    const start = this.at;
-    this.at += length;
+    const start = this.offset;
+    this.offset += length;
     return start;
   }
 
   /** Moves the end of a piece, if it is the last one and there is room; says whether. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
-    if (bytes !== this.bytes || end !== this.at || newEnd > bytes.length) return false;
-    this.at = newEnd;
+    if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
+    this.offset = newEnd;
     return true;
   }
 }

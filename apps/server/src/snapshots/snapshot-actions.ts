@@ -1,8 +1,8 @@
 import { SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import { copySnapshot, type Saved } from '@rsl/snapshot';
-import { type ServerConnection, withServer } from '../process/server-connection.ts';
-import type { SnapshotActions, SnapshotCopy } from './snapshot-command.ts';
+import { copySnapshot, type SavedSnapshot } from '@rsl/snapshot';
+import { type AdminClient, withAdminClient } from '../cli/admin-client.ts';
+import type { SnapshotActions, SnapshotCopyOptions } from './snapshot-command.ts';
 
 const pieceBytes = 256 * 1024;
 /** Each time the one that was being copied had gone, and a newer one was there. */
@@ -10,29 +10,29 @@ const triesMax = 5;
 
 /** `rsl-server snapshot …`: asks a running server, and prints a line of JSON for each snapshot. */
 export const snapshotActions: SnapshotActions = {
-  async snapshotSave(client) {
-    const answer = await withServer(client, (server) =>
-      server.askPatiently('RSL.SNAPSHOT', 'SAVE'),
+  async saveSnapshot(client) {
+    const answer = await withAdminClient(client, (server) =>
+      server.requestWithoutTimeout('RSL.SNAPSHOT', 'SAVE'),
     );
-    const { meta, where } = JSON.parse(answer.toString()) as Saved;
-    print({ ...shown(meta), where });
+    const { meta, location } = JSON.parse(answer.toString()) as SavedSnapshot;
+    print({ ...shown(meta), location });
   },
-  async snapshotList(client) {
-    for (const meta of await withServer(client, listOf)) print(shown(meta));
+  async listSnapshots(client) {
+    for (const meta of await withAdminClient(client, listOf)) print(shown(meta));
   },
-  async snapshotStop(client) {
-    await withServer(client, (server) => server.ask('RSL.SNAPSHOT', 'STOP'));
+  async pauseSnapshots(client) {
+    await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'PAUSE'));
   },
-  async snapshotAllow(client) {
-    await withServer(client, (server) => server.ask('RSL.SNAPSHOT', 'ALLOW'));
+  async resumeSnapshots(client) {
+    await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'RESUME'));
   },
-  async snapshotCopy(given) {
-    await withServer(given.client, (server) => copyNewest(server, given));
+  async copySnapshot(given) {
+    await withAdminClient(given.client, (server) => copyNewest(server, given));
   },
 };
 
-async function copyNewest(server: ServerConnection, { to }: SnapshotCopy): Promise<void> {
-  const status = JSON.parse((await server.ask('RSL.STATUS')).toString()) as { group: string };
+async function copyNewest(server: AdminClient, { to }: SnapshotCopyOptions): Promise<void> {
+  const status = JSON.parse((await server.request('RSL.STATUS')).toString()) as { group: string };
   for (let attempt = 1; ; attempt++) {
     const [meta] = await listOf(server);
     if (meta === undefined) {
@@ -40,7 +40,7 @@ async function copyNewest(server: ServerConnection, { to }: SnapshotCopy): Promi
     }
     const { group } = status;
     const read = (offset: number): Promise<Buffer> =>
-      server.ask('RSL.SNAPSHOT', 'READ', meta.digest, offset, pieceBytes);
+      server.request('RSL.SNAPSHOT', 'READ', meta.digest, offset, pieceBytes);
     try {
       const where = await copySnapshot({ directory: to, group, meta, read, onBytes: told(meta) });
       return print({ ...shown(meta), where });
@@ -50,8 +50,8 @@ async function copyNewest(server: ServerConnection, { to }: SnapshotCopy): Promi
   }
 }
 
-async function listOf(server: ServerConnection): Promise<readonly SnapshotMeta[]> {
-  return JSON.parse((await server.ask('RSL.SNAPSHOT', 'LIST')).toString()) as SnapshotMeta[];
+async function listOf(server: AdminClient): Promise<readonly SnapshotMeta[]> {
+  return JSON.parse((await server.request('RSL.SNAPSHOT', 'LIST')).toString()) as SnapshotMeta[];
 }
 
 /** How far a copy is, on stderr, now and then. */

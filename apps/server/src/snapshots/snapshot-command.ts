@@ -2,18 +2,18 @@ import type { Command } from 'commander';
 import type { HostPort } from '@rsl/transport-tcp';
 
 /** What `rsl-server snapshot copy` was told. */
-export interface SnapshotCopy {
+export interface SnapshotCopyOptions {
   readonly client: HostPort;
   /** A directory of snapshots; made if missing. */
   readonly to: string;
 }
 
 export interface SnapshotActions {
-  snapshotSave(this: void, client: HostPort): Promise<void>;
-  snapshotList(this: void, client: HostPort): Promise<void>;
-  snapshotStop(this: void, client: HostPort): Promise<void>;
-  snapshotAllow(this: void, client: HostPort): Promise<void>;
-  snapshotCopy(this: void, given: SnapshotCopy): Promise<void>;
+  saveSnapshot(this: void, client: HostPort): Promise<void>;
+  listSnapshots(this: void, client: HostPort): Promise<void>;
+  pauseSnapshots(this: void, client: HostPort): Promise<void>;
+  resumeSnapshots(this: void, client: HostPort): Promise<void>;
+  copySnapshot(this: void, given: SnapshotCopyOptions): Promise<void>;
 }
 
 interface Address {
@@ -22,7 +22,11 @@ interface Address {
 }
 
 /** `snapshot save|list|stop|allow|copy`: an operator's hand on a server that runs. */
-export function addSnapshot(root: Command, actions: SnapshotActions, address: Address): void {
+export function addSnapshotCommands(
+  root: Command,
+  actions: SnapshotActions,
+  address: Address,
+): void {
   const snapshot = root
     .command('snapshot')
     .description('Saves, lists and copies the snapshots of a running server; see README.md.');
@@ -33,18 +37,18 @@ export function addSnapshot(root: Command, actions: SnapshotActions, address: Ad
       .requiredOption(address.flags, 'where the server listens for clients', address.parse);
   type Given = { readonly client: HostPort };
   asking('save', 'Saves one now, waits until it is durable, and prints where it is.').action(
-    ({ client }: Given) => actions.snapshotSave(client),
+    ({ client }: Given) => actions.saveSnapshot(client),
   );
   asking('list', 'Prints those that the server has, the newest first.').action(
-    ({ client }: Given) => actions.snapshotList(client),
+    ({ client }: Given) => actions.listSnapshots(client),
   );
-  asking('stop', 'None is saved by itself until `allow` or a restart; the log grows.').action(
-    ({ client }: Given) => actions.snapshotStop(client),
+  asking('pause', 'None is saved by itself until `allow` or a restart; the log grows.').action(
+    ({ client }: Given) => actions.pauseSnapshots(client),
   );
-  asking('allow', 'They are saved by themselves again.').action(({ client }: Given) =>
-    actions.snapshotAllow(client),
+  asking('resume', 'They are saved by themselves again.').action(({ client }: Given) =>
+    actions.resumeSnapshots(client),
   );
   asking('copy', 'Copies the newest one into a directory while the server runs, and verifies it.')
     .requiredOption('--to <directory>', 'a directory of snapshots; made if missing')
-    .action((given: SnapshotCopy) => actions.snapshotCopy(given));
+    .action((given: SnapshotCopyOptions) => actions.copySnapshot(given));
 }

@@ -26,13 +26,13 @@ export class EntryTable {
 
   /** Another one takes its place. */
   replace(entry: Entry, by: Entry): void {
-    this.#put(by, entry.tableAt);
+    this.#put(by, entry.tableIndex);
   }
 
   remove(entry: Entry): void {
     const at = --this.#size;
     const last = this.#ownShard(at >> shardBits).pop() as Entry;
-    if (last !== entry) this.#put(last, entry.tableAt);
+    if (last !== entry) this.#put(last, entry.tableIndex);
     if (at % shardEntries > 0) return;
     this.#shards.pop();
     this.#born.pop();
@@ -51,7 +51,7 @@ export class EntryTable {
   }
 
   #put(entry: Entry, at: number): void {
-    entry.tableAt = at;
+    entry.tableIndex = at;
     this.#ownShard(at >> shardBits)[at % shardEntries] = entry;
   }
 

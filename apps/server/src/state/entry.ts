@@ -1,30 +1,30 @@
-import type { LargeHash, LargeSet } from './large.ts';
+import type { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 
-export type Hash = Map<string, string> | LargeHash;
-export type Members = Set<string> | LargeSet;
+export type HashValue = Map<string, string> | LargeHash;
+export type SetValue = Set<string> | LargeSet;
 
 /** Texts are latin1 strings, one character for each byte. */
-export type Value = string | List | Hash | Members;
+export type Value = string | List | HashValue | SetValue;
 
 /** A value that is only looked at. */
-export type SeenList = Pick<List, 'at' | 'length'>;
-export type SeenHash = Pick<Hash, 'get' | 'size'> & Iterable<[string, string]>;
-export type SeenMembers = Pick<Members, 'has' | 'size'> & Iterable<string>;
+export type ReadonlyList = Pick<List, 'at' | 'length'>;
+export type ReadonlyHashValue = Pick<HashValue, 'get' | 'size'> & Iterable<[string, string]>;
+export type ReadonlySetValue = Pick<SetValue, 'has' | 'size'> & Iterable<string>;
 
 /**
  * What is under a key, to be looked at only: a view of the keyspace may have it, too.
  * `Keyspace.own` gives it to be changed.
  */
-export interface Found {
+export interface ReadonlyEntry {
   readonly key: string;
-  readonly value: string | SeenList | SeenHash | SeenMembers;
+  readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
   readonly version: number;
   readonly expireAtMs: number;
 }
 
 /** One key and what it holds. */
-export class Entry implements Found {
+export class Entry implements ReadonlyEntry {
   readonly key: string;
   value: Value;
   /** Drawn anew from the keyspace's counter by each change: what WATCH compares. */
@@ -32,32 +32,32 @@ export class Entry implements Found {
   /** Group time at which the key is gone; 0 means never. */
   expireAtMs = 0;
   /** Where it stands in the heap of expiries; −1 if it does not expire. */
-  heapAt = -1;
+  heapIndex = -1;
   /** Where it stands in the table of all entries. */
-  tableAt = -1;
+  tableIndex = -1;
   /** Pieces that an appended text still consists of in memory; see APPEND. */
-  pieces = 0;
+  fragmentCount = 0;
   /** Views of the keyspace that were opened before it was made: they do not have it. */
-  readonly born: number;
+  readonly generation: number;
 
   constructor(key: string, value: Value, born: number) {
     this.key = key;
     this.value = value;
-    this.born = born;
+    this.generation = born;
   }
 
   /** The same once more, to be changed. A large hash or set is shared: it is frozen by itself. */
   copy(born: number): Entry {
-    return this.with(copyOf(this.value), born);
+    return this.withValue(copyOf(this.value), born);
   }
 
-  with(value: Value, born: number): Entry {
+  withValue(value: Value, born: number): Entry {
     const copy = new Entry(this.key, value, born);
     copy.version = this.version;
     copy.expireAtMs = this.expireAtMs;
-    copy.heapAt = this.heapAt;
-    copy.tableAt = this.tableAt;
-    copy.pieces = this.pieces;
+    copy.heapIndex = this.heapIndex;
+    copy.tableIndex = this.tableIndex;
+    copy.fragmentCount = this.fragmentCount;
     return copy;
   }
 }

@@ -10,7 +10,7 @@ test('the first is always the earliest, whatever was placed, moved and removed',
       const heap = new ExpiryHeap();
       const entries = Array.from({ length: 16 }, (_, i) => new Entry(`key-${i}`, '', 0));
       for (const [i, timeMs] of steps) {
-        heap.place(entries[i] as Entry, timeMs);
+        heap.setExpiry(entries[i] as Entry, timeMs);
         const expiring = entries.filter(({ expireAtMs }) => expireAtMs > 0);
         const order = (a: Entry, b: Entry): number =>
           a.expireAtMs - b.expireAtMs || (a.key < b.key ? -1 : 1);

@@ -16,11 +16,11 @@ export class ExpiryHeap {
   }
 
   /** Puts an entry where its time belongs, whether or not it was in. 0 takes it out. */
-  place(entry: Entry, expireAtMs: number): void {
+  setExpiry(entry: Entry, expireAtMs: number): void {
     entry.expireAtMs = expireAtMs;
     if (expireAtMs === 0) return this.remove(entry);
-    if (entry.heapAt < 0) {
-      entry.heapAt = this.#entries.length;
+    if (entry.heapIndex < 0) {
+      entry.heapIndex = this.#entries.length;
       this.#entries.push(entry);
     }
     this.#settle(entry);
@@ -28,9 +28,9 @@ export class ExpiryHeap {
 
   /** Its time stays as it is: a view may have the entry. */
   remove(entry: Entry): void {
-    const at = entry.heapAt;
+    const at = entry.heapIndex;
     if (at < 0) return;
-    entry.heapAt = -1;
+    entry.heapIndex = -1;
     const last = this.#entries.pop() as Entry;
     if (last === entry) return;
     this.#put(last, at);
@@ -39,7 +39,7 @@ export class ExpiryHeap {
 
   /** Another one of the same key and time stands for it from now on. */
   replace(entry: Entry, by: Entry): void {
-    if (entry.heapAt >= 0) this.#put(by, entry.heapAt);
+    if (entry.heapIndex >= 0) this.#put(by, entry.heapIndex);
   }
 
   clear(): void {
@@ -47,7 +47,7 @@ export class ExpiryHeap {
   }
 
   #settle(entry: Entry): void {
-    let at = entry.heapAt;
+    let at = entry.heapIndex;
     while (at > 0) {
       const above = this.#entries[(at - 1) >> 1] as Entry;
       if (!isBefore(entry, above)) break;
@@ -57,7 +57,7 @@ export class ExpiryHeap {
     while (true) {
       const below = this.#lesserBelow(at);
       if (below === undefined || !isBefore(below, entry)) break;
-      const next = below.heapAt;
+      const next = below.heapIndex;
       this.#put(below, at);
       at = next;
     }
@@ -72,7 +72,7 @@ export class ExpiryHeap {
 
   #put(entry: Entry, at: number): void {
     this.#entries[at] = entry;
-    entry.heapAt = at;
+    entry.heapIndex = at;
   }
 }
 

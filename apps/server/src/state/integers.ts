@@ -18,13 +18,13 @@ export function parseInteger(text: string): Integer | undefined {
 }
 
 /** The sum, or undefined if it does not fit into 64 bits. */
-export function add(a: Integer, b: Integer): Integer | undefined {
+export function addInt64(a: Integer, b: Integer): Integer | undefined {
   if (typeof a === 'number' && typeof b === 'number') return a + b;
   const sum = BigInt(a) + BigInt(b);
   return sum < int64Min || sum > int64Max ? undefined : sum;
 }
 
 /** The opposite, or undefined for the one number that has none in 64 bits. */
-export function negated(a: Integer): Integer | undefined {
+export function negateInt64(a: Integer): Integer | undefined {
   return a === int64Min ? undefined : a === 0 ? 0 : -a;
 }

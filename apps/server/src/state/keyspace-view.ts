@@ -1,6 +1,6 @@
 import type { FrozenMap } from '@rsl/snapshot';
 import type { Entry } from './entry.ts';
-import { LargeHash, LargeSet } from './large.ts';
+import { LargeHash, LargeSet } from './large-collections.ts';
 
 type Large = LargeHash | LargeSet;
 
@@ -10,7 +10,7 @@ export class KeyspaceView {
   readonly changes: number;
   readonly size: number;
   /** Of the views of a keyspace, the how manieth. */
-  readonly number: number;
+  readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
   /** Large hashes and sets that were changed since, or are done with. */
   readonly #frozen = new Map<Entry, FrozenMap<string, string | true>>();
@@ -25,7 +25,7 @@ export class KeyspaceView {
     this.timeMs = of.timeMs;
     this.changes = of.changes;
     this.size = of.size;
-    this.number = number;
+    this.generation = number;
     this.#shards = shards;
     this.#closed = closed;
   }
@@ -40,9 +40,9 @@ export class KeyspaceView {
   }
 
   /** The entry is about to be changed in place, as somebody else's copy. */
-  keep(entry: Entry): void {
+  preserve(entry: Entry): void {
     const { value } = entry;
-    if (entry.born >= this.number) return;
+    if (entry.generation >= this.generation) return;
     if (value instanceof LargeHash || value instanceof LargeSet) this.#frozenOf(entry, value);
   }
 

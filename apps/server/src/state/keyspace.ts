@@ -1,6 +1,6 @@
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../bundle/cursor.ts';
-import { Entry, type Found, type Value } from './entry.ts';
+import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
 import { EntryTable } from './entry-table.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
@@ -36,7 +36,7 @@ export class Keyspace {
   }
 
   /** What lives under the key now. */
-  find(key: string): Found | undefined {
+  find(key: string): ReadonlyEntry | undefined {
     return this.#find(key);
   }
 
@@ -46,10 +46,10 @@ export class Keyspace {
   }
 
   /** The same key, for changes in place: to be called before each command's first one. */
-  own(found: Found): Entry {
+  makeWritable(found: ReadonlyEntry): Entry {
     const entry = found as Entry;
-    if (entry.born >= this.#frozen) return entry;
-    for (const view of this.#views) view.keep(entry);
+    if (entry.generation >= this.#frozen) return entry;
+    for (const view of this.#views) view.preserve(entry);
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 
@@ -58,26 +58,26 @@ export class Keyspace {
     const found = this.#index.get(key);
     if (found !== undefined && !this.#isExpired(found)) {
       const entry =
-        found.born >= this.#frozen
+        found.generation >= this.#frozen
           ? found
-          : this.#replace(found, found.with(value, this.#viewsOpened));
+          : this.#replace(found, found.withValue(value, this.#viewsOpened));
       entry.value = value;
-      entry.pieces = 0;
-      this.changed(entry);
+      entry.fragmentCount = 0;
+      this.markChanged(entry);
       return entry;
     }
     if (found !== undefined) this.remove(found);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
-    this.changed(entry);
+    this.markChanged(entry);
     return entry;
   }
 
-  changed(entry: Entry): void {
+  markChanged(entry: Entry): void {
     entry.version = ++this.changes;
   }
 
-  remove(found: Found): void {
+  remove(found: ReadonlyEntry): void {
     requires(
       () => this.#index.get(found.key) === found,
       'keyspace-1 what is removed is what is there, not what a view has',
@@ -96,7 +96,7 @@ export class Keyspace {
   }
 
   /** Group time has come to this; it never goes back. Removes what has expired by then. */
-  advance(timeMs: number): void {
+  advanceTime(timeMs: number): void {
     this.timeMs = Math.max(this.timeMs, timeMs);
     for (let removed = 0; removed < removedPerBatchMax; removed++) {
       const first = this.expiries.first;
@@ -110,7 +110,7 @@ export class Keyspace {
     if (this.#index.get(entry.key) !== undefined)
       throw new MalformedError('a saved key is there twice');
     this.#add(entry);
-    this.expiries.place(entry, expireAtMs);
+    this.expiries.setExpiry(entry, expireAtMs);
   }
 
   /** What there is now, to be walked once and in its own time; to be closed in the end. */
@@ -118,7 +118,7 @@ export class Keyspace {
     this.#frozen = ++this.#viewsOpened;
     const view = new KeyspaceView(this, this.#table.freeze(), this.#frozen, () => {
       this.#views.delete(view);
-      this.#frozen = Math.max(0, ...[...this.#views].map(({ number }) => number));
+      this.#frozen = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
     });
     this.#views.add(view);
     return view;

@@ -1,9 +1,9 @@
 import { Cursor, MalformedError } from '../bundle/cursor.ts';
 import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
-import { LargeHash, LargeSet } from './large.ts';
+import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
-import { savedFormat, savedKinds } from './save.ts';
+import { snapshotFormatVersion, snapshotEntryKinds } from './save.ts';
 
 /** More than any block has: one item of the largest size, and what goes before it. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -49,9 +49,9 @@ class Loader {
   #ended = false;
 
   takeBlock(bytes: Buffer, start: number, end: number): void {
-    const cursor = this.#cursor.open(bytes, start, end);
+    const cursor = this.#cursor.reset(bytes, start, end);
     if (this.#keys < 0) this.#takeHeader();
-    while (cursor.at < cursor.end) {
+    while (cursor.offset < cursor.end) {
       if (this.#ended) throw new MalformedError('a saved state goes on behind its end');
       if (this.#missing > 0) this.#takeItem();
       else this.#takeKey();
@@ -64,21 +64,21 @@ class Loader {
   }
 
   #takeHeader(): void {
-    const format = this.#cursor.varint();
-    if (format !== savedFormat) throw new MalformedError(`saved in format ${format}`);
-    this.#keyspace.timeMs = this.#cursor.varint();
-    this.#keyspace.changes = this.#cursor.varint();
-    this.#keys = this.#cursor.varint();
+    const format = this.#cursor.readVarint();
+    if (format !== snapshotFormatVersion) throw new MalformedError(`saved in format ${format}`);
+    this.#keyspace.timeMs = this.#cursor.readVarint();
+    this.#keyspace.changes = this.#cursor.readVarint();
+    this.#keys = this.#cursor.readVarint();
   }
 
   #takeKey(): void {
-    const kind = this.#cursor.varint();
-    if (kind === savedKinds.end) return this.#takeEnd();
-    const key = this.#cursor.text();
-    const version = this.#cursor.varint();
-    const expireAtMs = this.#cursor.varint();
-    this.#value = kind === savedKinds.string ? this.#cursor.text() : emptyOf(kind);
-    this.#missing = kind === savedKinds.string ? 0 : this.#cursor.varint();
+    const kind = this.#cursor.readVarint();
+    if (kind === snapshotEntryKinds.end) return this.#takeEnd();
+    const key = this.#cursor.readString();
+    const version = this.#cursor.readVarint();
+    const expireAtMs = this.#cursor.readVarint();
+    this.#value = kind === snapshotEntryKinds.string ? this.#cursor.readString() : emptyOf(kind);
+    this.#missing = kind === snapshotEntryKinds.string ? 0 : this.#cursor.readVarint();
     const entry = new Entry(key, this.#value, 0);
     entry.version = version;
     this.#keyspace.restore(entry, expireAtMs);
@@ -86,16 +86,16 @@ class Loader {
 
   #takeItem(): void {
     const value = this.#value;
-    const text = this.#cursor.text();
+    const text = this.#cursor.readString();
     if (value instanceof List) value.push(text);
     else if (value instanceof Map || value instanceof LargeHash) {
-      value.set(text, this.#cursor.text());
+      value.set(text, this.#cursor.readString());
     } else if (typeof value !== 'string') value.add(text);
     this.#missing--;
   }
 
   #takeEnd(): void {
-    const keys = this.#cursor.varint();
+    const keys = this.#cursor.readVarint();
     if (keys !== this.#keys || keys !== this.#keyspace.size) {
       throw new MalformedError(`a saved state of ${this.#keys} keys has ${this.#keyspace.size}`);
     }
@@ -105,15 +105,15 @@ class Loader {
 
 function emptyOf(kind: number): Value {
   switch (kind) {
-    case savedKinds.list:
+    case snapshotEntryKinds.list:
       return new List();
-    case savedKinds.hash:
+    case snapshotEntryKinds.hash:
       return new Map();
-    case savedKinds.set:
+    case snapshotEntryKinds.set:
       return new Set();
-    case savedKinds.largeHash:
+    case snapshotEntryKinds.largeHash:
       return new LargeHash();
-    case savedKinds.largeSet:
+    case snapshotEntryKinds.largeSet:
       return new LargeSet();
     default:
       throw new MalformedError(`a saved key of unknown kind ${kind}`);

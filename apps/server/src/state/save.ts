@@ -2,11 +2,11 @@ import { varintLengthMax, writeVarint } from '../bundle/varint.ts';
 import type { Entry, Value } from './entry.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
-import { LargeHash, LargeSet } from './large.ts';
+import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 
-export const savedFormat = 1;
-export const savedKinds = {
+export const snapshotFormatVersion = 1;
+export const snapshotEntryKinds = {
   end: 0,
   string: 1,
   list: 2,
@@ -39,7 +39,7 @@ export const saveKeyspace = (keyspace: Keyspace): Iterable<Uint8Array> =>
 function* blocksOf(view: KeyspaceView): Generator<Uint8Array, void, undefined> {
   try {
     const saved = new SavedBlock();
-    saved.number(savedFormat);
+    saved.number(snapshotFormatVersion);
     saved.number(view.timeMs);
     saved.number(view.changes);
     saved.number(view.size);
@@ -49,7 +49,7 @@ function* blocksOf(view: KeyspaceView): Generator<Uint8Array, void, undefined> {
       else yield* saveItems(view, entry, entry.value, saved);
       if (saved.isFull) yield saved.take();
     }
-    saved.number(savedKinds.end);
+    saved.number(snapshotEntryKinds.end);
     saved.number(view.size);
     yield saved.take();
   } finally {
@@ -84,11 +84,11 @@ function* saveItems(
 }
 
 function kindOf(value: Value): number {
-  if (typeof value === 'string') return savedKinds.string;
-  if (value instanceof List) return savedKinds.list;
-  if (value instanceof Map) return savedKinds.hash;
-  if (value instanceof Set) return savedKinds.set;
-  return value instanceof LargeHash ? savedKinds.largeHash : savedKinds.largeSet;
+  if (typeof value === 'string') return snapshotEntryKinds.string;
+  if (value instanceof List) return snapshotEntryKinds.list;
+  if (value instanceof Map) return snapshotEntryKinds.hash;
+  if (value instanceof Set) return snapshotEntryKinds.set;
+  return value instanceof LargeHash ? snapshotEntryKinds.largeHash : snapshotEntryKinds.largeSet;
 }
 
 /** Fields one after the other, as a block that begins and ends between two items. */

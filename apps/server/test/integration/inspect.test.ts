@@ -10,12 +10,12 @@ import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
 import { afterAll, describe, expect, test } from 'vitest';
 import { backupActions } from '../../src/backup/backup-actions.ts';
-import type { LogInspection } from '../../src/inspect/inspect-command.ts';
+import type { InspectLogOptions } from '../../src/inspect/inspect-command.ts';
 import { printLog } from '../../src/inspect/inspect-log.ts';
 import { printSnapshots } from '../../src/inspect/inspect-snapshots.ts';
-import { Output } from '../../src/inspect/output.ts';
-import { exitCodeOf, failureLine } from '../../src/process/failure.ts';
-import { program } from '../../src/process/program.ts';
+import { TextWriter } from '../../src/inspect/text-writer.ts';
+import { exitCodeOf, formatFailure } from '../../src/cli/failure.ts';
+import { createProgram } from '../../src/cli/program.ts';
 import { membersActions } from '../../src/members/members-actions.ts';
 import { snapshotActions } from '../../src/snapshots/snapshot-actions.ts';
 import { freePort } from '../free-port.ts';
@@ -41,9 +41,9 @@ const contextOf = (group: string): PortContext => ({
     nowMs: () => performance.now(),
     wallMs: () => Date.now(),
     everyMs: () => () => undefined,
-    soon: (run) => void setImmediate(run),
+    defer: (run) => void setImmediate(run),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
   logger: silentLogger,
 });
 
@@ -106,9 +106,9 @@ const crcOf = (i: number): string =>
 const everything = { json: false, from: 0, to: Number.MAX_SAFE_INTEGER, values: false };
 
 /** What was written, when all of it has been taken. */
-async function written(print: (output: Output) => Promise<unknown>): Promise<string> {
+async function written(print: (output: TextWriter) => Promise<unknown>): Promise<string> {
   const slow = new SlowText();
-  const output = new Output(slow);
+  const output = new TextWriter(slow);
   await print(output);
   await output.flush();
   slow.end();
@@ -116,7 +116,7 @@ async function written(print: (output: Output) => Promise<unknown>): Promise<str
   return slow.text.trimEnd();
 }
 
-async function linesOfLog(directory: string, given: Partial<LogInspection> = {}) {
+async function linesOfLog(directory: string, given: Partial<InspectLogOptions> = {}) {
   const text = await written((output) => printLog({ ...everything, directory, ...given }, output));
   return text.split('\n');
 }
@@ -269,7 +269,7 @@ describe('rsl-server inspect', () => {
   async function run(...args: readonly string[]) {
     const inspect = new ServerProcess('inspect', ...args);
     const exitCode = await inspect.exitCode;
-    return { exitCode, output: inspect.output, words: await inspect.lastWords() };
+    return { exitCode, output: inspect.output, words: await inspect.waitForStderr() };
   }
 
   test('ends with 0 if all is well, 1 for damage, 2 if there is nothing to look at', async () => {
@@ -301,7 +301,7 @@ describe('rsl-server inspect', () => {
     const members = `1=127.0.0.1:${await freePort()}`;
     const where = ['--client', '127.0.0.1:0', '--data', data, '--bootstrap'];
     const server = new ServerProcess('start', '--id', '1', '--members', members, ...where);
-    await server.event('leading');
+    await server.waitForEvent('leading');
     const { exitCode, output } = await run('log', path.join(data, 'log'));
     expect(exitCode).toBe(0);
     expect(output).toMatch(/^used by process \d+: this is a view of a moment/m);
@@ -328,9 +328,9 @@ describe('rsl-server inspect', () => {
       ...snapshotActions,
       ...backupActions,
     };
-    const parsing = program(actions).parseAsync(['inspect', ...args], { from: 'user' });
+    const parsing = createProgram(actions).parseAsync(['inspect', ...args], { from: 'user' });
     const error: unknown = await parsing.catch((cause: unknown) => cause);
     expect(exitCodeOf(error)).toBe(2);
-    expect(failureLine(error)).toContain(why);
+    expect(formatFailure(error)).toContain(why);
   });
 });

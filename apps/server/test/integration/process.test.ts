@@ -57,8 +57,8 @@ test('with a lease it serves, and a lease that cannot be is refused', async () =
   expect(await leased.exitCode).toBe(0);
   const refused = start('--bootstrap', '--lease', '3000:0.001');
   expect(await refused.exitCode).toBe(2);
-  expect(await refused.lastWords()).toMatch(
-    /RSL_INVALID_OPTION: lease\.forMs: an integer from \d+ to 299/,
+  expect(await refused.waitForStderr()).toMatch(
+    /RSL_INVALID_OPTION: lease\.durationMs: an integer from \d+ to 299/,
   );
 });
 
@@ -78,7 +78,7 @@ test('with its engine on a thread of its own it serves, stops, and comes back', 
   // Two cannot use one directory, and the second one says why.
   const third = start(...isolated, '--listen', '127.0.0.1:0');
   expect(await third.exitCode).toBe(1);
-  expect(await third.lastWords()).toContain('RSL_STORAGE_LOCKED');
+  expect(await third.waitForStderr()).toContain('RSL_STORAGE_LOCKED');
 });
 
 test('it stops cleanly in the middle of work, and comes back with its data', async () => {
@@ -88,7 +88,7 @@ test('it stops cleanly in the middle of work, and comes back with its data', asy
   client.send('incr n\r\n'.repeat(1_000));
   first.signal('SIGTERM');
   expect(await first.exitCode).toBe(0);
-  await client.closed();
+  await client.waitForClose();
 
   const second = start('--bootstrap');
   const again = await RedisClient.connect(await second.clientPort());
@@ -104,7 +104,7 @@ test('it stops cleanly in the middle of work, and comes back with its data', asy
   last.close();
 
   const status = new ServerProcess('status', '--client', `127.0.0.1:${await third.clientPort()}`);
-  expect(await status.lastWords()).toBe('');
+  expect(await status.waitForStderr()).toBe('');
   expect(JSON.parse(status.output)).toMatchObject({
     self: 1,
     state: 'leader',
@@ -116,8 +116,8 @@ test('it stops cleanly in the middle of work, and comes back with its data', asy
 
 test('a client elsewhere increments once for each acknowledgement, through kills', async () => {
   const clients = `127.0.0.1:${await freePort()}`;
-  let server = start('--bootstrap', '--clients', clients);
-  expect(await server.event('ready')).toMatchObject({ clientsWithSessions: clients });
+  let server = start('--bootstrap', '--session-listen', clients);
+  expect(await server.waitForEvent('ready')).toMatchObject({ sessionClients: clients });
   const client = connectClient({
     group: 'default',
     addresses: [clients],
@@ -136,7 +136,7 @@ test('a client elsewhere increments once for each acknowledgement, through kills
     while (acknowledged < before + 20) await setImmediate();
     server.signal('SIGKILL');
     await server.exitCode;
-    server = start('--clients', clients);
+    server = start('--session-listen', clients);
   }
   await Promise.all(all);
   expect(await client.query(['GET', 'n'])).toBe('600');
@@ -147,29 +147,29 @@ test('a client elsewhere increments once for each acknowledgement, through kills
 });
 
 test('a directory that another process uses is left alone', async () => {
-  await start('--bootstrap').event('ready');
+  await start('--bootstrap').waitForEvent('ready');
   const port = await freePort();
   const second = start('--listen', `127.0.0.1:${port}`);
   expect(await second.exitCode).toBe(1);
-  expect(await second.lastWords()).toMatch(/^rsl-server: RSL_STORAGE_LOCKED: [^\n]+\n$/);
+  expect(await second.waitForStderr()).toMatch(/^rsl-server: RSL_STORAGE_LOCKED: [^\n]+\n$/);
 });
 
 test('a directory of another replica is refused, and so is one of another group', async () => {
   const first = start('--bootstrap');
-  await first.event('configuration');
+  await first.waitForEvent('configuration');
   first.signal('SIGTERM');
   await first.exitCode;
 
   const other = start('--group', 'other');
   expect(await other.exitCode).toBe(1);
-  expect(await other.lastWords()).toMatch(/^rsl-server: RSL_WRONG_STORE: [^\n]+\n$/);
+  expect(await other.waitForStderr()).toMatch(/^rsl-server: RSL_WRONG_STORE: [^\n]+\n$/);
 });
 
 test('a place that cannot be written is named, with what to do', async () => {
   writeFileSync(join(folder, 'data'), 'a file');
   const server = start();
   expect(await server.exitCode).toBe(1);
-  expect(await server.lastWords()).toMatch(/^rsl-server: RSL_STORAGE_UNUSABLE: [^\n]+\n$/);
+  expect(await server.waitForStderr()).toMatch(/^rsl-server: RSL_STORAGE_UNUSABLE: [^\n]+\n$/);
 });
 
 test('an address that is in use is named, whichever it is', async () => {
@@ -180,22 +180,22 @@ test('an address that is in use is named, whichever it is', async () => {
 
   const client = start('--client', `127.0.0.1:${port}`);
   expect(await client.exitCode).toBe(1);
-  expect(await client.lastWords()).toMatch(
+  expect(await client.waitForStderr()).toMatch(
     new RegExp(`^rsl-server: RSL_LISTEN_FAILED: cannot listen on 127.0.0.1:${port}[^\n]+\n$`),
   );
-  const clients = start('--clients', `127.0.0.1:${port}`);
+  const clients = start('--session-listen', `127.0.0.1:${port}`);
   expect(await clients.exitCode).toBe(1);
-  expect(await clients.lastWords()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
+  expect(await clients.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
   const peer = start('--listen', `127.0.0.1:${port}`);
   expect(await peer.exitCode).toBe(1);
-  expect(await peer.lastWords()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
+  expect(await peer.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
   taken.close();
 });
 
 test('a slot that is to be skipped is not executed, and its client hears so', async () => {
   // Slot 1 is the leader's first batch, without commands; slots go to commands from then on.
   const server = start('--bootstrap', '--skip-slot', '2', '--skip-slot', '3');
-  await server.event('recovered');
+  await server.waitForEvent('recovered');
   const client = await RedisClient.connect(await server.clientPort());
   const answers: unknown[] = [];
   for (let i = 0; i < 6; i++) answers.push(await client.call('INCR', 'n'));
@@ -208,5 +208,5 @@ test('a slot that is to be skipped is not executed, and its client hears so', as
 test('options that are wrong end it with code 2', async () => {
   const server = start('--timeout-ms', '0');
   expect(await server.exitCode).toBe(2);
-  expect(await server.lastWords()).toMatch(/^rsl-server: RSL_INVALID_OPTION: [^\n]+\n$/);
+  expect(await server.waitForStderr()).toMatch(/^rsl-server: RSL_INVALID_OPTION: [^\n]+\n$/);
 });

@@ -12,18 +12,18 @@ vi.setConfig({ testTimeout: 240_000 });
 let group: ServerGroup;
 
 afterEach(async () => {
-  await group.remove();
+  await group.destroy();
 });
 
 async function run(...args: readonly string[]) {
   const command = new ServerProcess(...args);
-  const said = await command.lastWords();
+  const said = await command.waitForStderr();
   return { exitCode: await command.exitCode, output: command.output, said };
 }
 
 async function kill(id: number): Promise<void> {
-  group.at(id).signal('SIGKILL');
-  await group.at(id).exitCode;
+  group.server(id).signal('SIGKILL');
+  await group.server(id).exitCode;
 }
 
 /** Each one after it was acknowledged. */
@@ -37,8 +37,8 @@ const read = async (client: RedisClient, to: number): Promise<unknown> =>
 const numbers = (to: number): string[] => Array.from({ length: to }, (_, i) => `${i + 1}`);
 
 test('what reached the survivor goes on as a new group, and grows again', async () => {
-  group = await ServerGroup.of([1, 2, 3]);
-  await group.formed(1, 2, 3);
+  group = await ServerGroup.create([1, 2, 3]);
+  await group.bootstrap(1, 2, 3);
   const client = await group.connect(1);
   await write(client, 1, 5);
   // From here on a majority is the first and the third: whatever is acknowledged has reached it.
@@ -47,10 +47,10 @@ test('what reached the survivor goes on as a new group, and grows again', async 
   // No time to say what was decided: the votes of the last half second are all that is left.
   await Promise.all([kill(1), kill(3)]);
   client.close();
-  for (const id of [1, 2]) rmSync(group.data(id), { recursive: true });
+  for (const id of [1, 2]) rmSync(group.dataDirectory(id), { recursive: true });
 
   const to = join(group.folder, 'new', '3');
-  const recover = ['recover', '--data', group.data(3), '--to', to];
+  const recover = ['recover', '--data', group.dataDirectory(3), '--to', to];
   const asked = await run(...recover);
   expect(asked).toMatchObject({ exitCode: 2, output: '' });
   expect(asked.said).toMatch(/with 40 keys.*What may be lost.*replica 2 \(voter\)/s);
@@ -59,21 +59,21 @@ test('what reached the survivor goes on as a new group, and grows again', async 
 
   const done = await run(...recover, '--yes');
   expect(done).toMatchObject({ exitCode: 0 });
-  const founding = JSON.parse(done.output) as { slot: number; digest: string; from: string };
+  const initialState = JSON.parse(done.output) as { slot: number; digest: string; from: string };
   expect(readdirSync(to)).toEqual(['snapshots']);
   const old = group.start(3);
   expect(await old.exitCode).toBe(1);
-  const said = await old.lastWords();
+  const said = await old.waitForStderr();
   expect(said).toContain('RSL_WRONG_STORE');
   expect(said).toContain(`went on as a new group, from ${to}`);
 
-  group.start(3, '--data', to, '--members', group.list(3), '--bootstrap');
+  group.start(3, '--data', to, '--members', group.formatMembers(3), '--bootstrap');
   const survivor = await group.connect(3);
   expect(await read(survivor, 40)).toEqual(numbers(40));
   await write(survivor, 41, 42);
   await group.join(1, 3);
   await group.join(2, 3);
-  const grown = await group.ask(3, 'members', 'add', group.list(1, 2));
+  const grown = await group.runCli(3, 'members', 'add', group.formatMembers(1, 2));
   expect(grown).toMatchObject({ exitCode: 0 });
   survivor.close();
   await group.stop(3);
@@ -83,10 +83,10 @@ test('what reached the survivor goes on as a new group, and grows again', async 
   other.close();
 
   // Where the group came from can be seen on every member, for ever.
-  const { output } = await run('inspect', 'log', join(group.data(1), 'log'), '--json');
+  const { output } = await run('inspect', 'log', join(group.dataDirectory(1), 'log'), '--json');
   const { stores } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as {
-    stores: readonly { configuration: { founding: object } }[];
+    stores: readonly { configuration: { initialState: object } }[];
   };
-  const { digest, from, slot } = founding;
-  expect(stores[0]?.configuration.founding).toEqual({ digest, from, slot });
+  const { digest, from, slot } = initialState;
+  expect(stores[0]?.configuration.initialState).toEqual({ digest, from, slot });
 });

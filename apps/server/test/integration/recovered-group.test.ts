@@ -8,7 +8,7 @@ import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type Reply, textCodec } from '../../src/codec/index.ts';
-import { KeyValue } from '../../src/key-value.ts';
+import { KeyValueMachine } from '../../src/key-value-machine.ts';
 import { recover } from '../../src/recover/recover.ts';
 
 // Replicas of the old group that come back all the same: on a network in memory, with real stores.
@@ -20,7 +20,7 @@ const running = new Map<string, Running>();
 
 interface Running {
   readonly change: ConfigChange;
-  readonly machine: KeyValue;
+  readonly machine: KeyValueMachine;
   readonly replica: Replica;
 }
 
@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 async function start(directory: string, id: number, peers: readonly number[] = []) {
-  const machine = new KeyValue(65_536);
+  const machine = new KeyValueMachine(65_536);
   const change = configChange({ lingerMs: 0 });
   const store = fileSnapshots(join(directory, 'snapshots'));
   const replica = await startReplica({
@@ -86,7 +86,7 @@ const given = () => ({ data: data('old', 3), to: data('new', 3), skipSlot: [], y
 function answering(answer: string) {
   const told: string[] = [];
   const tell = (text: string): void => void told.push(text);
-  return { told, by: { tell, ask: async () => answer } };
+  return { told, by: { print: tell, prompt: async () => answer } };
 }
 
 test('nothing is written before the name of the old group is given', async () => {
@@ -114,7 +114,7 @@ test('stores of the old group are refused by the new one, a majority of them as 
   const one = await start(data('old', 1), 1);
   const two = await start(data('old', 2), 2);
   const three = await start(data('new', 3), 3, [1, 2]);
-  expect(await three.replica.bootstrap([memberAt(3)])).toBe('formed');
+  expect(await three.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
   await set(three, 'new');
   await set(one, 'old');
   await set(two, 'older');
@@ -123,7 +123,7 @@ test('stores of the old group are refused by the new one, a majority of them as 
   await expect(added).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
   const { configuration, counters, members } = three.replica.status();
   expect([configuration, ...members.map(({ id }) => id)]).toEqual([1, 3]);
-  expect(counters['framesOfAnotherGroup']).toBeGreaterThan(0);
+  expect(counters['framesDroppedWrongGroup']).toBeGreaterThan(0);
 
   // As it should be: nobody of the old group runs, and who comes has an empty directory.
   for (const id of [1, 2]) await stop(data('old', id));

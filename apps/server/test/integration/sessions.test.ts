@@ -44,7 +44,7 @@ afterEach(async () => {
 function start(id: number): void {
   const members = places.map(({ id: each, peers, clients }) => `${each}=${peers}/${clients}`);
   const { clients } = places[id - 1] as Place;
-  const options = ['--id', `${id}`, '--members', members.join(), '--clients', clients];
+  const options = ['--id', `${id}`, '--members', members.join(), '--session-listen', clients];
   options.push('--client', '127.0.0.1:0', '--data', join(folder, `${id}`));
   // Processes that start at once may stand still for a while.
   options.push('--election-timeout-ms', '1000', ...(id === 1 ? ['--bootstrap'] : []));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { ReplicaStatus } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { SnapshotState } from '../../src/snapshots/snapshot-news.ts';
+import type { SnapshotStatus } from '../../src/snapshots/snapshot-tracker.ts';
 import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
@@ -13,7 +13,7 @@ import { ServerProcess } from '../server-process.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-type Status = ReplicaStatus & { readonly server: { readonly snapshots: SnapshotState } };
+type Status = ReplicaStatus & { readonly server: { readonly snapshots: SnapshotStatus } };
 
 const often = ['--snapshot-every-slots', '50', '--retain-slots', '10'];
 
@@ -91,8 +91,8 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
   expect(longest).toBeLessThan(400);
   // There is a third one from when it is saved until the oldest is removed.
   await until(client, ({ firstSlot, server }) => {
-    const { kept, underWay } = server.snapshots;
-    return firstSlot > 800 && kept.length === 2 && underWay.length === 0;
+    const { retained, inProgress } = server.snapshots;
+    return firstSlot > 800 && retained.length === 2 && inProgress.length === 0;
   });
   expect(await client.call('INFO', 'snapshots')).toContain('rsl_snapshots:2\r\n');
   client.close();
@@ -100,7 +100,7 @@ test('the log stays short under load, and a restart loads a snapshot', async () 
 
   const second = start(1, ...often);
   const again = await clientOf(second);
-  expect(await second.event('snapshot-loading')).toMatchObject({ slot: expect.any(Number) });
+  expect(await second.waitForEvent('snapshot-loading')).toMatchObject({ slot: expect.any(Number) });
   expect(await again.call('GET', 'key-39')).toBe('999');
   expect(await again.call('DBSIZE')).toBe(60);
   expect((await statusOf(again)).server.snapshots.counters.loaded).toBe(1);
@@ -143,15 +143,15 @@ test('nothing is saved by itself while it is stopped, and by hand all the same',
   const server = start(1, '--bootstrap', ...often);
   const client = await clientOf(server);
   const at = ['--client', `127.0.0.1:${await server.clientPort()}`];
-  expect((await run('snapshot', 'stop', ...at)).code).toBe(0);
+  expect((await run('snapshot', 'pause', ...at)).code).toBe(0);
   await write(client, 0, 200);
   const stopped = await statusOf(client);
-  expect(stopped.server.snapshots).toMatchObject({ kept: [], savingStopped: true });
+  expect(stopped.server.snapshots).toMatchObject({ retained: [], isSavingPaused: true });
   expect(await client.call('SAVE')).toBe('OK');
-  expect((await statusOf(client)).server.snapshots.kept).toHaveLength(1);
-  expect((await run('snapshot', 'allow', ...at)).code).toBe(0);
+  expect((await statusOf(client)).server.snapshots.retained).toHaveLength(1);
+  expect((await run('snapshot', 'resume', ...at)).code).toBe(0);
   await write(client, 0, 100);
-  await until(client, ({ server: { snapshots } }) => snapshots.kept.length > 1);
+  await until(client, ({ server: { snapshots } }) => snapshots.retained.length > 1);
   client.close();
 });
 
@@ -179,7 +179,7 @@ test('who was away until the log was cut comes back by a snapshot', async () => 
     const { copied, loaded } = server.snapshots.counters;
     return copied > 0 && loaded > 0;
   });
-  expect(await back.event('snapshot-copied')).toMatchObject({ slot: expect.any(Number) });
+  expect(await back.waitForEvent('snapshot-copied')).toMatchObject({ slot: expect.any(Number) });
   expect(await again.call('GET', 'key-59')).toBe('599');
   expect(await again.call('SET', 'key-59', 'and it takes part')).toBe('OK');
   again.close();

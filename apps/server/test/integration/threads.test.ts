@@ -1,4 +1,4 @@
-import { mode } from '../cluster.ts';
+import { clusterOptions } from '../cluster.ts';
 
-mode.isolation = 'thread';
+clusterOptions.isolation = 'thread';
 await import('../cluster.test.ts');

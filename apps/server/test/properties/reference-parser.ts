@@ -1,23 +1,25 @@
 /** Requests of the Redis protocol, read from all bytes at once and as simply as can be. */
 
-export interface Limits {
+export interface ParserLimits {
   readonly commandBytesMax: number;
   readonly argumentsMax: number;
   readonly inlineBytesMax: number;
 }
 
 /** How the bytes end: nothing more to say, in the middle of a command, or with an error. */
-export type End = 'done' | 'more' | 'error' | 'open to choice';
+export type EndState = 'done' | 'more' | 'error' | 'open to choice';
 
-export interface Parsed {
+export interface ParseResult {
   readonly commands: readonly (readonly string[])[];
-  readonly end: End;
+  readonly end: EndState;
 }
 
 /** The next thing in the text, and where it ends. */
-type Step = { readonly words: readonly string[]; readonly next: number } | Exclude<End, 'done'>;
+type Step =
+  | { readonly words: readonly string[]; readonly next: number }
+  | Exclude<EndState, 'done'>;
 
-export function parse(text: string, limits: Limits): Parsed {
+export function parse(text: string, limits: ParserLimits): ParseResult {
   const commands: (readonly string[])[] = [];
   let at = 0;
   while (at < text.length) {
@@ -38,7 +40,7 @@ function header(text: string, at: number): { value: number; next: number } | 'mo
   return { value: Number(digits), next: end + 2 };
 }
 
-function array(text: string, at: number, limits: Limits): Step {
+function array(text: string, at: number, limits: ParserLimits): Step {
   const items = header(text, at);
   if (items === 'more') return 'more';
   if (items === 'odd') return 'open to choice';
@@ -65,7 +67,7 @@ function array(text: string, at: number, limits: Limits): Step {
   return { words, next };
 }
 
-function inline(text: string, at: number, limits: Limits): Step {
+function inline(text: string, at: number, limits: ParserLimits): Step {
   const end = text.indexOf('\n', at);
   const line = text.slice(at, end < 0 ? text.length : end);
   if (line.length > limits.inlineBytesMax + 1) return 'error';

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Reply } from '../../src/resp/reply.ts';
+import type { ReplySink } from '../../src/resp/reply-sink.ts';
 import { ReplyWriter } from '../../src/resp/reply-writer.ts';
 import { Slab } from '../../src/resp/slab.ts';
 import { type RespValue, RespError, RespReader } from '../resp-reader.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, runParameters } from './run-parameters.ts';
 
 const bytesMax = 400;
 const numberBytesMax = 32;
 
 /** One call of a reply, what it is on the wire in both versions, and how a client sees it. */
 interface Part {
-  readonly call: (reply: Reply) => void;
+  readonly call: (reply: ReplySink) => void;
   readonly wire: readonly [resp2: string, resp3: string];
 }
 
@@ -35,7 +35,7 @@ const part: Arbitrary<Part> = fc.oneof(
   fc.maxSafeInteger().map((n): Part => ({ call: (r) => r.integer(n), wire: both(`:${n}\r\n`) })),
   fc
     .bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
-    .map((n): Part => ({ call: (r) => r.digits(`${n}`), wire: both(`:${n}\r\n`) })),
+    .map((n): Part => ({ call: (r) => r.integerString(`${n}`), wire: both(`:${n}\r\n`) })),
   bulk.map((t): Part => ({ call: (r) => r.bulk(t), wire: both(`$${t.length}\r\n${t}\r\n`) })),
   bulk.map((t): Part => ({ call: (r) => r.verbatim(t), wire: verbatimOf(t) })),
   fc.constant<Part>({ call: (r) => r.null(), wire: ['$-1\r\n', '_\r\n'] }),
@@ -115,11 +115,11 @@ test(
           }
         }
       }),
-      runs(611, 600),
+      runParameters(611, 600),
     );
     expect(outcomes.whole).toBeGreaterThan(1_000);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 const value: Arbitrary<RespValue> = fc.letrec<{ value: RespValue }>((tie) => ({
@@ -133,7 +133,7 @@ const value: Arbitrary<RespValue> = fc.letrec<{ value: RespValue }>((tie) => ({
   ),
 })).value;
 
-function write(reply: Reply, one: RespValue): void {
+function write(reply: ReplySink, one: RespValue): void {
   if (typeof one === 'string') reply.bulk(one);
   else if (typeof one === 'number') reply.integer(one);
   else if (one instanceof RespError) reply.error(one.text);
@@ -157,13 +157,13 @@ test(
           const reader = new RespReader();
           reader.push(writer.take());
           for (const one of all) assert.deepEqual(reader.next(), one);
-          assert.equal(reader.hasRest, false);
+          assert.equal(reader.hasUnreadBytes, false);
         },
       ),
-      runs(612, 800),
+      runParameters(612, 800),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test('a reply is never longer than it may be', () => {

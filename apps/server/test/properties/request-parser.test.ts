@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProtocolError } from '../../src/resp/protocol-error.ts';
 import { RequestParser } from '../../src/resp/request-parser.ts';
-import { type End, parse, type Parsed } from './reference-parser.ts';
-import { patienceMs, runs } from './runs.ts';
+import { type EndState, parse, type ParseResult } from './reference-parser.ts';
+import { propertyTimeoutMs, runParameters } from './run-parameters.ts';
 
 const limits = { commandBytesMax: 300, argumentsMax: 8, inlineBytesMax: 120 };
 /** What a number in a header may take until it is refused. */
@@ -61,7 +61,7 @@ function changed(text: string, changes: readonly { at: number; by: string }[]): 
 }
 
 /** What the parser makes of the text in chunks of these sizes; it holds no more than it may. */
-function parsed(text: string, chunks: readonly number[]): Parsed {
+function parsed(text: string, chunks: readonly number[]): ParseResult {
   const parser = new RequestParser(limits);
   const bytes = Buffer.from(text, 'latin1');
   const commands: string[][] = [];
@@ -75,14 +75,14 @@ function parsed(text: string, chunks: readonly number[]): Parsed {
       parser.push(Buffer.from(chunk));
       while (parser.next()) commands.push(wordsOf(parser));
       const most = limits.commandBytesMax + headerBytesMax;
-      expect(parser.heldBytes).toBeLessThanOrEqual(most);
+      expect(parser.bufferedBytes).toBeLessThanOrEqual(most);
       expect(parser.args.bytes.length).toBeLessThanOrEqual(2 * (most + chunk.length));
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     return { commands, end: 'error' };
   }
-  return { commands, end: parser.midway || parser.heldBytes > 0 ? 'more' : 'done' };
+  return { commands, end: parser.hasPartialCommand || parser.bufferedBytes > 0 ? 'more' : 'done' };
 }
 
 function wordsOf({ args, nameStart, nameEnd }: RequestParser): string[] {
@@ -92,7 +92,7 @@ function wordsOf({ args, nameStart, nameEnd }: RequestParser): string[] {
 test(
   'requests are what a reader of all bytes at once finds, however they are cut and changed',
   () => {
-    const ends: Record<End, number> = { done: 0, more: 0, error: 0, 'open to choice': 0 };
+    const ends: Record<EndState, number> = { done: 0, more: 0, error: 0, 'open to choice': 0 };
     const changes = fc.oneof(fc.constant([]), fc.array(change, { maxLength: 3 }));
     fc.assert(
       fc.property(stream, changes, sizes, fc.nat({ max: 30 }), (whole, all, chunks, cut) => {
@@ -106,13 +106,13 @@ test(
         }
         assert.deepEqual(parsed(text, []), found);
       }),
-      runs(601, 4_000),
+      runParameters(601, 4_000),
     );
     for (const [end, count] of Object.entries(ends)) {
       expect(count, `${end}: ${JSON.stringify(ends)}`).toBeGreaterThan(100);
     }
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -124,8 +124,8 @@ test(
       fc.property(fc.oneof(bytes, digits), sizes, (text, chunks) => {
         assert.deepEqual(parsed(text, []), parsed(text, chunks));
       }),
-      runs(602, 1_500),
+      runParameters(602, 1_500),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,13 +1,13 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import { readFrame } from '../codec/frame.ts';
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import {
-  clientFrame,
+  encodeClientMessage,
   type ClientMessage,
   clientMessageKinds,
-  type Problem,
-  type Question,
+  type WireError,
+  type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
 
@@ -18,13 +18,13 @@ const bytes = fc.uint8Array({ maxLength: 200 });
 const text = fc.string({ maxLength: 60 });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
-const problem: Arbitrary<Problem> = fc.record({
+const problem: Arbitrary<WireError> = fc.record({
   code: text,
   outcome: fc.constantFrom('not-executed', 'executed', 'unknown', 'none'),
   message: text,
 });
 
-const question: Arbitrary<Question> = fc.oneof(
+const question: Arbitrary<RequestBody> = fc.oneof(
   fc.record({ what: kind('open'), ttlMs: u32 }),
   fc.record({ what: kind('use'), session: text, acknowledged: u53 }),
   fc.record({ what: kind('close'), session: text }),
@@ -40,15 +40,15 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('leader'), address: text }),
   fc.record({ kind: kind('commands'), timeoutMs: u32, segment: bytes }),
   fc.record({ kind: kind('results'), segment: bytes }),
-  fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, problem }),
-  fc.record({ kind: kind('ask'), number: u32, timeoutMs: u32, question, bytes }),
-  fc.record({ kind: kind('answer'), number: u32, slot: u53, bytes }),
-  fc.record({ kind: kind('denied'), number: u32, problem }),
+  fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: problem }),
+  fc.record({ kind: kind('request'), number: u32, timeoutMs: u32, body: question, bytes }),
+  fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
+  fc.record({ kind: kind('denied'), number: u32, error: problem }),
   fc.record({ kind: kind('status'), bytes }),
 );
 
 const frameOf = (one: ClientMessage): Uint8Array =>
-  Uint8Array.from(Buffer.concat(clientFrame(one)));
+  Uint8Array.from(Buffer.concat(encodeClientMessage(one)));
 
 test('every message between a client and a replica survives its frame', () => {
   const seen = new Set<string>();
@@ -86,8 +86,8 @@ test('a question that nobody understands is refused', () => {
     null,
     ...levels.map((level) => ({ what: 'query', level })),
   ]) {
-    const ask = { kind: 'ask', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
-    const frame = frameOf({ ...ask, question: given as unknown as Question });
+    const ask = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
+    const frame = frameOf({ ...ask, body: given as unknown as RequestBody });
     expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
   }
 });
@@ -98,7 +98,7 @@ test('a problem has a code, a message and a known outcome', () => {
     { code: 'A', message: 'b' },
     { code: 'A', message: 'b', outcome: 'c' },
   ]) {
-    const frame = frameOf({ kind: 'denied', number: 1, problem: given as Problem });
+    const frame = frameOf({ kind: 'denied', number: 1, error: given as WireError });
     expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
   }
 });

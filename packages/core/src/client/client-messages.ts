@@ -13,7 +13,7 @@
  */
 import { FrameWriter, channels, type Frame } from '../codec/frame.ts';
 import { crc32 } from '../codec/checksum.ts';
-import { FrameError, type Outcome } from '../errors.ts';
+import { FrameError, type Outcome } from '../errors/errors.ts';
 import { noGroup } from '../paxos/membership.ts';
 import { unreachable } from '../unreachable.ts';
 
@@ -40,7 +40,7 @@ export interface Welcome {
 }
 
 /** The connection is of no use, and ends. */
-export interface RefusedClient {
+export interface ConnectionRefused {
   readonly kind: 'refused';
   readonly reason: string;
 }
@@ -59,31 +59,31 @@ export interface ClientResults {
 }
 
 /** One command of the session of that name has no result. */
-export interface ClientFailed {
+export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;
   readonly offset: number;
   readonly sequence: number;
-  readonly problem: Problem;
+  readonly error: WireError;
 }
 
-export interface Problem {
+export interface WireError {
   readonly code: string;
   readonly outcome: Outcome;
   readonly message: string;
 }
 
 /** `question` is JSON and bytes: see `Question`. */
-export interface Ask {
-  readonly kind: 'ask';
+export interface ClientRequest {
+  readonly kind: 'request';
   readonly number: number;
   readonly timeoutMs: number;
-  readonly question: Question;
+  readonly body: RequestBody;
   /** Of a query, for the state machine; of queries, see many-queries.ts. */
   readonly bytes: Uint8Array;
 }
 
-export type Question =
+export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
   | { readonly what: 'close'; readonly session: string }
@@ -91,18 +91,18 @@ export type Question =
   | { readonly what: 'status' }
   | { readonly what: 'watch'; readonly on: boolean };
 
-export interface Answer {
-  readonly kind: 'answer';
+export interface ClientResponse {
+  readonly kind: 'response';
   readonly number: number;
   /** The very slot that the answer to a query reflects; 0 otherwise. */
   readonly slot: number;
   readonly bytes: Uint8Array;
 }
 
-export interface Denied {
+export interface RequestDenied {
   readonly kind: 'denied';
   readonly number: number;
-  readonly problem: Problem;
+  readonly error: WireError;
 }
 
 /** To whoever watches: a ReplicaStatus, as JSON. */
@@ -114,14 +114,14 @@ export interface StatusMessage {
 export type ClientMessage =
   | Hello
   | Welcome
-  | RefusedClient
+  | ConnectionRefused
   | LeaderHint
   | ClientCommands
   | ClientResults
-  | ClientFailed
-  | Ask
-  | Answer
-  | Denied
+  | CommandFailed
+  | ClientRequest
+  | ClientResponse
+  | RequestDenied
   | StatusMessage;
 export type ClientMessageKind = ClientMessage['kind'];
 
@@ -134,8 +134,8 @@ export const clientMessageKinds = {
   commands: 5,
   results: 6,
   failed: 7,
-  ask: 8,
-  answer: 9,
+  request: 8,
+  response: 9,
   denied: 10,
   status: 11,
 } as const satisfies Record<ClientMessageKind, number>;
@@ -152,7 +152,7 @@ const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 const writer = new FrameWriter();
 
 /** The frame's parts; written by nobody any more. */
-export function clientFrame(message: ClientMessage): readonly Uint8Array[] {
+export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
   writer.begin(channels.clients, clientMessageKinds[message.kind], envelope);
   writeFields(message, writer);
   return writer.end();
@@ -181,19 +181,19 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
       fields.u64(message.slot);
       fields.u32(message.offset);
       fields.u64(message.sequence);
-      return json(message.problem, out);
-    case 'ask':
+      return json(message.error, out);
+    case 'request':
       fields.u32(message.number);
       fields.u32(message.timeoutMs);
-      json(message.question, out);
+      json(message.body, out);
       return bytes(message.bytes, out);
-    case 'answer':
+    case 'response':
       fields.u32(message.number);
       fields.u64(message.slot);
       return bytes(message.bytes, out);
     case 'denied':
       fields.u32(message.number);
-      return json(message.problem, out);
+      return json(message.error, out);
     case 'status':
       return bytes(message.bytes, out);
     default:
@@ -233,17 +233,17 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
       return { kind, segment: next() };
     case 'failed': {
       const name = { slot: fields.slot(), offset: fields.u32() };
-      return { kind, ...name, sequence: fields.u64(), problem: problemIn(next()) };
+      return { kind, ...name, sequence: fields.u64(), error: problemIn(next()) };
     }
-    case 'ask': {
+    case 'request': {
       const number = fields.u32();
       const timeoutMs = fields.u32();
-      return { kind, number, timeoutMs, question: questionIn(next()), bytes: next() };
+      return { kind, number, timeoutMs, body: questionIn(next()), bytes: next() };
     }
-    case 'answer':
+    case 'response':
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
-      return { kind, number: fields.u32(), problem: problemIn(next()) };
+      return { kind, number: fields.u32(), error: problemIn(next()) };
     case 'status':
       return { kind, bytes: next() };
     default:
@@ -259,7 +259,7 @@ const text = (value: string, out: FrameWriter): void => bytes(Buffer.from(value)
 const json = (value: unknown, out: FrameWriter): void => text(JSON.stringify(value), out);
 const textOf = (value: Uint8Array): string => Buffer.from(value).toString();
 
-export function objectIn(value: Uint8Array): Readonly<Record<string, unknown>> {
+export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unknown>> {
   try {
     const parsed: unknown = JSON.parse(textOf(value));
     if (typeof parsed === 'object' && parsed !== null) return { ...parsed };
@@ -271,8 +271,8 @@ export function objectIn(value: Uint8Array): Readonly<Record<string, unknown>> {
 
 const outcomes: readonly string[] = ['not-executed', 'executed', 'unknown', 'none'];
 
-function problemIn(value: Uint8Array): Problem {
-  const { code, outcome, message } = objectIn(value);
+function problemIn(value: Uint8Array): WireError {
+  const { code, outcome, message } = parseJsonObject(value);
   if (typeof code !== 'string' || typeof message !== 'string') throw new FrameError('no problem');
   if (typeof outcome !== 'string' || !outcomes.includes(outcome)) {
     throw new FrameError('a problem with no known outcome');
@@ -280,8 +280,8 @@ function problemIn(value: Uint8Array): Problem {
   return { code, outcome: outcome as Outcome, message };
 }
 
-function questionIn(value: Uint8Array): Question {
-  const given = objectIn(value);
+function questionIn(value: Uint8Array): RequestBody {
+  const given = parseJsonObject(value);
   const { acknowledged, level, on, session, ttlMs, what } = given;
   const isNamed = typeof session === 'string';
   if (what === 'open' && typeof ttlMs === 'number') return { what, ttlMs };

@@ -1,6 +1,6 @@
 import type { CallOptions, ReadLevel } from '../api.ts';
-import { InvalidOptionError } from '../errors.ts';
-import { checkGroup, checkInteger, merged, two31 } from '../options.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
+import { checkGroup, checkInteger, mergeWithDefaults, optionValueMax } from '../options.ts';
 import type { ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -19,7 +19,7 @@ export const defaultClientLimits = {
   /** One command, as bytes; or what the replica that it is connected to takes, if that is less. */
   commandBytesMax: 1 * MiB,
   /** Questions that wait for their answers. */
-  pendingQuestionsMax: 1_024,
+  pendingRequestsMax: 1_024,
   /** Commands and bytes of them in one frame; a single large command may be more. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
@@ -43,14 +43,14 @@ export const defaultClientTimings = {
    * A replica that owes an answer, and gives none for so long, is left for another: for twice as
    * long each time, up to the other, until one answers (L6).
    */
-  answerMsMin: 2_000,
-  answerMsMax: 8_000,
+  responseTimeoutMsMin: 2_000,
+  responseTimeoutMsMax: 8_000,
   /**
    * Nobody's word leads back to an address that was left before it has rested for so long: twice
    * as long each time, up to the other, unless it was stayed at for four times as long (L6).
    */
-  restMsMin: 1_000,
-  restMsMax: 60_000,
+  cooldownMsMin: 1_000,
+  cooldownMsMax: 60_000,
 } as const;
 
 /** Every duration of a client, by name: integers, 1 … 2^31 ms. */
@@ -91,7 +91,7 @@ export interface QueryOptions extends CallOptions {
 }
 
 /** InvalidOptionError names the option, its range and the value. */
-export function checkedClientOptions<C, R>(
+export function validateClientOptions<C, R>(
   options: ClientOptions<C, R>,
 ): {
   readonly limits: ClientLimits;
@@ -109,12 +109,17 @@ export function checkedClientOptions<C, R>(
   }
   const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-  const limits = merged('limits', defaultClientLimits, options.limits, two31);
-  const timings = merged('timings', defaultClientTimings, options.timings, two31);
+  const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, optionValueMax);
+  const timings = mergeWithDefaults(
+    'timings',
+    defaultClientTimings,
+    options.timings,
+    optionValueMax,
+  );
   checkInteger('limits.pendingCommandsMax', limits.pendingCommandsMax, 1, sessionWindowMax);
   // Later the replica itself says that it could do nothing, and is owed nothing any more.
-  checkInteger('timings.answerMsMax', timings.answerMsMax, 1, relayTimeoutMs - 1);
-  for (const name of ['answer', 'rest', 'retry'] as const) {
+  checkInteger('timings.responseTimeoutMsMax', timings.responseTimeoutMsMax, 1, relayTimeoutMs - 1);
+  for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
     checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);
   }
   return { limits, timings, ttlMs, connectTo };

@@ -1,23 +1,23 @@
-import type { CallOptions, ManyResults, ReadLevel, ReplicaStatus } from '../api.ts';
-import { Calls } from '../host/calls.ts';
-import { GuardedResults } from '../host/guarded-results.ts';
-import { systemClock } from '../host/system-clock.ts';
-import { systemRandom } from '../host/system-random.ts';
+import type { CallOptions, ResultListener, ReadLevel, ReplicaStatus } from '../api.ts';
+import { ProposalApi } from '../proposals/proposal-api.ts';
+import { GuardedResults } from '../proposals/guarded-results.ts';
+import { systemClock } from '../ports/system-clock.ts';
+import { systemRandom } from '../ports/system-random.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { rawCodec } from '../raw-codec.ts';
-import type { SessionId } from '../sessions/session-name.ts';
-import type { Answer, Question } from './client-messages.ts';
+import type { SessionId } from '../sessions/session-key.ts';
+import type { ClientResponse, RequestBody } from './client-messages.ts';
 import {
-  checkedClientOptions,
+  validateClientOptions,
   type ClientLimits,
   type ClientOptions,
   type QueryOptions,
 } from './client-options.ts';
-import { Courier } from './courier.ts';
-import { askMany } from './many-queries.ts';
+import { RequestDispatcher } from './request-dispatcher.ts';
+import { sendQueryBatch } from './query-batch.ts';
 
 /** A process that is no replica, and uses a group. All calls from the thread that made it. */
 export interface Client<C = Uint8Array, R = Uint8Array> {
@@ -31,7 +31,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /** The same for many encoded commands, without a promise for each. Throws for all or none. */
   proposeMany(
     commands: readonly Uint8Array[],
-    results: ManyResults,
+    results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
   /** Asks the state machine of a replica; see `StateMachine.query`. */
@@ -41,7 +41,11 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * one state, later ones maybe a later one. Answers come as they are: decoding is the caller's.
    * Throws for bad options only, with nothing asked.
    */
-  queryMany(questions: readonly Uint8Array[], answers: ManyResults, options?: QueryOptions): void;
+  queryMany(
+    questions: readonly Uint8Array[],
+    answers: ResultListener,
+    options?: QueryOptions,
+  ): void;
   /**
    * The highest slot that an answer to a query has reflected; 0 before the first. With it as
    * `level: { atLeast }` this client never reads what is older than what it has read, whichever
@@ -71,9 +75,9 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
 }
 
 class RunningClient<C, R> implements Client<C, R> {
-  readonly #calls: Calls<C, R>;
+  readonly #calls: ProposalApi<C, R>;
   readonly #codec: CommandCodec<C, R>;
-  readonly #courier: Courier;
+  readonly #courier: RequestDispatcher;
   readonly #limits: ClientLimits;
   readonly #logger: Logger;
   readonly #stopTicks: () => void;
@@ -82,15 +86,15 @@ class RunningClient<C, R> implements Client<C, R> {
   #seenThrough: Slot = 0;
 
   constructor(options: ClientOptions<C, R>) {
-    const checked = checkedClientOptions(options);
+    const checked = validateClientOptions(options);
     const { clock = systemClock, logger = silentLogger, random = systemRandom } = options;
     const { addresses, connector, group } = options;
     this.#codec = options.codec ?? rawCodec<C, R>();
     this.#limits = checked.limits;
     this.#logger = logger;
     const given = { ...checked, addresses, connector, group, clock, logger, random };
-    this.#courier = new Courier({ ...given, onStatus: (bytes) => this.#onStatus(bytes) });
-    this.#calls = new Calls({ host: this.#courier, codec: this.#codec, clock, logger });
+    this.#courier = new RequestDispatcher({ ...given, onStatus: (bytes) => this.#onStatus(bytes) });
+    this.#calls = new ProposalApi({ target: this.#courier, codec: this.#codec, clock, logger });
     this.#stopTicks = clock.everyMs(checked.timings.tickMs, () => this.#courier.onTick());
   }
 
@@ -112,37 +116,37 @@ class RunningClient<C, R> implements Client<C, R> {
 
   proposeMany(
     commands: readonly Uint8Array[],
-    results: ManyResults,
+    results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
     this.#calls.proposeMany(commands, results, options);
   }
 
   async query<Q, A>(question: Q, options: QueryOptions = {}): Promise<A> {
-    const bytes = this.#codec.encodeQuestion?.(question) ?? (question as Uint8Array);
+    const bytes = this.#codec.encodeQuery?.(question) ?? (question as Uint8Array);
     const answer = await this.#ask({ what: 'query', level: levelOf(options) }, options, bytes);
     this.#sawThrough(answer.slot);
-    return (this.#codec.decodeAnswer?.(answer.bytes) ?? answer.bytes) as A;
+    return (this.#codec.decodeQueryResult?.(answer.bytes) ?? answer.bytes) as A;
   }
 
   queryMany(
     questions: readonly Uint8Array[],
-    answers: ManyResults,
+    answers: ResultListener,
     options: QueryOptions = {},
   ): void {
     const { frameCommandBytesMax, frameCommandsMax } = this.#limits;
     const question = { what: 'queries', level: levelOf(options) } as const;
-    const deadlineMs = this.#calls.deadline(options.timeoutMs);
+    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
     const asked = {
-      questions,
+      queries: questions,
       results: new GuardedResults(answers, undefined, this.#logger),
-      ask: async (bytes: Uint8Array): Promise<Uint8Array> => {
-        const answer = await this.#courier.ask(question, bytes, deadlineMs, options.signal);
+      request: async (bytes: Uint8Array): Promise<Uint8Array> => {
+        const answer = await this.#courier.request(question, bytes, deadlineMs, options.signal);
         this.#sawThrough(answer.slot);
         return answer.bytes;
       },
     };
-    void askMany(asked, frameCommandsMax, frameCommandBytesMax);
+    void sendQueryBatch(asked, frameCommandsMax, frameCommandBytesMax);
   }
 
   #sawThrough(slot: Slot): void {
@@ -155,9 +159,10 @@ class RunningClient<C, R> implements Client<C, R> {
 
   watch(listener: (status: ReplicaStatus) => void): () => void {
     this.#watchers.add(listener);
-    if (this.#watchers.size === 1) this.#courier.watch(true);
+    if (this.#watchers.size === 1) this.#courier.setWatching(true);
     return () => {
-      if (this.#watchers.delete(listener) && this.#watchers.size === 0) this.#courier.watch(false);
+      if (this.#watchers.delete(listener) && this.#watchers.size === 0)
+        this.#courier.setWatching(false);
     };
   }
 
@@ -177,12 +182,12 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   async #ask(
-    question: Question,
+    question: RequestBody,
     options: CallOptions,
     bytes: Uint8Array = nothing,
-  ): Promise<Answer> {
-    const deadlineMs = this.#calls.deadline(options.timeoutMs);
-    return this.#courier.ask(question, bytes, deadlineMs, options.signal);
+  ): Promise<ClientResponse> {
+    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
+    return this.#courier.request(question, bytes, deadlineMs, options.signal);
   }
 
   #onStatus(bytes: Uint8Array): void {

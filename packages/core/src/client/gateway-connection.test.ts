@@ -1,30 +1,29 @@
 import { expect, test, vi } from 'vitest';
 import type {
   CallOptions,
-  ManyResults,
+  ResultListener,
   PackedCommands,
   ReadLevel,
-  RelayedPart,
+  SessionCommandRange,
   Replica,
 } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
-import { checkSegment, commandsIn, encodeSegment } from '../codec/segment.ts';
-import { OverloadedError, RslError } from '../errors.ts';
-import { SessionExpiredError } from '../session-errors.ts';
+import { checkSegment, iterateCommands, encodeSegment } from '../codec/segment.ts';
+import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
 import { silentLogger } from '../ports/logger.ts';
-import { clientFrame, type ClientMessage, readClientMessage } from './client-messages.ts';
+import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (result: Uint8Array): string => new TextDecoder().decode(result);
 
-const textsOf = ({ bytes: all, places }: PackedCommands): string[] =>
-  [...places.subarray(1)].map((end, i) => text(all.subarray(places[i], end)));
+const textsOf = ({ bytes: all, offsets }: PackedCommands): string[] =>
+  [...offsets.subarray(1)].map((end, i) => text(all.subarray(offsets[i], end)));
 
 interface Proposed {
-  readonly part: RelayedPart;
+  readonly part: SessionCommandRange;
   readonly commands: readonly string[];
-  readonly results: ManyResults;
+  readonly results: ResultListener;
 }
 
 /** A client's connection with a replica that the test plays. */
@@ -55,13 +54,13 @@ function stage(commandsMax = 100) {
         asked.push(`open ${ttlMs}`);
         return '5.2';
       },
-      use: async (session: string, acknowledged: number) => {
+      keepAlive: async (session: string, acknowledged: number) => {
         asked.push(`use ${session} ${acknowledged}`);
       },
       close: async () => {
         throw new SessionExpiredError('ended');
       },
-      propose: (part: RelayedPart, commands: PackedCommands, results: ManyResults) => {
+      propose: (part: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
         if (state.refuses !== undefined) throw state.refuses;
         proposed.push({ part, commands: textsOf(commands), results });
       },
@@ -87,14 +86,14 @@ function stage(commandsMax = 100) {
       if (question.length === 0) throw new Error('of what?');
       return bytes(`about ${text(question)}`);
     },
-    leader: () => 'there',
+    leaderAddress: () => 'there',
     commandsMax,
     logger: silentLogger,
     soon: (run) => void soon.push(run),
-    ended: () => void (state.ended += 1),
+    onClosed: () => void (state.ended += 1),
   });
   const say = (message: ClientMessage): void =>
-    gateway.frame(Uint8Array.from(Buffer.concat(clientFrame(message))));
+    gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
   const greet = (): void => say({ kind: 'hello', version: 1, group: 'tested' });
   const turn = async (): Promise<void> => {
     for (let i = 0; i < 10; i += 1) await Promise.resolve();
@@ -114,7 +113,7 @@ const results = (heard: readonly ClientMessage[]): string[] =>
   heard.flatMap((message) => {
     if (message.kind !== 'results') return [];
     const header = checkSegment(message.segment);
-    const all = [...commandsIn(message.segment, header)].map(text).join();
+    const all = [...iterateCommands(message.segment, header)].map(text).join();
     return [`${header.session?.firstSequence}: ${all}`];
   });
 
@@ -139,9 +138,9 @@ test('reads that wait are given up when their client leaves', async () => {
   process.on('warning', warned);
   const { asked, gateway, greet, say } = stage();
   greet();
-  const question = { what: 'query', level: 'linearizable' } as const;
+  const body = { what: 'query', level: 'linearizable' } as const;
   for (let number = 0; number < 20; number += 1) {
-    say({ kind: 'ask', number, timeoutMs: 2 ** 31 - 1, question, bytes: bytes('x') });
+    say({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
   }
   expect(asked).toEqual(new Array(20).fill('barrier linearizable'));
   gateway.closed();
@@ -175,7 +174,7 @@ test('commands are proposed under their session, and results come many in a fram
   expect(heard.at(-1)).toMatchObject({
     kind: 'failed',
     sequence: 9,
-    problem: { code: 'RSL_SESSION_EXPIRED', outcome: 'unknown' },
+    error: { code: 'RSL_SESSION_EXPIRED', outcome: 'unknown' },
   });
 });
 
@@ -185,8 +184,8 @@ test('what is not taken in fails, one by one', () => {
   state.refuses = new OverloadedError('pendingCommandsMax', 'full');
   say(commands(1, 'x', 'y'));
   expect(heard.slice(1)).toMatchObject([
-    { kind: 'failed', sequence: 1, problem: { code: 'RSL_OVERLOADED' } },
-    { kind: 'failed', sequence: 2, problem: { code: 'RSL_OVERLOADED' } },
+    { kind: 'failed', sequence: 1, error: { code: 'RSL_OVERLOADED' } },
+    { kind: 'failed', sequence: 2, error: { code: 'RSL_OVERLOADED' } },
   ]);
 });
 
@@ -194,7 +193,7 @@ test('questions are answered, and failures told', async () => {
   const { asked, greet, heard, say, turn } = stage();
   greet();
   const ask = (number: number, question: object, about = ''): void =>
-    say({ kind: 'ask', number, timeoutMs: 50, question: question as never, bytes: bytes(about) });
+    say({ kind: 'request', number, timeoutMs: 50, body: question as never, bytes: bytes(about) });
   ask(1, { what: 'query', level: 'linearizable' }, 'x');
   ask(2, { what: 'query', level: 'local' });
   ask(3, { what: 'query', level: 'wrong' }, 'x');
@@ -207,8 +206,8 @@ test('questions are answered, and failures told', async () => {
   expect(asked.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
   const answers = new Map(
     heard.flatMap((m) => {
-      if (m.kind === 'answer') return [[m.number, `${m.slot} ${m.bytes.length}`]];
-      return m.kind === 'denied' ? [[m.number, m.problem.code]] : [];
+      if (m.kind === 'response') return [[m.number, `${m.slot} ${m.bytes.length}`]];
+      return m.kind === 'denied' ? [[m.number, m.error.code]] : [];
     }) as [number, string][],
   );
   expect(Object.fromEntries(answers)).toEqual({
@@ -276,7 +275,7 @@ test('results too large for one frame come in several; a single one is gone', as
     expect(given.filter((one) => one === String(i)).length).toBeGreaterThan(99);
   }
   expect(heard.filter(({ kind }) => kind === 'failed')).toMatchObject([
-    { sequence: 4, problem: { code: 'RSL_RESULT_GONE', outcome: 'executed' } },
+    { sequence: 4, error: { code: 'RSL_RESULT_GONE', outcome: 'executed' } },
   ]);
 });
 
@@ -284,15 +283,15 @@ test('an answer that fits in no frame is denied, whether it has to wait or not',
   const { gateway, greet, heard, say, state, turn } = stage();
   greet();
   state.frameBytesMax = 250;
-  const question = { what: 'query', level: 'local' } as const;
+  const body = { what: 'query', level: 'local' } as const;
   const ask = (number: number): void =>
-    say({ kind: 'ask', number, timeoutMs: 50, question, bytes: bytes('x'.repeat(200)) });
+    say({ kind: 'request', number, timeoutMs: 50, body, bytes: bytes('x'.repeat(200)) });
   ask(1);
   await turn();
-  const tooLarge = { kind: 'denied', problem: { code: 'RSL_QUERY_FAILED' } };
+  const tooLarge = { kind: 'denied', error: { code: 'RSL_QUERY_FAILED' } };
   expect(heard.slice(1)).toMatchObject([{ ...tooLarge, number: 1 }]);
   state.hasRoom = false;
-  gateway.onLeader('elsewhere');
+  gateway.sendLeaderHint('elsewhere');
   ask(2);
   await turn();
   state.hasRoom = true;
@@ -306,7 +305,7 @@ test('once it is over nothing is said', async () => {
   say(commands(1, 'x'));
   gateway.closed();
   proposed[0]?.results.result(0, bytes('1'));
-  gateway.onLeader('elsewhere');
+  gateway.sendLeaderHint('elsewhere');
   await turn();
   expect([heard.length, state.ended]).toEqual([1, 1]);
 });

@@ -1,40 +1,44 @@
 import { setMaxListeners } from 'node:events';
 import type { CommandList, ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
-import { checkSegment, placesIn, type SessionPart } from '../codec/segment.ts';
-import { FrameError, InvalidOptionError } from '../errors.ts';
-import { commandAt, countOf } from '../host/command-list.ts';
-import { QueryFailedError, ResultGoneError } from '../session-errors.ts';
+import { checkSegment, commandOffsetsOf, type SegmentSession } from '../codec/segment.ts';
+import {
+  FrameError,
+  InvalidOptionError,
+  QueryFailedError,
+  ResultGoneError,
+} from '../errors/errors.ts';
+import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
 import type { Logger } from '../ports/logger.ts';
-import { encodeName } from '../sessions/control.ts';
-import { type SessionName, sessionIdOf, sessionNameOf } from '../sessions/session-name.ts';
+import { encodeSessionKey } from '../sessions/control.ts';
+import { type SessionKey, sessionIdOf, parseSessionId } from '../sessions/session-key.ts';
 import { unreachable } from '../unreachable.ts';
 import {
-  type Ask,
+  type ClientRequest,
   type ClientCommands,
-  clientFrame,
+  encodeClientMessage,
   type ClientMessage,
   clientProtocolVersion,
   type Hello,
-  type Question,
+  type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
-import { answersTo } from './many-queries.ts';
-import { problemOf } from './problem.ts';
+import { executeQueryBatch } from './query-batch.ts';
+import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
 
 type Query = (question: Uint8Array) => Uint8Array;
 
-export interface GatewayParts {
+export interface GatewayContext {
   readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
   readonly connection: ClientConnection;
   readonly query: Query | undefined;
-  readonly leader: () => string;
+  readonly leaderAddress: () => string;
   readonly commandsMax: number;
   readonly logger: Logger;
   readonly soon: (run: () => void) => void;
-  readonly ended: () => void;
+  readonly onClosed: () => void;
 }
 
 const timeoutMsMax = 2 ** 31 - 1;
@@ -42,7 +46,7 @@ const nothing = new Uint8Array(0);
 
 /** One client that is connected to this replica. */
 export class GatewayConnection implements ClientConnectionEvents {
-  readonly #parts: GatewayParts;
+  readonly #parts: GatewayContext;
   readonly #results = new ResultQueue();
   /** Aborted once nobody is there to hear an answer. */
   readonly #gone = new AbortController();
@@ -57,7 +61,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   #waiting = 0;
   isWatching = false;
 
-  constructor(parts: GatewayParts) {
+  constructor(parts: GatewayContext) {
     this.#parts = parts;
     // Each read that waits listens, and `commandsMax` bounds them: ten are no sign of a leak.
     setMaxListeners(0, this.#gone.signal);
@@ -70,7 +74,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (message.kind === 'hello') return this.#onHello(message);
     if (!this.#hasGreeted) throw new FrameError('a client that does not say which group it wants');
     if (message.kind === 'commands') return this.#onCommands(message);
-    if (message.kind === 'ask') return void this.#onAsk(message);
+    if (message.kind === 'request') return void this.#onAsk(message);
     throw new FrameError(`a client says ${message.kind}`);
   }
 
@@ -83,7 +87,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#gone.abort();
     this.#results.clear();
     this.#left = [];
-    this.#parts.ended();
+    this.#parts.onClosed();
   }
 
   end(): void {
@@ -94,11 +98,11 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   // ---- what the gateway says by itself
 
-  onLeader(address: string): void {
+  sendLeaderHint(address: string): void {
     if (this.#hasGreeted) this.#say({ kind: 'leader', address });
   }
 
-  onStatus(bytes: Uint8Array): void {
+  sendStatus(bytes: Uint8Array): void {
     // Whoever does not keep up misses some: the next says as much.
     if (this.#left.length === 0) this.#say({ kind: 'status', bytes });
   }
@@ -107,7 +111,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #onHello({ group, version }: Hello): void {
     const { group: ours, self } = this.#parts.replica.status();
-    const { leader, replica } = this.#parts;
+    const { leaderAddress, replica } = this.#parts;
     if (group !== ours || version !== clientProtocolVersion) {
       const is = `this is group ${ours}, version ${clientProtocolVersion}`;
       const reason = `${is}; asked for ${group.slice(0, 128)}, version ${version}`;
@@ -116,7 +120,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     this.#hasGreeted = true;
     const { commandBytesMax } = replica.limits;
-    this.#say({ kind: 'welcome', replica: self, leader: leader(), commandBytesMax });
+    this.#say({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
   }
 
   #onCommands({ segment, timeoutMs }: ClientCommands): void {
@@ -125,27 +129,27 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('commands of no session');
     }
-    const commands = { bytes: segment, places: placesIn(segment, header) };
+    const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#count(header.count);
     this.#propose(session, commands, timeoutMs);
   }
 
-  #propose(session: SessionPart, commands: CommandList, timeoutMs: number): void {
+  #propose(session: SegmentSession, commands: CommandList, timeoutMs: number): void {
     const { firstSequence, acknowledged } = session;
     const part = { session: sessionIdOf(session), firstSequence, acknowledged };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),
-      resultIn: (i: number, bytes: Uint8Array, start: number, end: number) =>
+      resultRange: (i: number, bytes: Uint8Array, start: number, end: number) =>
         this.#onResult(session, firstSequence + i, bytes, start, end),
       error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
     };
     try {
       this.#parts.replica.relay.propose(part, commands, results, bounded(timeoutMs));
     } catch (error) {
-      const count = countOf(commands);
+      const count = commandCountOf(commands);
       // The others may have been sent before, and executed: they must not hear that they were not.
-      const isOfOne = count > 1 && problemOf(error).code === 'RSL_COMMAND_UNREADABLE';
+      const isOfOne = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
       for (let i = 0; i < count; i += 1) {
         const alone = { ...session, firstSequence: firstSequence + i };
         if (isOfOne) this.#propose(alone, [commandAt(commands, i)], timeoutMs);
@@ -155,7 +159,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #onResult(
-    session: SessionName,
+    session: SessionKey,
     sequence: number,
     bytes: Uint8Array,
     start: number,
@@ -167,36 +171,36 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#schedule();
   }
 
-  #onFailed({ slot, offset }: SessionName, sequence: number, error: unknown): void {
+  #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
     if (this.#isEnded) return;
     this.#count(-1);
-    this.#say({ kind: 'failed', slot, offset, sequence, problem: problemOf(error) });
+    this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
 
-  async #onAsk({ bytes, number, question, timeoutMs }: Ask): Promise<void> {
+  async #onAsk({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
     this.#count(1);
     try {
-      const answer = await this.#answer(question, bytes, bounded(timeoutMs));
-      if (!this.#isEnded) this.#say({ kind: 'answer', number, ...answer });
+      const answer = await this.#answer(body, bytes, bounded(timeoutMs));
+      if (!this.#isEnded) this.#say({ kind: 'response', number, ...answer });
     } catch (error) {
-      if (!this.#isEnded) this.#say({ kind: 'denied', number, problem: problemOf(error) });
+      if (!this.#isEnded) this.#say({ kind: 'denied', number, error: toWireError(error) });
     }
     if (!this.#isEnded) this.#count(-1);
   }
 
   async #answer(
-    question: Question,
+    question: RequestBody,
     bytes: Uint8Array,
     options: { readonly timeoutMs: number },
   ): Promise<{ readonly slot: number; readonly bytes: Uint8Array }> {
     const { relay } = this.#parts.replica;
     switch (question.what) {
       case 'open': {
-        const name = sessionNameOf(await relay.open(question.ttlMs, options));
-        return { slot: 0, bytes: name === undefined ? nothing : encodeName(name) };
+        const name = parseSessionId(await relay.open(question.ttlMs, options));
+        return { slot: 0, bytes: name === undefined ? nothing : encodeSessionKey(name) };
       }
       case 'use':
-        await relay.use(question.session, question.acknowledged, options);
+        await relay.keepAlive(question.session, question.acknowledged, options);
         return { slot: 0, bytes: nothing };
       case 'close':
         await relay.close(question.session, options);
@@ -205,7 +209,8 @@ export class GatewayConnection implements ClientConnectionEvents {
         return this.#query(question.level, options, (query) => query(bytes));
       case 'queries': {
         const { commandBytesMax } = this.#parts.replica.limits;
-        const answers = (query: Query): Uint8Array => answersTo(bytes, query, commandBytesMax);
+        const answers = (query: Query): Uint8Array =>
+          executeQueryBatch(bytes, query, commandBytesMax);
         return this.#query(question.level, options, answers);
       }
       case 'status':
@@ -258,12 +263,14 @@ export class GatewayConnection implements ClientConnectionEvents {
   #send(message: ClientMessage): boolean {
     const { connection } = this.#parts;
     try {
-      return connection.send(clientFrame(message));
+      return connection.send(encodeClientMessage(message));
     } catch (error) {
-      if (!(error instanceof RangeError) || message.kind !== 'answer') throw error;
+      if (!(error instanceof RangeError) || message.kind !== 'response') throw error;
       const { number } = message;
       const tooLarge = new QueryFailedError(`the answer is too large: ${error.message}`);
-      return connection.send(clientFrame({ kind: 'denied', number, problem: problemOf(tooLarge) }));
+      return connection.send(
+        encodeClientMessage({ kind: 'denied', number, error: toWireError(tooLarge) }),
+      );
     }
   }
 
@@ -295,9 +302,9 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#count(0);
   }
 
-  #onTooLarge({ firstSequence: sequence, offset, slot }: SessionPart): void {
+  #onTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
     const gone = new ResultGoneError('executed; its result is too large for a frame');
-    this.#say({ kind: 'failed', slot, offset, sequence, problem: problemOf(gone) });
+    this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(gone) });
   }
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readFrame } from '../codec/frame.ts';
-import { checkSegment, commandsIn } from '../codec/segment.ts';
+import { checkSegment, iterateCommands } from '../codec/segment.ts';
 import { readClientMessage } from './client-messages.ts';
 import { ResultQueue } from './result-queue.ts';
 
@@ -15,7 +15,9 @@ function framesOf(queue: ResultQueue, takes = Infinity): string[] {
     const message = readClientMessage(readFrame(Buffer.concat(parts)));
     if (message.kind !== 'results') throw new Error('no results');
     const header = checkSegment(message.segment);
-    const results = [...commandsIn(message.segment, header)].map((r) => Buffer.from(r).toString());
+    const results = [...iterateCommands(message.segment, header)].map((r) =>
+      Buffer.from(r).toString(),
+    );
     const { session } = header;
     frames.push(`${session?.slot}.${session?.offset} ${session?.firstSequence}: ${results.join()}`);
     return true;

@@ -1,22 +1,22 @@
-import type { SessionPart } from '../codec/segment.ts';
-import type { SessionName } from '../sessions/session-name.ts';
-import { clientFrame } from './client-messages.ts';
-import { Packing } from './packing.ts';
+import type { SegmentSession } from '../codec/segment.ts';
+import type { SessionKey } from '../sessions/session-key.ts';
+import { encodeClientMessage } from './client-messages.ts';
+import { SegmentBuilder } from './segment-builder.ts';
 
 /** Results in one frame, but for a single large one. */
 const frameResultBytesMax = 256 * 1024;
 
 /** Results of consecutive sequences of one session, in the order in which they came. */
-class Run extends Packing {
-  readonly session: SessionPart;
+class Run extends SegmentBuilder {
+  readonly session: SegmentSession;
 
-  constructor({ slot, offset }: SessionName, firstSequence: number) {
+  constructor({ slot, offset }: SessionKey, firstSequence: number) {
     super();
     this.session = { slot, offset, firstSequence, acknowledged: 0 };
   }
 
   /** Whether that one comes right behind it. */
-  isFollowedBy({ slot, offset }: SessionName, sequence: number): boolean {
+  isFollowedBy({ slot, offset }: SessionKey, sequence: number): boolean {
     const { session } = this;
     const next = session.firstSequence + this.count;
     return session.slot === slot && session.offset === offset && next === sequence;
@@ -25,7 +25,7 @@ class Run extends Packing {
   frame(): readonly Uint8Array[] {
     const { session } = this;
     const header = { origin: 0, epoch: 0, firstSequence: session.firstSequence, session };
-    return clientFrame({ kind: 'results', segment: this.encoded(header) });
+    return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }
 
   halves(): readonly Run[] {
@@ -50,7 +50,7 @@ export class ResultQueue {
 
   /** A copy is taken of what lies from `start` up to `end`. */
   add(
-    session: SessionName,
+    session: SessionKey,
     sequence: number,
     bytes: Uint8Array,
     start = 0,
@@ -59,7 +59,7 @@ export class ResultQueue {
     const last = this.#runs.at(-1);
     const follows =
       last?.isFollowedBy(session, sequence) === true &&
-      last.used + end - start <= frameResultBytesMax;
+      last.usedBytes + end - start <= frameResultBytesMax;
     const run = follows ? last : new Run(session, sequence);
     if (!follows) this.#runs.push(run);
     run.add(bytes, start, end);
@@ -71,7 +71,7 @@ export class ResultQueue {
    */
   flush(
     send: (parts: readonly Uint8Array[]) => boolean,
-    gone: (session: SessionPart) => void,
+    gone: (session: SegmentSession) => void,
   ): void {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {

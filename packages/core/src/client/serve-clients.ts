@@ -1,6 +1,6 @@
 import type { Replica } from '../api.ts';
-import { systemClock } from '../host/system-clock.ts';
-import { systemRandom } from '../host/system-random.ts';
+import { systemClock } from '../ports/system-clock.ts';
+import { systemRandom } from '../ports/system-random.ts';
 import { checkInteger } from '../options.ts';
 import type { ClientConnection, ClientListener } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -74,10 +74,19 @@ class Gateway<C, R> implements ClientServer {
     const { connectionCommandsMax: commandsMax = 16_384, stateMachine } = options;
     const query = stateMachine?.query?.bind(stateMachine);
     const leader = (): string => this.#leaderAddress();
-    const soon = (run: () => void): void => clock.soon(run);
+    const soon = (run: () => void): void => clock.defer(run);
     listener.serve((connection: ClientConnection) => {
       const ended = (): void => void this.#connections.delete(taken);
-      const parts = { replica, connection, query, leader, commandsMax, logger, soon, ended };
+      const parts = {
+        replica,
+        connection,
+        query,
+        leaderAddress: leader,
+        commandsMax,
+        logger,
+        soon,
+        onClosed: ended,
+      };
       const taken = new GatewayConnection(parts);
       this.#connections.add(taken);
       return taken;
@@ -122,13 +131,13 @@ class Gateway<C, R> implements ClientServer {
 
   #onLeader(): void {
     const address = this.#leaderAddress();
-    for (const connection of this.#connections) connection.onLeader(address);
+    for (const connection of this.#connections) connection.sendLeaderHint(address);
   }
 
   #onTick(): void {
     const watching = [...this.#connections].filter(({ isWatching }) => isWatching);
     if (watching.length === 0) return;
     const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
-    for (const connection of watching) connection.onStatus(bytes);
+    for (const connection of watching) connection.sendStatus(bytes);
   }
 }

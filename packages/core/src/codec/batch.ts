@@ -12,12 +12,12 @@
  *   28  u32  led time: for how many ms its leader could propose since its batch before this one
  *   32  …    segments
  */
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import { batchByte, type Value } from '../paxos/value.ts';
-import { put16, put32, put64, Reader, u32At } from './bytes.ts';
-import { sealed } from './checksum.ts';
-import { checkSegment, headerBytesOf, type SegmentHeader } from './segment.ts';
+import { put16, put32, put64, ByteReader, u32At } from './bytes.ts';
+import { sealValue } from './checksum.ts';
+import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segment.ts';
 
 const format = 1;
 export const batchHeaderBytes = 32;
@@ -27,7 +27,7 @@ export function sealBatch(
   stampMs: number,
   ballot: Ballot,
   segments: readonly Uint8Array[],
-  ledMs = 0,
+  leaderTimeMs = 0,
 ): Value {
   let size = batchHeaderBytes;
   for (const segment of segments) size += segment.length;
@@ -47,8 +47,8 @@ export function sealBatch(
   put32(bytes, 16, ballot.configuration);
   put32(bytes, 20, ballot.round);
   put16(bytes, 24, ballot.proposer);
-  put32(bytes, 28, ledMs);
-  return sealed(bytes);
+  put32(bytes, 28, leaderTimeMs);
+  return sealValue(bytes);
 }
 
 /** A batch taken apart. The arrays are used again by the next `open`. */
@@ -56,7 +56,7 @@ export class BatchReader {
   segments: SegmentHeader[] = [];
   count = 0;
   stampMs = 0;
-  ledMs = 0;
+  leaderTimeMs = 0;
   ballot: Ballot = zeroBallot;
   bytes: Uint8Array = new Uint8Array(0);
   #starts = new Uint32Array(1_024);
@@ -65,15 +65,15 @@ export class BatchReader {
   /** FrameError if the bytes are no batch, which only a bug of ours can bring about. */
   open(value: Value): void {
     const { bytes } = value;
-    const reader = new Reader(bytes);
+    const reader = new ByteReader(bytes);
     if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('no batch');
     const segments = reader.u16();
     const count = reader.u32();
     this.stampMs = reader.u64();
     this.ballot = reader.ballot();
     reader.u16();
-    this.ledMs = reader.u32();
-    if (4 * count > reader.left) throw new FrameError('fewer commands than it says');
+    this.leaderTimeMs = reader.u32();
+    if (4 * count > reader.remaining) throw new FrameError('fewer commands than it says');
     this.bytes = bytes;
     this.count = count;
     this.#grow(count);
@@ -100,7 +100,7 @@ export class BatchReader {
   }
 
   #place(at: number, header: SegmentHeader, first: number): void {
-    const ends = at + headerBytesOf(header);
+    const ends = at + segmentHeaderBytesOf(header);
     const start = ends + 4 * header.count;
     let before = start;
     for (let i = 0; i < header.count; i += 1) {

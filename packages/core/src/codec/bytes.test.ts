@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors.ts';
-import { copied, Reader, Writer } from './bytes.ts';
+import { FrameError } from '../errors/errors.ts';
+import { copyBytes, ByteReader, ByteWriter } from './bytes.ts';
 
 type Field = 'u8' | 'u16' | 'u32' | 'u64' | 'big64';
 const widths: readonly (readonly [Field, number])[] = [
@@ -12,17 +12,17 @@ const widths: readonly (readonly [Field, number])[] = [
   ['big64', 8],
 ];
 const samples = { u8: 0xfe, u16: 0xfedc, u32: 0xfedcba98, u64: 2 ** 53 - 2 };
-const write = (to: Writer, field: Field): void =>
+const write = (to: ByteWriter, field: Field): void =>
   field === 'big64' ? to.big64(0xfedc_ba98_7654_3210n) : to[field](samples[field]);
 
 test.each(widths)('%s is whole wherever the bytes have to grow', (field, width) => {
   // The first room is 512 bytes. A view taken before the growth would write to the old memory.
   for (let before = 512 - width - 1; before <= 513; before += 1) {
-    const writer = new Writer();
+    const writer = new ByteWriter();
     for (let i = 0; i < before; i += 1) writer.u8(i & 0xff);
     write(writer, field);
     writer.u8(0x77);
-    const reader = new Reader(writer.copy());
+    const reader = new ByteReader(writer.copy());
     for (let i = 0; i < before; i += 1) expect(reader.u8()).toBe(i & 0xff);
     const expected = field === 'big64' ? 0xfedc_ba98_7654_3210n : samples[field];
     expect(reader[field](), `${field} after ${before} bytes`).toBe(expected);
@@ -35,12 +35,12 @@ test('bytes and ballots are whole wherever the bytes have to grow', () => {
   const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 2, proposer: 65_534 };
   const raw = Uint8Array.from({ length: 2_000 }, (_, i) => i % 251);
   for (let before = 500; before <= 513; before += 1) {
-    const writer = new Writer();
+    const writer = new ByteWriter();
     writer.raw(new Uint8Array(before));
     writer.ballot(ballot);
     writer.raw(raw);
     writer.patch32(0, 0x01020304);
-    const reader = new Reader(writer.peek());
+    const reader = new ByteReader(writer.peek());
     expect(reader.u32()).toBe(0x01020304);
     reader.raw(before - 4);
     expect(reader.ballot()).toEqual(ballot);
@@ -50,7 +50,7 @@ test('bytes and ballots are whole wherever the bytes have to grow', () => {
 });
 
 test('a writer that is used again begins anew', () => {
-  const writer = new Writer();
+  const writer = new ByteWriter();
   writer.u32(1);
   const first = writer.copy();
   writer.reset();
@@ -62,7 +62,7 @@ test('a writer that is used again begins anew', () => {
 test('a copy of a Buffer is a copy', () => {
   // The `slice` of a Buffer is a view: a value taken from a frame that way would change with it.
   const input = Buffer.from([1, 2, 3, 4]);
-  const copies = [copied(input), copied(input, 1, 3)];
+  const copies = [copyBytes(input), copyBytes(input, 1, 3)];
   input.fill(9);
   expect(copies.map((copy) => [...copy])).toEqual([
     [1, 2, 3, 4],
@@ -72,17 +72,17 @@ test('a copy of a Buffer is a copy', () => {
 
 test('a copy is of the kind of the original, however long, and nothing else is copied', () => {
   for (const length of [0, 4, 32, 33, 1_000, 5_000]) {
-    expect(copied(Buffer.alloc(length, 7))).toBeInstanceOf(Buffer);
-    expect(copied(new Uint8Array(length).fill(7)).constructor).toBe(Uint8Array);
-    expect([...copied(new Uint8Array(length).fill(7))]).toEqual(Array(length).fill(7));
+    expect(copyBytes(Buffer.alloc(length, 7))).toBeInstanceOf(Buffer);
+    expect(copyBytes(new Uint8Array(length).fill(7)).constructor).toBe(Uint8Array);
+    expect([...copyBytes(new Uint8Array(length).fill(7))]).toEqual(Array(length).fill(7));
   }
-  for (const none of ['OK', 4, [1, 2]]) expect(() => copied(none as never)).toThrow(TypeError);
+  for (const none of ['OK', 4, [1, 2]]) expect(() => copyBytes(none as never)).toThrow(TypeError);
 });
 
 test('a long copy has its memory for itself, and no byte from beyond the end', () => {
   const input = Uint8Array.from({ length: 9_000 }, (_, i) => i);
   const wanted = input.slice(7, 8_000);
-  const copy = copied(input.subarray(0, 8_000), 7, 8_500);
+  const copy = copyBytes(input.subarray(0, 8_000), 7, 8_500);
   input.fill(0);
   expect(copy).toEqual(wanted);
   expect(copy.buffer.byteLength).toBe(wanted.length);
@@ -91,20 +91,20 @@ test('a long copy has its memory for itself, and no byte from beyond the end', (
 test('safe integers survive as 64 bits, larger ones are refused', () => {
   fc.assert(
     fc.property(fc.nat({ max: Number.MAX_SAFE_INTEGER }), (value) => {
-      const writer = new Writer();
+      const writer = new ByteWriter();
       writer.u64(value);
-      expect(new Reader(writer.copy()).u64()).toBe(value);
+      expect(new ByteReader(writer.copy()).u64()).toBe(value);
     }),
   );
   const large = Uint8Array.of(0, 0, 0, 0, 0, 0, 0x20, 0);
-  expect(() => new Reader(large).u64()).toThrow(FrameError);
+  expect(() => new ByteReader(large).u64()).toThrow(FrameError);
 });
 
 test('reading past the end is a FrameError, wherever it ends', () => {
   const reads = ['u8', 'u16', 'u32', 'u64', 'big64', 'slot', 'ballot'] as const;
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), fc.constantFrom(...reads), (bytes, field) => {
-      const reader = new Reader(bytes);
+      const reader = new ByteReader(bytes);
       try {
         for (;;) reader[field]();
       } catch (error) {

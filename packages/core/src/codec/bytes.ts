@@ -1,4 +1,4 @@
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
@@ -13,7 +13,7 @@ const bytesSlicedMax = 4_096;
  * A copy, also of a Buffer, whose own `slice` makes none (P12). Of the same kind as the original,
  * however long; TypeError for what has no bytes.
  */
-export function copied(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
+export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
   if (end - start > bytesSlicedMax && bytes.constructor === Uint8Array) {
     return new Uint8Array(bytes.subarray(start, end));
   }
@@ -39,7 +39,7 @@ export function copyTo(
 }
 
 /** Writes little-endian fields one after the other into bytes that grow. */
-export class Writer {
+export class ByteWriter {
   #bytes = new Uint8Array(512);
   #view = new DataView(this.#bytes.buffer);
   #length = 0;
@@ -149,7 +149,7 @@ export const u32At = (bytes: Uint8Array, at: number): number =>
   (u16At(bytes, at) | (u16At(bytes, at + 2) << 16)) >>> 0;
 
 /** Reads what a Writer wrote, from bytes that nobody vouches for: FrameError past the end. */
-export class Reader {
+export class ByteReader {
   readonly #bytes: Uint8Array;
   #at: number;
   readonly #end: number;
@@ -160,11 +160,11 @@ export class Reader {
     this.#end = end;
   }
 
-  get at(): number {
+  get offset(): number {
     return this.#at;
   }
 
-  get left(): number {
+  get remaining(): number {
     return this.#end - this.#at;
   }
 
@@ -209,7 +209,7 @@ export class Reader {
   /** A copy of its own (P12). */
   copy(count: number): Uint8Array {
     const at = this.#take(count);
-    return copied(this.#bytes, at, at + count);
+    return copyBytes(this.#bytes, at, at + count);
   }
 
   /** Passes over so many bytes, and says where they begin. */
@@ -225,7 +225,7 @@ export class Reader {
 
   /** FrameError if something is left over. */
   end(): void {
-    if (this.#at !== this.#end) throw new FrameError(`${this.left} bytes too many`);
+    if (this.#at !== this.#end) throw new FrameError(`${this.remaining} bytes too many`);
   }
 
   #take(count: number): number {

@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import { batchByte, noOpByte, stopByte, type Value } from '../paxos/value.ts';
 import { crc32 } from './crc32.ts';
 
 export { crc32 };
 
 /** Seals bytes as a value: they are never written again (P12). */
-export const sealed = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
+export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
 /** A value from outside: its kind and checksum are checked before anybody believes it. */
-export function checkedValue(bytes: Uint8Array, checksum: number): Value {
+export function verifyValue(bytes: Uint8Array, checksum: number): Value {
   const first = bytes[0];
   if (first !== batchByte && first !== stopByte && first !== noOpByte) {
     throw new FrameError('a value of no known kind');

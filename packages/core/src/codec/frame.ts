@@ -16,18 +16,18 @@
  *       32      …  the head's fields: see message-codec.ts
  *        …      …  the bytes of the values that the head describes, each with a checksum of its own
  */
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
 import type { Value } from '../paxos/value.ts';
-import { copied, put32, Reader, Writer } from './bytes.ts';
-import { checkedValue, crc32 } from './checksum.ts';
-import { shortLived } from './slab.ts';
+import { copyBytes, put32, ByteReader, ByteWriter } from './bytes.ts';
+import { verifyValue, crc32 } from './checksum.ts';
+import { allocateFromSlab } from './slab.ts';
 
 export const frameVersion = 1;
-export const headerBytes = 32;
+export const frameHeaderBytes = 32;
 const magic = 0x52;
 
-export const channels = { paxos: 0, learning: 1, requests: 2, forming: 3, clients: 4 } as const;
+export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3, clients: 4 } as const;
 export type Channel = (typeof channels)[keyof typeof channels];
 
 /** What every frame of a replica says of the group and configuration it is in. */
@@ -41,14 +41,14 @@ export interface Frame extends Envelope {
   readonly channel: number;
   readonly kind: number;
   /** The head's fields, to be read in order. */
-  readonly fields: Reader;
+  readonly fields: ByteReader;
   /** Reads the values' bytes, in the order in which the head describes them; copies them. */
   readonly values: ValueReader;
 }
 
 /** Builds frames, one at a time. */
 export class FrameWriter {
-  readonly fields = new Writer();
+  readonly fields = new ByteWriter();
   #values: Uint8Array[] = [];
   #valueBytes = 0;
   /** Of most frames the same. */
@@ -93,7 +93,7 @@ export class FrameWriter {
   end(): readonly Uint8Array[] {
     this.fields.patch32(24, this.fields.length);
     this.fields.patch32(28, this.fields.length + this.#valueBytes);
-    const head = shortLived(this.fields.length);
+    const head = allocateFromSlab(this.fields.length);
     head.set(this.fields.peek());
     put32(head, 4, checksumOf(head, head.length));
     if (this.#values.length === 0) return [head];
@@ -105,10 +105,10 @@ export class FrameWriter {
 
 /** FrameError for anything that is not a whole, undamaged frame of this version. */
 export function readFrame(bytes: Uint8Array): Frame {
-  if (bytes.length < headerBytes) throw new FrameError('shorter than a header');
+  if (bytes.length < frameHeaderBytes) throw new FrameError('shorter than a header');
   if (bytes[0] !== magic) throw new FrameError('no frame');
   if (bytes[1] !== frameVersion) throw new FrameError(`version ${bytes[1]}, not ${frameVersion}`);
-  const header = new Reader(bytes, 2, headerBytes);
+  const header = new ByteReader(bytes, 2, frameHeaderBytes);
   const channel = header.u8();
   const kind = header.u8();
   const checksum = header.u32();
@@ -116,10 +116,11 @@ export function readFrame(bytes: Uint8Array): Frame {
   const configuration = header.u32();
   const fingerprint = header.u32();
   const headBytes = header.u32();
-  if (headBytes < headerBytes || headBytes > bytes.length) throw new FrameError('a head too long');
+  if (headBytes < frameHeaderBytes || headBytes > bytes.length)
+    throw new FrameError('a head too long');
   if (header.u32() !== bytes.length) throw new FrameError('not as long as it says');
   if (checksumOf(bytes, headBytes) !== checksum) throw new FrameError('a damaged head');
-  const fields = new Reader(bytes, headerBytes, headBytes);
+  const fields = new ByteReader(bytes, frameHeaderBytes, headBytes);
   const values = new ValueReader(bytes, headBytes);
   return { channel, kind, group, configuration, fingerprint, fields, values };
 }
@@ -134,13 +135,13 @@ class ValueReader {
   }
 
   /** The value that the next two fields describe, as a copy of its own (P12). */
-  next(fields: Reader): Value {
+  next(fields: ByteReader): Value {
     const bytes = this.#copy(fields.u32());
-    return checkedValue(bytes, fields.u32());
+    return verifyValue(bytes, fields.u32());
   }
 
   /** The same for bytes that are no value. */
-  nextBytes(fields: Reader): Uint8Array {
+  nextBytes(fields: ByteReader): Uint8Array {
     const bytes = this.#copy(fields.u32());
     if (crc32(bytes) !== fields.u32()) throw new FrameError('bytes whose checksum does not fit');
     return bytes;
@@ -148,7 +149,7 @@ class ValueReader {
 
   #copy(length: number): Uint8Array {
     if (length > this.#bytes.length - this.#at) throw new FrameError('a value past the end');
-    const bytes = copied(this.#bytes, this.#at, this.#at + length);
+    const bytes = copyBytes(this.#bytes, this.#at, this.#at + length);
     this.#at += length;
     return bytes;
   }

@@ -1,7 +1,13 @@
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { FrameError } from '../errors.ts';
-import type { Addresses, Founding, Member, Membership, ReplicaId } from '../paxos/membership.ts';
+import { FrameError } from '../errors/errors.ts';
+import type {
+  Addresses,
+  InitialState,
+  Member,
+  Membership,
+  ReplicaId,
+} from '../paxos/membership.ts';
 import { stopByte, type Value } from '../paxos/value.ts';
 import { crc32, digest64 } from './checksum.ts';
 
@@ -10,10 +16,10 @@ const unpackr = new Unpackr({ useRecords: false });
 
 /** Rare, so msgpack; a fixed order of fields, so that equal memberships give equal bytes. */
 export function encodeMembership(m: Membership): Uint8Array {
-  const founding = stateOf(m.founding);
+  const founding = stateOf(m.initialState);
   const rest = m.cookie === undefined ? [founding] : [founding, m.cookie];
   const lists = [rowsOf(m.members), rowsOf(m.previous)];
-  const isPlain = m.founding === undefined && m.cookie === undefined;
+  const isPlain = m.initialState === undefined && m.cookie === undefined;
   return packr.pack([m.group, m.number, m.firstSlot, ...lists, ...(isPlain ? [] : rest)]);
 }
 
@@ -40,7 +46,7 @@ export function decodeMembership(bytes: Uint8Array, membersMax: number): Members
     members: setOf(members, membersMax),
     previous: list(previous, membersMax).map(member),
     ...(cookie === undefined ? {} : { cookie: cookieOf(cookie) }),
-    ...(isFounded ? { founding: founding(began) } : {}),
+    ...(isFounded ? { initialState: founding(began) } : {}),
   };
 }
 
@@ -56,13 +62,13 @@ function setOf(rows: unknown, membersMax: number): readonly Member[] {
 export interface Stop {
   readonly members: readonly Member[];
   /** Who stands first in it, at once: the leader of this one, if it stays (R10). */
-  readonly heir: ReplicaId;
+  readonly nextLeader: ReplicaId;
   readonly cookie: string | undefined;
 }
 
 /** The value of the slot that ends a configuration. */
-export function sealStop({ cookie, heir, members }: Stop): Value {
-  const row = packr.pack([rowsOf(members), heir, ...(cookie === undefined ? [] : [cookie])]);
+export function sealStop({ cookie, nextLeader, members }: Stop): Value {
+  const row = packr.pack([rowsOf(members), nextLeader, ...(cookie === undefined ? [] : [cookie])]);
   const bytes = Uint8Array.from([stopByte, ...row]);
   return { bytes, checksum: crc32(bytes) };
 }
@@ -74,7 +80,7 @@ export function readStop({ bytes }: Pick<Value, 'bytes'>, membersMax: number): S
   const [members, heir, cookie] = row;
   return {
     members: setOf(members, membersMax),
-    heir: integer(heir, 0, 65_535),
+    nextLeader: integer(heir, 0, 65_535),
     cookie: cookie === undefined ? undefined : cookieOf(cookie),
   };
 }
@@ -103,22 +109,23 @@ export function fingerprintOf(m: Membership): number {
 }
 
 /** The id of a group: a hash of its name, first members, sorted, and what it began with (S10). */
-export function groupIdOf(name: string, members: readonly Member[], began?: Founding): string {
+export function groupIdOf(name: string, members: readonly Member[], began?: InitialState): string {
   const sorted = [...members].sort((a, b) => a.id - b.id).map((m) => [m.id, m.store]);
   return digest64(JSON.stringify([name, sorted, ...stateOf(began)]));
 }
 
-function stateOf(founding: Founding | undefined): readonly (number | string)[] {
+function stateOf(founding: InitialState | undefined): readonly (number | string)[] {
   if (founding === undefined) return [];
   const { digest, from, slot } = founding;
   return [slot, digest, ...(from === undefined ? [] : [from])];
 }
 
 /** It is what its group id says that the group with this name began as (S10). */
-export const isFirstOf = (name: string, m: Membership): boolean =>
-  groupIdOf(name, m.members, m.founding) === m.group && m.firstSlot === (m.founding?.slot ?? 0) + 1;
+export const isInitialMembership = (name: string, m: Membership): boolean =>
+  groupIdOf(name, m.members, m.initialState) === m.group &&
+  m.firstSlot === (m.initialState?.slot ?? 0) + 1;
 
-function founding(row: unknown): Founding {
+function founding(row: unknown): InitialState {
   const [slot, digest, from] = list(row, 3);
   if (!isDigest(digest)) throw new FrameError('no digest');
   const known = from === undefined ? {} : { from: hex(from) };

@@ -18,9 +18,16 @@ test('what was encoded is decoded', () => {
   expect(membershipFromJson(membershipToJson(given))).toEqual(membership);
   const founding = { slot: 7, digest };
   for (const from of [{}, { from: '00112233aabbccdd' }]) {
-    const founded = { ...given, founding: { ...founding, ...from } };
+    const founded = { ...given, initialState: { ...founding, ...from } };
     expect(membershipFromJson(membershipToJson(founded))).toEqual(founded);
   }
+});
+
+test('the initial state keeps the key that existing logs and snapshots use', () => {
+  const initialState = { slot: 7, digest };
+  const given = { ...membership, initialState } as Parameters<typeof membershipToJson>[0];
+  const stored = JSON.stringify({ ...membership, founding: initialState });
+  expect(Buffer.from(membershipToJson(given)).toString()).toBe(stored);
 });
 
 test('anything else is refused', () => {

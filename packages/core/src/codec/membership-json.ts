@@ -1,12 +1,25 @@
 /** A membership as JSON, for media: rare, and readable with any tool. No medium is trusted. */
-import type { Addresses, Founding, Member, Membership } from '../paxos/membership.ts';
+import type { Addresses, InitialState, Member, Membership } from '../paxos/membership.ts';
 import { isDigest } from './membership-codec.ts';
 
 const nameLengthMax = 128;
 
-/** As UTF-8. */
+/** The key under which the disk and wire formats store `Membership.initialState`. */
+const initialStateKey = 'founding';
+
+/** Encodes a membership as UTF-8 JSON. */
 export const membershipToJson = (membership: Membership): Uint8Array =>
-  Buffer.from(JSON.stringify(membership), 'utf8');
+  Buffer.from(JSON.stringify(membershipToJsonObject(membership)), 'utf8');
+
+/** Returns the stored form of a membership, for embedding in other JSON. Key order is preserved. */
+export function membershipToJsonObject(membership: Membership): object {
+  return Object.fromEntries(
+    Object.entries(membership).map(([key, value]) => [
+      key === 'initialState' ? initialStateKey : key,
+      value,
+    ]),
+  );
+}
 
 /** Undefined if the bytes are not a membership. */
 export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
@@ -31,12 +44,12 @@ export function parseMembership(parsed: unknown): Membership | undefined {
   if (cookie !== undefined && typeof cookie !== 'string') return undefined;
   const said = cookie === undefined ? {} : { cookie };
   const whole = { group, number, firstSlot, members: now, previous: before, ...said };
-  if (parsed['founding'] === undefined) return whole;
-  const founding = parseFounding(parsed['founding']);
-  return founding && { ...whole, founding };
+  if (parsed[initialStateKey] === undefined) return whole;
+  const initialState = parseInitialState(parsed[initialStateKey]);
+  return initialState && { ...whole, initialState };
 }
 
-function parseFounding(value: unknown): Founding | undefined {
+function parseInitialState(value: unknown): InitialState | undefined {
   if (!isObject(value)) return undefined;
   const { slot, digest, from } = value;
   if (!isCount(slot) || slot === 0 || !isDigest(digest)) return undefined;

@@ -1,20 +1,20 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
-import type { Message, Reported } from '../paxos/messages.ts';
+import type { Message, SlotReport } from '../paxos/messages.ts';
 import { ballot, message } from '../../test/properties/arbitrary-messages.ts';
 import { BatchReader, sealBatch } from './batch.ts';
 import { checkSegment, encodeSegment } from './segment.ts';
-import { sealed } from './checksum.ts';
-import { type Envelope, FrameWriter, headerBytes, readFrame } from './frame.ts';
+import { sealValue } from './checksum.ts';
+import { type Envelope, FrameWriter, frameHeaderBytes, readFrame } from './frame.ts';
 import {
-  type HostMessage,
-  hostMessageKinds,
-  readHostMessage,
-  writeHostMessage,
-} from './host-codec.ts';
+  type EngineMessage,
+  engineMessageKinds,
+  readEngineMessage,
+  writeEngineMessage,
+} from './engine-codec.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 import { messageKinds, readMessage, writeMessage } from './message-codec.ts';
 
@@ -54,23 +54,27 @@ const membership: Arbitrary<Membership> = fc
     previous: members,
     founding: fc.option(founding, { nil: undefined }),
   })
-  .map(({ founding: on, ...rest }) => (on === undefined ? rest : { ...rest, founding: on }));
+  .map(({ founding: on, ...rest }) => (on === undefined ? rest : { ...rest, initialState: on }));
 const standing = fc.record({ count: slot, nonce: slot, position: slot });
-const hostMessage: Arbitrary<HostMessage> = fc.oneof(
+const hostMessage: Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
   fc.record({ kind: kind('forward-ack'), ballot, epoch: slot, received: slot }),
-  fc.record({ kind: kind('where') }),
-  fc.record({ kind: kind('form'), membership }),
-  fc.record({ kind: kind('accepted'), group: hex16 }),
-  fc.record({ kind: kind('refused'), group: hex16, reason: fc.string({ maxLength: 500 }) }),
-  fc.record({ kind: kind('formed'), membership }),
+  fc.record({ kind: kind('discover') }),
+  fc.record({ kind: kind('bootstrap-request'), membership }),
+  fc.record({ kind: kind('bootstrap-accepted'), group: hex16 }),
+  fc.record({
+    kind: kind('bootstrap-refused'),
+    group: hex16,
+    reason: fc.string({ maxLength: 500 }),
+  }),
+  fc.record({ kind: kind('bootstrapped'), membership }),
   fc
-    .record({ kind: kind('standing'), asks: fc.boolean(), found: standing })
+    .record({ kind: kind('store-version'), wantsReply: fc.boolean(), atStartup: standing })
     .chain((rest) => standing.map((now) => ({ ...now, ...rest }))),
   fc.record({
-    kind: kind('recalled'),
+    kind: kind('store-version-reply'),
     nonce: slot,
-    contradicts: fc.boolean(),
+    isRollback: fc.boolean(),
     position: slot,
   }),
 );
@@ -86,18 +90,18 @@ function frameOf(one: Message): Uint8Array {
   return whole(out);
 }
 
-function frameOfHost(one: HostMessage): Uint8Array {
+function frameOfHost(one: EngineMessage): Uint8Array {
   const out = new FrameWriter();
-  const [channel, code] = hostMessageKinds[one.kind];
+  const [channel, code] = engineMessageKinds[one.kind];
   out.begin(channel, code, envelope);
-  writeHostMessage(one, out);
+  writeEngineMessage(one, out);
   return whole(out);
 }
 
 /** What a host does with a frame. */
-function readAny(frame: Uint8Array): Message | HostMessage | undefined {
+function readAny(frame: Uint8Array): Message | EngineMessage | undefined {
   const opened = readFrame(frame);
-  return readMessage(opened) ?? readHostMessage(opened, membersMax);
+  return readMessage(opened) ?? readEngineMessage(opened, membersMax);
 }
 
 /** Undefined, or a message, or a FrameError: nothing else may come of bytes from outside. */
@@ -122,14 +126,14 @@ test('every message survives its frame', () => {
 test('every host’s message survives its frame', () => {
   fc.assert(
     fc.property(hostMessage, (one) => {
-      expect(readHostMessage(readFrame(frameOfHost(one)), membersMax)).toEqual(one);
+      expect(readEngineMessage(readFrame(frameOfHost(one)), membersMax)).toEqual(one);
     }),
   );
 });
 
 test('a 1b whose slots are out of order, or leave a gap untold, is refused', () => {
   const of = { configuration: 1, round: 2, proposer: 3 };
-  const reported = (...slots: number[]): Reported[] =>
+  const reported = (...slots: number[]): SlotReport[] =>
     slots.map((slot) => ({ slot, state: 'lost', ballot: of }));
   const said = (fromSlot: number, slots: number[], nextSlot: number | undefined) =>
     tryReading(
@@ -140,7 +144,7 @@ test('a 1b whose slots are out of order, or leave a gap untold, is refused', () 
         nextSlot,
         firstSlot: 1,
         decidedThrough: 0,
-        reported: reported(...slots),
+        reports: reported(...slots),
       }),
     );
   expect([said(4, [4, 6], 7), said(4, [5, 6], undefined), said(4, [], undefined)]).toEqual([
@@ -195,7 +199,7 @@ test('any bytes give a FrameError and nothing else', () => {
 
 test('any fields behind a sound header give a message, nothing, or a FrameError', () => {
   // The checksum keeps accidents out, not a program that computes it.
-  const codes = [...Object.values(messageKinds), ...Object.values(hostMessageKinds), [9, 99]];
+  const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds), [9, 99]];
   const code = fc.constantFrom(...codes.map(([channel = 0, one = 0]) => ({ channel, one })));
   fc.assert(
     fc.property(code, bytes(200), fc.option(bytes(60)), ({ channel, one }, fields, tail) => {
@@ -279,7 +283,7 @@ test('any bytes as a segment or a batch give one or a FrameError', () => {
   });
   fc.assert(
     fc.property(fc.oneof(bytes(120), nearly), (some) => {
-      for (const read of [() => checkSegment(some), () => reader.open(sealed(some))]) {
+      for (const read of [() => checkSegment(some), () => reader.open(sealValue(some))]) {
         try {
           read();
         } catch (error) {
@@ -294,6 +298,6 @@ test('any bytes as a segment or a batch give one or a FrameError', () => {
 test('a header says how long head and frame are', () => {
   const frame = frameOf({ kind: 'learn-request', fromSlot: 1, bytesMax: 2 });
   const view = new DataView(frame.buffer);
-  expect(view.getUint32(24, true)).toBe(headerBytes + 12);
+  expect(view.getUint32(24, true)).toBe(frameHeaderBytes + 12);
   expect(view.getUint32(28, true)).toBe(frame.length);
 });

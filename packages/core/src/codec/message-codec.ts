@@ -1,9 +1,9 @@
-/** The fields of every message between the replicas of a configuration; see docs/wire-format.md. */
-import { FrameError } from '../errors.ts';
-import type { Message, MessageKind, Phase1b, Reported } from '../paxos/messages.ts';
+/** The fields of every message between the replicas of a configuration; see docs/reference/wire-format.md. */
+import { FrameError } from '../errors/errors.ts';
+import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
-import type { Reader, Writer } from './bytes.ts';
+import type { ByteReader, ByteWriter } from './bytes.ts';
 import { channels, type Frame, type FrameWriter } from './frame.ts';
 
 /** Never renumbered. */
@@ -15,16 +15,16 @@ export const messageKinds: Readonly<Record<MessageKind, readonly [channel: numbe
     '2b': [channels.paxos, 4],
     nack: [channels.paxos, 5],
     heartbeat: [channels.paxos, 6],
-    'heartbeat-answer': [channels.paxos, 7],
+    'heartbeat-reply': [channels.paxos, 7],
     decided: [channels.paxos, 8],
-    'may-i': [channels.paxos, 9],
-    'you-may': [channels.paxos, 10],
-    'stand-now': [channels.paxos, 11],
-    grant: [channels.paxos, 12],
+    'pre-vote': [channels.paxos, 9],
+    'pre-vote-granted': [channels.paxos, 10],
+    'timeout-now': [channels.paxos, 11],
+    'lease-grant': [channels.paxos, 12],
     'learn-request': [channels.learning, 1],
     'learn-reply': [channels.learning, 2],
     'read-request': [channels.requests, 1],
-    'read-answer': [channels.requests, 2],
+    'read-reply': [channels.requests, 2],
   };
 
 const kindOfCode = new Map(
@@ -43,7 +43,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   switch (message.kind) {
     case '1a':
       fields.u64(message.fromSlot);
-      fields.ballot(message.freed);
+      fields.ballot(message.releasedLease);
       return cookie(message.cookie, fields);
     case '1b':
       return write1b(message, out);
@@ -63,18 +63,18 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.u64(message.decidedThrough);
       fields.u64(message.round);
       return fields.u32(message.leaseMs);
-    case 'grant':
+    case 'lease-grant':
       return fields.u64(message.round);
-    case 'heartbeat-answer':
+    case 'heartbeat-reply':
       fields.u64(message.round);
       fields.u64(message.executedThrough);
-      return fields.u8(message.full ? 1 : 0);
+      return fields.u8(message.isDiskFull ? 1 : 0);
     case 'decided':
       fields.u64(message.base);
       return fields.u64(message.decidedThrough);
-    case 'may-i':
-    case 'you-may':
-    case 'stand-now':
+    case 'pre-vote':
+    case 'pre-vote-granted':
+    case 'timeout-now':
       return;
     case 'learn-request':
       fields.u64(message.fromSlot);
@@ -88,7 +88,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       return;
     case 'read-request':
       return fields.u64(message.number);
-    case 'read-answer':
+    case 'read-reply':
       fields.u64(message.number);
       fields.u8(message.slot === undefined ? 0 : 1);
       return fields.u64(message.slot ?? 0);
@@ -129,21 +129,21 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       return { kind, ballot: fields.ballot(), promised: fields.ballot() };
     case 'heartbeat':
       return readHeartbeat(fields);
-    case 'grant':
+    case 'lease-grant':
       return { kind, ballot: fields.ballot(), round: fields.u64() };
-    case 'heartbeat-answer':
+    case 'heartbeat-reply':
       return {
         kind,
         ballot: fields.ballot(),
         round: fields.u64(),
         executedThrough: fields.slot(),
-        full: fields.u8() === 1,
+        isDiskFull: fields.u8() === 1,
       };
     case 'decided':
       return { kind, ballot: fields.ballot(), base: fields.slot(), decidedThrough: fields.slot() };
-    case 'may-i':
-    case 'you-may':
-    case 'stand-now':
+    case 'pre-vote':
+    case 'pre-vote-granted':
+    case 'timeout-now':
       return { kind, ballot: fields.ballot() };
     case 'learn-request':
       return { kind, fromSlot: fields.slot(), bytesMax: fields.u32() };
@@ -156,21 +156,21 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
     }
     case 'read-request':
       return { kind, number: fields.u64() };
-    case 'read-answer':
+    case 'read-reply':
       return readAnswer(fields);
     default:
       return unreachable(kind);
   }
 }
 
-function read1a(fields: Reader): Message {
+function read1a(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const fromSlot = fields.slot();
-  const freed = fields.ballot();
-  return { kind: '1a', ballot, fromSlot, freed, cookie: readCookie(fields) };
+  const releasedLease = fields.ballot();
+  return { kind: '1a', ballot, fromSlot, releasedLease, cookie: readCookie(fields) };
 }
 
-function readHeartbeat(fields: Reader): Message {
+function readHeartbeat(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const base = fields.slot();
   const decidedThrough = fields.slot();
@@ -178,11 +178,11 @@ function readHeartbeat(fields: Reader): Message {
   return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
 }
 
-function readAnswer(fields: Reader): Message {
+function readAnswer(fields: ByteReader): Message {
   const number = fields.u64();
   const granted = fields.u8() === 1;
   const slot = fields.slot();
-  return { kind: 'read-answer', number, slot: granted ? slot : undefined };
+  return { kind: 'read-reply', number, slot: granted ? slot : undefined };
 }
 
 function write1b(message: Phase1b, out: FrameWriter): void {
@@ -191,28 +191,28 @@ function write1b(message: Phase1b, out: FrameWriter): void {
   fields.u64(message.nextSlot ?? 0);
   fields.u64(message.firstSlot);
   fields.u64(message.decidedThrough);
-  fields.u32(message.reported.length);
-  for (const one of message.reported) writeReported(one, out);
+  fields.u32(message.reports.length);
+  for (const one of message.reports) writeReported(one, out);
 }
 
-function read1b(fields: Reader, values: Frame['values']): Message {
+function read1b(fields: ByteReader, values: Frame['values']): Message {
   const ballot = fields.ballot();
   const fromSlot = fields.slot();
   const next = fields.slot();
   const nextSlot = next === 0 ? undefined : next;
   const firstSlot = fields.slot();
   const decidedThrough = fields.slot();
-  const reported = new Array(count(fields, 17))
+  const reports = new Array(count(fields, 17))
     .fill(undefined)
-    .map((): Reported => readReported(fields, values));
-  checkOrder(fromSlot, reported, nextSlot);
-  return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reported };
+    .map((): SlotReport => readReported(fields, values));
+  checkOrder(fromSlot, reports, nextSlot);
+  return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
 /** Slots in order, from the first that was asked for to the one that is left out. */
 function checkOrder(
   fromSlot: Slot,
-  reported: readonly Reported[],
+  reported: readonly SlotReport[],
   nextSlot: Slot | undefined,
 ): void {
   let last = fromSlot - 1;
@@ -225,7 +225,7 @@ function checkOrder(
   }
 }
 
-function writeReported(one: Reported, out: FrameWriter): void {
+function writeReported(one: SlotReport, out: FrameWriter): void {
   const { fields } = out;
   fields.u8(states.indexOf(one.state));
   fields.u64(one.slot);
@@ -233,7 +233,7 @@ function writeReported(one: Reported, out: FrameWriter): void {
   if (one.state !== 'lost') out.value(one.value);
 }
 
-function readReported(fields: Reader, values: Frame['values']): Reported {
+function readReported(fields: ByteReader, values: Frame['values']): SlotReport {
   const state = states[fields.u8()];
   const slot = fields.slot();
   if (state === 'decided') return { slot, state, value: values.next(fields) };
@@ -243,15 +243,15 @@ function readReported(fields: Reader, values: Frame['values']): Reported {
 }
 
 /** How many items follow; each takes at least `itemBytesMin`, so no more is ever allocated. */
-function count(fields: Reader, itemBytesMin: number): number {
+function count(fields: ByteReader, itemBytesMin: number): number {
   const items = fields.u32();
-  if (items * itemBytesMin > fields.left) throw new FrameError('fewer items than it says');
+  if (items * itemBytesMin > fields.remaining) throw new FrameError('fewer items than it says');
   return items;
 }
 
-function cookie(bytes: Uint8Array, fields: Writer): void {
+function cookie(bytes: Uint8Array, fields: ByteWriter): void {
   fields.u16(bytes.length);
   fields.raw(bytes);
 }
 
-const readCookie = (fields: Reader): Uint8Array => fields.copy(fields.u16());
+const readCookie = (fields: ByteReader): Uint8Array => fields.copy(fields.u16());

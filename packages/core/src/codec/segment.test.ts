@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import {
   checkSegment,
   checkSegments,
-  commandsIn,
+  iterateCommands,
   encodeSegment,
-  headerBytesOf,
+  segmentHeaderBytesOf,
   segmentBytesOf,
   segmentHeaderBytesMax,
   type SegmentOrigin,
@@ -32,7 +32,7 @@ test.each(all)('a segment tells what it was made of: %j', (origin) => {
   const header = checkSegment(bytes);
   const { isControl = false, session } = origin;
   expect(header).toEqual({ ...origin, isControl, session, count: 3, bytes: bytes.length });
-  expect([...commandsIn(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
+  expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
 });
 
 test('of a session it says which one, from which sequence on, and what is acknowledged', () => {
@@ -47,8 +47,8 @@ test('of a session it says which one, from which sequence on, and what is acknow
 
 test.each(all)('its length is known before it is made: %j', (origin) => {
   const wanted = commands.reduce((sum, { length }) => sum + segmentBytesOf(length), 0);
-  expect(encodeSegment(origin, commands)).toHaveLength(headerBytesOf(origin) + wanted);
-  expect(headerBytesOf(origin)).toBeLessThanOrEqual(segmentHeaderBytesMax);
+  expect(encodeSegment(origin, commands)).toHaveLength(segmentHeaderBytesOf(origin) + wanted);
+  expect(segmentHeaderBytesOf(origin)).toBeLessThanOrEqual(segmentHeaderBytesMax);
 });
 
 test.each(all)('one that is cut anywhere is refused: %j', (origin) => {
@@ -68,7 +68,7 @@ test('segments follow each other, of each kind, and commands stay where they bel
   const found = headers.flatMap((header) => {
     const segment = bytes.subarray(at, at + header.bytes);
     at += header.bytes;
-    return [...commandsIn(segment, header)].map(textOf);
+    return [...iterateCommands(segment, header)].map(textOf);
   });
   expect(found).toEqual(['command 0', 'command 1', 'command 2']);
   expect(() => checkSegments(bytes.subarray(0, bytes.length - 1))).toThrowError(FrameError);
@@ -109,7 +109,7 @@ test.each([32, 48])('of a session: no more than 53 bits in the field at %d', (at
 
 test('commands that overlap, or leave bytes between them, are refused', () => {
   const bytes = encodeSegment(underSession, commands);
-  const ends = headerBytesOf(underSession);
+  const ends = segmentHeaderBytesOf(underSession);
   for (const [i, end] of [
     [0, 11],
     [1, 4],
@@ -125,5 +125,5 @@ test('the same bytes may be several commands', () => {
   const [twice, other] = [Uint8Array.of(1, 2, 3), Uint8Array.of(4)];
   const commands = [twice, twice, other, twice];
   const segment = encodeSegment({ origin: 1, epoch: 1, firstSequence: 1 }, commands);
-  expect([...commandsIn(segment, checkSegment(segment))]).toEqual(commands);
+  expect([...iterateCommands(segment, checkSegment(segment))]).toEqual(commands);
 });

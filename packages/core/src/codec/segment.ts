@@ -19,16 +19,16 @@
  *
  * then, for each command, u32 where it ends, from the start of the commands; then the commands.
  */
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { SessionName } from '../sessions/session-name.ts';
-import type { Scratch } from './scratch.ts';
-import { copyTo, put16, put32, put64, Reader, u32At } from './bytes.ts';
+import type { SessionKey } from '../sessions/session-key.ts';
+import type { ScratchBuffer } from './scratch-buffer.ts';
+import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
 /** Which commands of a session a segment holds, and what its client has the results of. */
-export interface SessionPart extends SessionName {
+export interface SegmentSession extends SessionKey {
   readonly firstSequence: number;
   readonly acknowledged: number;
 }
@@ -41,7 +41,7 @@ export interface SegmentHeader {
   readonly firstSequence: number;
   /** Words about sessions (`encodeControl`), no commands of the state machine's. */
   readonly isControl: boolean;
-  readonly session: SessionPart | undefined;
+  readonly session: SegmentSession | undefined;
   readonly count: number;
   /** Of the whole segment, its header included. */
   readonly bytes: number;
@@ -52,7 +52,7 @@ export interface SegmentOrigin {
   readonly epoch: number;
   readonly firstSequence: number;
   readonly isControl?: boolean;
-  readonly session?: SessionPart | undefined;
+  readonly session?: SegmentSession | undefined;
 }
 
 const nothing = new Uint8Array(0);
@@ -63,7 +63,7 @@ export const segmentHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
 /** What a segment adds to a batch for one command of this length. */
 export const segmentBytesOf = (commandBytes: number): number => commandBytes + 4;
 
-export const headerBytesOf = ({ session }: Pick<SegmentOrigin, 'session'>): number =>
+export const segmentHeaderBytesOf = ({ session }: Pick<SegmentOrigin, 'session'>): number =>
   session === undefined ? plainHeaderBytes : segmentHeaderBytesMax;
 
 export function encodeSegment(header: SegmentOrigin, commands: readonly Uint8Array[]): Uint8Array {
@@ -86,11 +86,11 @@ export class SegmentWriter {
   #fromEnd = 0;
 
   /** `size`: of all `count` commands. In `scratch` the segment is for whoever copies it at once. */
-  constructor(header: SegmentOrigin, count: number, size: number, scratch?: Scratch) {
-    this.#ends = headerBytesOf(header);
+  constructor(header: SegmentOrigin, count: number, size: number, scratch?: ScratchBuffer) {
+    this.#ends = segmentHeaderBytesOf(header);
     this.#start = this.#ends + 4 * count;
     const bytes = this.#start + size;
-    this.#bytes = scratch?.take(bytes) ?? new Uint8Array(bytes);
+    this.#bytes = scratch?.allocate(bytes) ?? new Uint8Array(bytes);
     writeHeader(this.#bytes, header, count);
   }
 
@@ -136,14 +136,14 @@ function writeHeader(bytes: Uint8Array, header: SegmentOrigin, count: number): v
   put32(bytes, 60, 0);
 }
 
-function kindOf(session: SessionPart | undefined, isControl: boolean): (typeof kinds)[number] {
+function kindOf(session: SegmentSession | undefined, isControl: boolean): (typeof kinds)[number] {
   if (session !== undefined) return 'session';
   return isControl ? 'control' : 'commands';
 }
 
 /** The segment that begins at `at`; FrameError unless it is well formed to its end. */
 export function checkSegment(bytes: Uint8Array, at = 0): SegmentHeader {
-  const reader = new Reader(bytes, at);
+  const reader = new ByteReader(bytes, at);
   const origin = reader.u16();
   const kind = kinds[reader.u16()];
   if (kind === undefined) throw new FrameError('a segment of no known kind');
@@ -153,7 +153,7 @@ export function checkSegment(bytes: Uint8Array, at = 0): SegmentHeader {
   const size = reader.u32();
   reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
-  checkCommands(reader, bytes.length - at, size, count, headerBytesOf({ session }));
+  checkCommands(reader, bytes.length - at, size, count, segmentHeaderBytesOf({ session }));
   return {
     origin,
     epoch,
@@ -177,8 +177,8 @@ export function checkSegments(bytes: Uint8Array): SegmentHeader[] {
 }
 
 /** The commands of a segment that `checkSegment` has checked. */
-export function* commandsIn(segment: Uint8Array, header: SegmentHeader): Iterable<Uint8Array> {
-  const ends = headerBytesOf(header);
+export function* iterateCommands(segment: Uint8Array, header: SegmentHeader): Iterable<Uint8Array> {
+  const ends = segmentHeaderBytesOf(header);
   const start = ends + 4 * header.count;
   let before = start;
   for (let i = 0; i < header.count; i += 1) {
@@ -189,7 +189,7 @@ export function* commandsIn(segment: Uint8Array, header: SegmentHeader): Iterabl
 }
 
 /** Where they begin, and behind them where the last one ends. */
-export function placesIn(segment: Uint8Array, header: SegmentHeader): Uint32Array {
+export function commandOffsetsOf(segment: Uint8Array, header: SegmentHeader): Uint32Array {
   const places = new Uint32Array(header.count + 1);
   visitCommands(segment, header, (i, start, end) => {
     places[i] = start;
@@ -204,7 +204,7 @@ export function visitCommands(
   header: SegmentHeader,
   visit: (i: number, start: number, end: number) => void,
 ): void {
-  const ends = headerBytesOf(header);
+  const ends = segmentHeaderBytesOf(header);
   const first = ends + 4 * header.count;
   let start = first;
   for (let i = 0; i < header.count; i += 1) {
@@ -214,7 +214,7 @@ export function visitCommands(
   }
 }
 
-function readSession(reader: Reader, count: number): SessionPart {
+function readSession(reader: ByteReader, count: number): SegmentSession {
   const slot = reader.slot();
   const firstSequence = reader.u64();
   const acknowledged = reader.u64();
@@ -227,7 +227,7 @@ function readSession(reader: Reader, count: number): SessionPart {
 }
 
 function checkCommands(
-  reader: Reader,
+  reader: ByteReader,
   available: number,
   size: number,
   count: number,

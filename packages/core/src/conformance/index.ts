@@ -5,8 +5,8 @@
  */
 export type { ConformanceCase } from './case.ts';
 export { clientTransportCases } from './client-transport-cases.ts';
-export type { OpenClientNetwork, OpenedClientNetwork } from './client-transport-stage.ts';
-export { type OpenedTransport, type OpenTransports, transportCases } from './transport-cases.ts';
+export type { OpenClientNetwork, ClientNetworkUnderTest } from './client-transport-fixture.ts';
+export { type TransportUnderTest, type OpenTransports, transportCases } from './transport-cases.ts';
 export { failingLogStoreCases, fullLogStoreCases, logStoreCases } from './log-store-cases.ts';
 export type {
   FailingLogStore,
@@ -14,15 +14,15 @@ export type {
   OpenFailingLogStore,
   OpenFullLogStore,
   OpenLogStore,
-} from './log-store-stage.ts';
+} from './log-store-fixture.ts';
 export { fullSnapshotStoreCases, snapshotStoreCases } from './snapshot-store-cases.ts';
 export type {
   FullSnapshotStore,
   OpenFullSnapshotStore,
   OpenSnapshotStore,
-} from './snapshot-store-stage.ts';
+} from './snapshot-store-fixture.ts';
 export {
-  type OpenedStateMachine,
+  type StateMachineUnderTest,
   type OpenStateMachine,
   stateMachineCases,
 } from './state-machine-cases.ts';

@@ -10,18 +10,18 @@ import {
   type OpenFailingLogStore,
   type OpenFullLogStore,
   MiB,
-  appended,
-  vote,
+  appendRecords,
+  voteRecord,
   slotsOf,
-} from './log-store-stage.ts';
+} from './log-store-fixture.ts';
 import { logStoreIdentityCases } from './log-store-identity-cases.ts';
-import { logStoreReadingCases } from './log-store-reading-cases.ts';
-import { logStoreWritingCases } from './log-store-writing-cases.ts';
+import { logStoreReadCases } from './log-store-read-cases.ts';
+import { logStoreWriteCases } from './log-store-write-cases.ts';
 
 /** For every LogStore. */
 export const logStoreCases: readonly ConformanceCase<OpenLogStore>[] = [
-  ...logStoreWritingCases,
-  ...logStoreReadingCases,
+  ...logStoreWriteCases,
+  ...logStoreReadCases,
   ...logStoreIdentityCases,
 ].map(withClosing);
 
@@ -32,17 +32,17 @@ export const failingLogStoreCases: readonly ConformanceCase<OpenFailingLogStore>
     async run(open) {
       const { log, fail } = await open();
       await log.recover(() => {});
-      await appended(log, [vote(1)]);
+      await appendRecords(log, [voteRecord(1)]);
       fail();
       const errors: unknown[] = [];
       const record = (error: unknown) => errors.push(error);
       await Promise.all([
-        appended(log, [vote(2)]).catch(record),
-        appended(log, []).catch(record),
-        appended(log, [vote(3)]).catch(record),
+        appendRecords(log, [voteRecord(2)]).catch(record),
+        appendRecords(log, []).catch(record),
+        appendRecords(log, [voteRecord(3)]).catch(record),
       ]);
-      await appended(log, [vote(4)]).catch(record);
-      await appended(log, []).catch(record);
+      await appendRecords(log, [voteRecord(4)]).catch(record);
+      await appendRecords(log, []).catch(record);
       assert.equal(errors.length, 5);
       assert.equal((errors[0] as { code?: unknown }).code, 'RSL_STORAGE_FAILED');
       for (const error of errors) assert.equal(error, errors[0]);
@@ -62,23 +62,23 @@ export const fullLogStoreCases: readonly ConformanceCase<OpenFullLogStore>[] = [
     async run(open) {
       const { log, fill, free } = await open();
       await log.recover(() => {});
-      await appended(log, [vote(1)]);
+      await appendRecords(log, [voteRecord(1)]);
       fill();
       const full = await filled(log, 2);
       const errors: unknown[] = [];
       const record = (error: unknown) => errors.push(error);
       await Promise.all([
-        appended(log, [vote(full, 1, 9_000)]).catch(record),
-        appended(log, [vote(full + 1)]).catch(record),
-        appended(log, []).catch(record),
+        appendRecords(log, [voteRecord(full, 1, 9_000)]).catch(record),
+        appendRecords(log, [voteRecord(full + 1)]).catch(record),
+        appendRecords(log, []).catch(record),
       ]);
       assert.equal(errors.length, 3);
       for (const error of errors) assert.equal((error as { code?: unknown }).code, fullCode);
       // No failure stays: what is called later is tried again.
-      await appended(log, []);
+      await appendRecords(log, []);
       assert.deepEqual(slotsOf(await log.read(full, full + 1, MiB)), []);
       free();
-      await appended(log, [vote(full, 1, 9_000)]);
+      await appendRecords(log, [voteRecord(full, 1, 9_000)]);
       assert.deepEqual(slotsOf(await log.read(full, full, MiB)), [full]);
       await log.close();
     },
@@ -89,7 +89,7 @@ export const fullLogStoreCases: readonly ConformanceCase<OpenFullLogStore>[] = [
 async function filled(log: LogStore, from: number): Promise<number> {
   for (let slot = from; slot < slotsMax; slot += 1) {
     try {
-      await appended(log, [vote(slot, 1, 9_000)]);
+      await appendRecords(log, [voteRecord(slot, 1, 9_000)]);
     } catch (error) {
       assert.equal((error as { code?: unknown }).code, fullCode);
       return slot;

@@ -3,13 +3,13 @@
  * while it runs. The commands are the user's; the more of the program they reach, the better.
  */
 import assert from 'node:assert/strict';
-import { copied } from '../codec/bytes.ts';
-import { SavedImage } from '../host/saved-image.ts';
-import type { Batch, Results, StateMachine } from '../ports/state-machine.ts';
+import { copyBytes } from '../codec/bytes.ts';
+import { SavedImage } from '../application/saved-image.ts';
+import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
 /** A state machine for one case, and what it is given. */
-export interface OpenedStateMachine {
+export interface StateMachineUnderTest {
   /** New and empty at each call. */
   readonly machine: StateMachine;
   /** At least 20 commands, in an order in which they make sense; the same at each call. */
@@ -17,21 +17,21 @@ export interface OpenedStateMachine {
 }
 
 /** Makes one; called several times by one case. */
-export type OpenStateMachine = () => OpenedStateMachine;
+export type OpenStateMachine = () => StateMachineUnderTest;
 
 const startMs = 1_700_000_000_000;
 
 /** Takes results and gives them back. */
-class Collected implements Results {
+class Collected implements BatchResults {
   readonly results: Uint8Array[] = [];
 
-  wanted(): boolean {
+  isWanted(): boolean {
     return true;
   }
 
   push(result: Uint8Array): void {
     // The machine may use the same bytes for the next one.
-    this.results.push(copied(result));
+    this.results.push(copyBytes(result));
   }
 }
 

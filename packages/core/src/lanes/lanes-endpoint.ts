@@ -1,4 +1,4 @@
-import { FrameError } from '../errors.ts';
+import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
 import type {
@@ -11,7 +11,7 @@ import type {
   Transport,
   TransportEvents,
 } from '../ports/transport.ts';
-import { Contact } from './contact.ts';
+import { PeerRoutes } from './peer-routes.ts';
 
 /** So long, four ticks of it, a peer is waited for that one transport reaches and one does not. */
 const tickMs = 250;
@@ -22,7 +22,7 @@ export class LanesEndpoint implements Endpoint {
   readonly #on: TransportEvents;
   readonly #clock: Clock;
   readonly #whenClosed: (endpoint: LanesEndpoint) => void;
-  readonly #contacts = new Map<ReplicaId, Contact>();
+  readonly #contacts = new Map<ReplicaId, PeerRoutes>();
   /** Whoever a send was refused to. A transport tells only of its own refusals. */
   readonly #refused = new Set<ReplicaId>();
   readonly #ways: Readonly<Record<Lane, Endpoint>>;
@@ -43,19 +43,19 @@ export class LanesEndpoint implements Endpoint {
     try {
       this.#ways = { votes: first, bulk: bulk.open(local, this.#eventsOf('bulk')) };
     } catch (error) {
-      this.fallSilent();
+      this.detach();
       first.close();
       throw error;
     }
   }
 
-  peers(peers: readonly PeerAddress[]): void {
-    this.#ways.votes.peers(peers);
-    this.#ways.bulk.peers(peers);
+  setPeers(peers: readonly PeerAddress[]): void {
+    this.#ways.votes.setPeers(peers);
+    this.#ways.bulk.setPeers(peers);
   }
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
-    const way = this.#contacts.get(to)?.wayOf[lane];
+    const way = this.#contacts.get(to)?.transportByLane[lane];
     if (way !== undefined && this.#ways[way].send(to, lane, parts)) return true;
     if (!this.#isSilent) this.#refused.add(to);
     return false;
@@ -66,14 +66,14 @@ export class LanesEndpoint implements Endpoint {
   }
 
   close(): void {
-    this.fallSilent();
+    this.detach();
     this.#ways.votes.close();
     this.#ways.bulk.close();
     this.#whenClosed(this);
   }
 
   /** No event comes after it, and nothing more is sent. */
-  fallSilent(): void {
+  detach(): void {
     this.#isSilent = true;
     this.#stopTicking?.();
     this.#contacts.clear();
@@ -85,7 +85,7 @@ export class LanesEndpoint implements Endpoint {
       frame: (from, frame) => this.#frame(way, from, frame),
       peer: (peer, up) => this.#changed(way, peer, up),
       drain: (to) => {
-        if (this.#contacts.get(to)?.up !== undefined) this.#on.drain(to);
+        if (this.#contacts.get(to)?.activePeer !== undefined) this.#on.drain(to);
       },
     };
   }
@@ -94,9 +94,9 @@ export class LanesEndpoint implements Endpoint {
     const contact = this.#contacts.get(from.id);
     if (contact === undefined) return;
     // Its other side has not waited for longer, or has been quicker: for it we are up.
-    if (contact.up === undefined) this.#cameUp(contact, contact.at[way]);
+    if (contact.activePeer === undefined) this.#cameUp(contact, contact.peerByTransport[way]);
     if (this.#isSilent) return;
-    if (!contact.isAt(way)) {
+    if (!contact.isActiveOn(way)) {
       // A twin, or a life of it that has ended. This ends the connection, like any bad frame.
       throw new FrameError(`another store or start of replica ${from.id} is connected`);
     }
@@ -105,32 +105,35 @@ export class LanesEndpoint implements Endpoint {
 
   #changed(way: Lane, peer: ConnectedPeer, isUp: boolean): void {
     if (this.#isSilent) return;
-    const contact = this.#contacts.get(peer.id) ?? new Contact();
+    const contact = this.#contacts.get(peer.id) ?? new PeerRoutes();
     this.#contacts.set(peer.id, contact);
-    const { up } = contact;
-    const breaks = !isUp && contact.isAt(way);
-    contact.at[way] = isUp ? peer : undefined;
-    if (breaks) contact.up = undefined;
-    contact.route();
-    if (breaks && up !== undefined) this.#on.peer(up, false);
-    if (contact.up === undefined) this.#await(peer, contact);
+    const { activePeer } = contact;
+    const breaks = !isUp && contact.isActiveOn(way);
+    contact.peerByTransport[way] = isUp ? peer : undefined;
+    if (breaks) contact.activePeer = undefined;
+    contact.updateRoutes();
+    if (breaks && activePeer !== undefined) this.#on.peer(activePeer, false);
+    if (contact.activePeer === undefined) this.#await(peer, contact);
   }
 
   /** It is up once both transports reach it, or after a while. */
-  #await(peer: ConnectedPeer, contact: Contact): void {
-    if (contact.isOneAtBoth) this.#cameUp(contact, peer);
-    else if (contact.at.votes === undefined && contact.at.bulk === undefined) {
+  #await(peer: ConnectedPeer, contact: PeerRoutes): void {
+    if (contact.isSamePeerOnBoth) this.#cameUp(contact, peer);
+    else if (
+      contact.peerByTransport.votes === undefined &&
+      contact.peerByTransport.bulk === undefined
+    ) {
       this.#contacts.delete(peer.id);
     } else if (!this.#isSilent) {
       this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
     }
   }
 
-  #cameUp(contact: Contact, peer: ConnectedPeer | undefined): void {
+  #cameUp(contact: PeerRoutes, peer: ConnectedPeer | undefined): void {
     if (peer === undefined || this.#isSilent) return;
-    contact.up = peer;
-    contact.ticksAlone = 0;
-    contact.route();
+    contact.activePeer = peer;
+    contact.ticksWaited = 0;
+    contact.updateRoutes();
     this.#on.peer(peer, true);
     if (this.#refused.delete(peer.id)) this.#on.drain(peer.id);
   }
@@ -139,10 +142,10 @@ export class LanesEndpoint implements Endpoint {
   #tick(): void {
     let isWaiting = false;
     for (const contact of this.#contacts.values()) {
-      if (contact.up !== undefined) continue;
-      contact.ticksAlone += 1;
-      if (contact.ticksAlone < ticksAloneMax) isWaiting = true;
-      else this.#cameUp(contact, contact.at.votes ?? contact.at.bulk);
+      if (contact.activePeer !== undefined) continue;
+      contact.ticksWaited += 1;
+      if (contact.ticksWaited < ticksAloneMax) isWaiting = true;
+      else this.#cameUp(contact, contact.peerByTransport.votes ?? contact.peerByTransport.bulk);
     }
     if (isWaiting) return;
     this.#stopTicking?.();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { InvalidOptionError, ListenError } from '../errors.ts';
+import { InvalidOptionError, ListenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Port, ProcessContext } from '../ports/port.ts';
 import { silentLogger } from '../ports/logger.ts';
@@ -21,7 +21,7 @@ class Stage {
         this.#ticks.add(tick);
         return () => void this.#ticks.delete(tick);
       },
-      soon: (run: () => void) => void setImmediate(run),
+      defer: (run: () => void) => void setImmediate(run),
     };
     return { clock, limits: defaultLimits, random: new SeededRandom(1), logger: silentLogger };
   }
@@ -52,13 +52,13 @@ class Stage {
   }
 
   cut(way: Lane): void {
-    this.networks[way].reachable = () => false;
-    this.networks[way].settle();
+    this.networks[way].isReachable = () => false;
+    this.networks[way].updateConnections();
   }
 
   mend(way: Lane): void {
-    this.networks[way].reachable = () => true;
-    this.networks[way].settle();
+    this.networks[way].isReachable = () => true;
+    this.networks[way].updateConnections();
   }
 
   tick(times: number): void {
@@ -76,7 +76,7 @@ test('each lane has its own transport', async () => {
   const stage = new Stage();
   const one = await stage.actor(1, 'a');
   const two = await stage.actor(2, 'b');
-  one.endpoint.peers([{ id: 2, addresses: { memory: 'b' } }]);
+  one.endpoint.setPeers([{ id: 2, addresses: { memory: 'b' } }]);
   expect(two.seen).toEqual(['1 up']);
   // What is on its way on a network is lost when that one is cut.
   say(one.endpoint, 2, 'votes', 'a vote');
@@ -95,7 +95,7 @@ test('when one of the two breaks the other carries both lanes after a second', a
     const stage = new Stage();
     const one = await stage.actor(1, 'a');
     const two = await stage.actor(2, 'b');
-    one.endpoint.peers([{ id: 2, addresses: { memory: 'b' } }]);
+    one.endpoint.setPeers([{ id: 2, addresses: { memory: 'b' } }]);
     stage.tick(1);
     expect(stage.isTicking).toBe(false);
     stage.cut(broken);
@@ -113,7 +113,7 @@ test('when one of the two breaks the other carries both lanes after a second', a
     stage.mend(broken);
     expect(one.seen).toHaveLength(4);
     say(one.endpoint, 2, broken, 'on its own again');
-    stage.networks[left].reachable = () => false;
+    stage.networks[left].isReachable = () => false;
     await settled();
     expect(two.seen.at(-1)).toBe('1: on its own again');
   }
@@ -126,7 +126,7 @@ test('members that have one of the two are reached by that one', async () => {
   const young = await stage.actor(3, 'c', ['votes']);
   const [a, b, c] = ['a', 'b', 'c'].map((memory, at) => ({ id: at + 1, addresses: { memory } }));
   if (a === undefined || b === undefined || c === undefined) return expect.unreachable();
-  both.endpoint.peers([b, c]);
+  both.endpoint.setPeers([b, c]);
   // For them we are up at once, and what they say shows it.
   say(old.endpoint, 1, 'votes', 'from an old one');
   say(young.endpoint, 1, 'bulk', 'from a young one');
@@ -145,10 +145,10 @@ test('a twin that comes by the other transport is sent away, and carries nothing
   const stage = new Stage();
   const one = await stage.actor(1, 'a');
   const two = await stage.actor(2, 'b', ['votes']);
-  one.endpoint.peers([{ id: 2, addresses: { memory: 'b' } }]);
+  one.endpoint.setPeers([{ id: 2, addresses: { memory: 'b' } }]);
   stage.tick(4);
   const twin = await stage.actor(2, 'twin', ['bulk']);
-  twin.endpoint.peers([{ id: 1, addresses: { memory: 'a' } }]);
+  twin.endpoint.setPeers([{ id: 1, addresses: { memory: 'a' } }]);
   say(one.endpoint, 2, 'bulk', 'for the first of them');
   say(twin.endpoint, 1, 'votes', 'from the twin');
   await settled();
@@ -162,7 +162,7 @@ test('whoever closes it while it is told something hears no more; no timer is le
     const stage = new Stage();
     const one = await stage.actor(1, 'a');
     await stage.actor(2, 'b');
-    one.endpoint.peers([{ id: 2, addresses: { memory: 'b' } }]);
+    one.endpoint.setPeers([{ id: 2, addresses: { memory: 'b' } }]);
     stage.tick(1);
     one.seen.push = () => {
       void one[closes].close();
@@ -186,7 +186,7 @@ test('whoever closes it when a frame has brought its sender up gets no frame', a
   const stage = new Stage();
   const one = await stage.actor(1, 'a');
   const two = await stage.actor(2, 'b', ['bulk']);
-  two.endpoint.peers([{ id: 1, addresses: { memory: 'a' } }]);
+  two.endpoint.setPeers([{ id: 1, addresses: { memory: 'a' } }]);
   const seen: string[] = [];
   one.seen.push = (event) => {
     one.endpoint.close();

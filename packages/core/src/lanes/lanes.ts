@@ -83,7 +83,7 @@ class TwoTransports<Votes extends Transport, Bulk extends Transport>
 
   async close(): Promise<void> {
     // Neither tells anything while the other closes; and what is queued still leaves.
-    for (const endpoint of this.#endpoints) endpoint.fallSilent();
+    for (const endpoint of this.#endpoints) endpoint.detach();
     this.#endpoints.clear();
     await Promise.all([this.votes.close(), this.bulk.close()]);
   }

@@ -1,5 +1,5 @@
-import { remotePort } from '../engine/remote-port.ts';
-import type { Remote } from '../engine/words.ts';
+import { remotePort } from '../worker/remote-port.ts';
+import type { RemotePortSpec } from '../worker/messages.ts';
 import type { Port, ProcessContext } from '../ports/port.ts';
 import type { Transport } from '../ports/transport.ts';
 import { lanes, type LanesTransport } from './lanes.ts';
@@ -9,8 +9,8 @@ export function remoteLanes({
   votes,
   bulk,
 }: {
-  readonly votes: Remote;
-  readonly bulk: Remote;
+  readonly votes: RemotePortSpec;
+  readonly bulk: RemotePortSpec;
 }): Port<LanesTransport, ProcessContext> {
   return lanes({
     votes: remotePort<Transport, ProcessContext>(votes),

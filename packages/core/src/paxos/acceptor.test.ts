@@ -10,13 +10,13 @@ import {
   batch,
   decided,
   group,
-  heldOf,
+  durableMessagesOf,
   lost,
-  only,
+  filterByKind,
   phase1a,
   phase2a,
   recordsOf,
-  sentOf,
+  sentMessagesOf,
   voted,
 } from '../../test/paxos/fixture.ts';
 
@@ -30,7 +30,7 @@ function acceptor(change: Partial<AcceptorOptions> = {}, cacheBytesMax = 1_000) 
     configuration: 1,
     lost: new Map(),
     voteAheadSlotsMax: 16,
-    partBytesMax: 1_000,
+    replyValueBytesMax: 1_000,
     learner,
     ...change,
   };
@@ -40,30 +40,30 @@ function acceptor(change: Partial<AcceptorOptions> = {}, cacheBytesMax = 1_000) 
 /** Slots 1 … count are learned and released. */
 function release(a: ReturnType<typeof acceptor>, count: number): void {
   for (let slot = 1; slot <= count; slot += 1) a.learner.decide(slot, batch(`d${slot}`));
-  a.learner.release(a.acceptor.votes, a.out);
-  a.acceptor.forgetReleased();
-  a.out.take();
+  a.learner.dispatchDecided(a.acceptor.votes, a.out);
+  a.acceptor.forgetDispatched();
+  a.out.drain();
 }
 
 test('it promises what is above its promise, and refuses what is below', () => {
   const { acceptor: a, out } = acceptor({ promised: ballot(3, 2) });
   expect(a.on1a(1, phase1a(ballot(3, 1)), out)).toBe(false);
-  expect(sentOf(out.take(), 1)).toEqual([
+  expect(sentMessagesOf(out.drain(), 1)).toEqual([
     { kind: 'nack', ballot: ballot(3, 1), promised: ballot(3, 2) },
   ]);
   expect(a.on1a(3, phase1a(ballot(3, 3)), out)).toBe(true);
-  const effects = out.take();
+  const effects = out.drain();
   expect(recordsOf(effects)).toEqual([{ kind: 'promise', ballot: ballot(3, 3) }]);
-  expect(only(heldOf(effects, 3), '1b')).toHaveLength(1);
+  expect(filterByKind(durableMessagesOf(effects, 3), '1b')).toHaveLength(1);
   expect(a.promised).toEqual(ballot(3, 3));
 });
 
 test('a repeated 1a is answered again, without another record', () => {
   const { acceptor: a, out } = acceptor({ promised: ballot(3, 3) });
   expect(a.on1a(3, phase1a(ballot(3, 3)), out)).toBe(true);
-  const effects = out.take();
+  const effects = out.drain();
   expect(recordsOf(effects)).toEqual([]);
-  expect(only(heldOf(effects, 3), '1b')).toHaveLength(1);
+  expect(filterByKind(durableMessagesOf(effects, 3), '1b')).toHaveLength(1);
 });
 
 test('what a 2a says to be decided makes room for its value, if it is voted for here', () => {
@@ -72,7 +72,7 @@ test('what a 2a says to be decided makes room for its value, if it is voted for 
   const of = ballot(1, 1);
   const voted = (slot: number, decidedThrough: number): boolean => {
     a.on2a(1, phase2a(of, slot, `${slot}`, { decidedThrough }), out);
-    return recordsOf(out.take()).length > 0;
+    return recordsOf(out.drain()).length > 0;
   };
   expect([voted(1, 0), voted(2, 0), voted(3, 0)]).toEqual([true, true, false]);
   expect([voted(3, 1), voted(4, 2), voted(5, 2)]).toEqual([true, true, false]);
@@ -82,33 +82,35 @@ test('what a 2a says to be decided makes room for its value, if it is voted for 
 
 test('its own ballot, its 1a’s and its own 1b are one write', () => {
   const { acceptor: a, out } = acceptor();
-  a.stand(phase1a(ballot(4, 2)), [1, 3], out);
-  const effects = out.take();
-  expect(sentOf(effects)).toEqual([]);
+  a.promiseOwnBallot(phase1a(ballot(4, 2)), [1, 3], out);
+  const effects = out.drain();
+  expect(sentMessagesOf(effects)).toEqual([]);
   expect(recordsOf(effects)).toEqual([{ kind: 'promise', ballot: ballot(4, 2) }]);
-  expect(only(heldOf(effects, 1), '1a')).toEqual([phase1a(ballot(4, 2))]);
-  expect(only(heldOf(effects, 2), '1b')).toHaveLength(1);
+  expect(filterByKind(durableMessagesOf(effects, 1), '1a')).toEqual([phase1a(ballot(4, 2))]);
+  expect(filterByKind(durableMessagesOf(effects, 2), '1b')).toHaveLength(1);
 });
 
 test('a vote goes to the proposer of its ballot, whoever passed the 2a on', () => {
   const { acceptor: a, out } = acceptor();
   a.on2a(3, phase2a(ballot(1, 1), 1, 'x'), out);
-  expect(only(heldOf(out.take(), 1), '2b')).toMatchObject([{ ballot: ballot(1, 1), through: 1 }]);
+  expect(filterByKind(durableMessagesOf(out.drain(), 1), '2b')).toMatchObject([
+    { ballot: ballot(1, 1), through: 1 },
+  ]);
 });
 
 test('a vote below the promise is refused', () => {
   const { acceptor: a, out } = acceptor({ promised: ballot(3, 3) });
   a.on2a(1, phase2a(ballot(2, 1), 1, 'x'), out);
-  const effects = out.take();
+  const effects = out.drain();
   expect(recordsOf(effects)).toEqual([]);
-  expect(only(sentOf(effects, 1), 'nack')).toHaveLength(1);
+  expect(filterByKind(sentMessagesOf(effects, 1), 'nack')).toHaveLength(1);
 });
 
 test('a slot far ahead is not taken in', () => {
   // What waits for the first missing slot takes memory; the leader sends it again.
   const { acceptor: a, out } = acceptor();
   a.on2a(1, phase2a(ballot(1, 1), 17, 'x'), out);
-  expect(out.take()).toEqual([]);
+  expect(out.drain()).toEqual([]);
   a.on2a(1, phase2a(ballot(1, 1), 16, 'x'), out);
   expect(a.votes.has(16)).toBe(true);
 });
@@ -116,29 +118,31 @@ test('a slot far ahead is not taken in', () => {
 test('a second value in one ballot is alarmed and changes nothing', () => {
   const { acceptor: a, out } = acceptor();
   a.on2a(1, phase2a(ballot(1, 1), 1, 'x'), out);
-  out.take();
+  out.drain();
   a.on2a(1, phase2a(ballot(1, 1), 1, 'y'), out);
-  const effects = out.take();
+  const effects = out.drain();
   expect(alarmsOf(effects)).toHaveLength(1);
-  expect([recordsOf(effects), heldOf(effects)]).toEqual([[], []]);
+  expect([recordsOf(effects), durableMessagesOf(effects)]).toEqual([[], []]);
   expect(a.votes.get(1)?.value).toEqual(batch('x'));
 });
 
 test('the same value in one ballot is acknowledged again, without another record', () => {
   const { acceptor: a, out } = acceptor();
   a.on2a(1, phase2a(ballot(1, 1), 1, 'x'), out);
-  out.take();
+  out.drain();
   a.on2a(1, phase2a(ballot(1, 1), 1, 'x'), out);
-  const effects = out.take();
+  const effects = out.drain();
   expect(recordsOf(effects)).toEqual([]);
-  expect(only(heldOf(effects, 1), '2b')).toMatchObject([{ through: 1 }]);
+  expect(filterByKind(durableMessagesOf(effects, 1), '2b')).toMatchObject([{ through: 1 }]);
 });
 
 test('the payload of the application goes with every 2b', () => {
   const { acceptor: a, out } = acceptor();
   a.payload = 42n;
   a.acknowledge(ballot(1, 1), 1, out);
-  expect(only(heldOf(out.take(), 1), '2b')).toMatchObject([{ payload: 42n, through: 0 }]);
+  expect(filterByKind(durableMessagesOf(out.drain(), 1), '2b')).toMatchObject([
+    { payload: 42n, through: 0 },
+  ]);
 });
 
 test('a 1b tells votes, decisions and losses, in slot order, from fromSlot on', () => {
@@ -152,8 +156,8 @@ test('a 1b tells votes, decisions and losses, in slot order, from fromSlot on', 
   });
   a.learner.decide(5, batch('E'));
   a.acceptor.on1a(1, phase1a(ballot(2, 1), 5), a.out);
-  expect(only(heldOf(a.out.take(), 1), '1b')).toMatchObject([
-    { reported: [decided(5, 'E'), lost(6, ballot(1, 1)), voted(7, ballot(1, 1), 'g')] },
+  expect(filterByKind(durableMessagesOf(a.out.drain(), 1), '1b')).toMatchObject([
+    { reports: [decided(5, 'E'), lost(6, ballot(1, 1)), voted(7, ballot(1, 1), 'g')] },
   ]);
 });
 
@@ -169,8 +173,8 @@ test('an older vote never stands in for a lost one', () => {
     lost: new Map([1, 2, 3].map((slot) => [slot, ballot(2, 1)] as const)),
   });
   a.acceptor.on1a(1, phase1a(ballot(4, 1)), a.out);
-  expect(only(heldOf(a.out.take(), 1), '1b')).toMatchObject([
-    { reported: [lost(1, ballot(2, 1)), voted(2, ballot(2, 1), 'v'), voted(3, ballot(3, 1), 'v')] },
+  expect(filterByKind(durableMessagesOf(a.out.drain(), 1), '1b')).toMatchObject([
+    { reports: [lost(1, ballot(2, 1)), voted(2, ballot(2, 1), 'v'), voted(3, ballot(3, 1), 'v')] },
   ]);
 });
 
@@ -210,12 +214,12 @@ test('a large 1b is told part by part, as it is asked for, each with at least on
   const a = acceptor({
     votes: new Map(votes),
     lost: new Map([[6, ballot(1, 1)]]),
-    partBytesMax: 5,
+    replyValueBytesMax: 5,
   });
   const told = (fromSlot: number) => {
     a.acceptor.on1a(1, phase1a(ballot(2, 1), fromSlot), a.out);
-    const parts = only(heldOf(a.out.take(), 1), '1b');
-    return parts.map((p) => [p.fromSlot, p.reported.map((r) => r.slot), p.nextSlot]);
+    const parts = filterByKind(durableMessagesOf(a.out.drain(), 1), '1b');
+    return parts.map((p) => [p.fromSlot, p.reports.map((r) => r.slot), p.nextSlot]);
   };
   expect(told(1)).toEqual([[1, [2], 3]]);
   expect(told(3)).toEqual([[3, [3], 4]]);
@@ -225,23 +229,23 @@ test('a large 1b is told part by part, as it is asked for, each with at least on
 
 test('to itself a proposer tells everything at once', () => {
   const vote = { ballot: ballot(1, 1), value: batch('more than a part') };
-  const a = acceptor({ votes: new Map([1, 2].map((slot) => [slot, vote])), partBytesMax: 5 });
-  a.acceptor.stand(phase1a(ballot(4, 2)), [1, 3], a.out);
-  const told = only(heldOf(a.out.take(), 2), '1b');
-  expect(told.map((p) => [p.reported.length, p.nextSlot])).toEqual([[2, undefined]]);
+  const a = acceptor({ votes: new Map([1, 2].map((slot) => [slot, vote])), replyValueBytesMax: 5 });
+  a.acceptor.promiseOwnBallot(phase1a(ballot(4, 2)), [1, 3], a.out);
+  const told = filterByKind(durableMessagesOf(a.out.drain(), 2), '1b');
+  expect(told.map((p) => [p.reports.length, p.nextSlot])).toEqual([[2, undefined]]);
 });
 
 test('a 2a for a decided slot is acknowledged, or answered with what was decided', () => {
   const a = acceptor();
   release(a, 2);
   a.acceptor.on2a(1, phase2a(ballot(5, 1), 2, 'd2'), a.out);
-  expect(only(heldOf(a.out.take(), 1), '2b')).toMatchObject([{ through: 2 }]);
+  expect(filterByKind(durableMessagesOf(a.out.drain(), 1), '2b')).toMatchObject([{ through: 2 }]);
   a.acceptor.on2a(1, phase2a(ballot(5, 1), 2, 'other'), a.out);
-  const effects = a.out.take();
-  expect(only(sentOf(effects, 1), 'learn-reply')).toMatchObject([
+  const effects = a.out.drain();
+  expect(filterByKind(sentMessagesOf(effects, 1), 'learn-reply')).toMatchObject([
     { fromSlot: 2, values: [batch('d2')], decidedThrough: 2 },
   ]);
-  expect([recordsOf(effects), heldOf(effects)]).toEqual([[], []]);
+  expect([recordsOf(effects), durableMessagesOf(effects)]).toEqual([[], []]);
 });
 
 test('a decided slot whose value is in the log only counts as durable', () => {
@@ -250,7 +254,7 @@ test('a decided slot whose value is in the log only counts as durable', () => {
   const a = acceptor({}, 1);
   release(a, 2);
   a.acceptor.on2a(1, phase2a(ballot(5, 1), 1, 'd1'), a.out);
-  expect(only(heldOf(a.out.take(), 1), '2b')).toMatchObject([{ through: 2 }]);
+  expect(filterByKind(durableMessagesOf(a.out.drain(), 1), '2b')).toMatchObject([{ through: 2 }]);
 });
 
 test('truncation and an installed snapshot move firstSlot forward only', () => {
@@ -275,7 +279,7 @@ test.runIf(CONTRACTS)(
     expect(vote(ballot(2, 1), 1, 2)).toThrow('vote-1');
     expect(vote(ballot(3, 3), 1, 1)).toThrow('vote-2');
     expect(vote(ballot(3, 3), 4, 2)).toThrow('vote-3');
-    expect(() => a.acceptor.stand(phase1a(ballot(3, 2)), [], a.out)).toThrow('stand-1');
+    expect(() => a.acceptor.promiseOwnBallot(phase1a(ballot(3, 2)), [], a.out)).toThrow('stand-1');
     expect(() => a.acceptor.truncate(5)).toThrow('only released slots');
     expect(() => a.acceptor.forget(5)).toThrow('decided');
   },

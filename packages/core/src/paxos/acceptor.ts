@@ -1,13 +1,13 @@
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, higherBallot, sameBallot, zeroBallot } from './ballot.ts';
-import { type AcceptorState, stateOf } from './contracts/acceptor-state.ts';
+import { type AcceptorState, captureAcceptorState } from './contracts/acceptor-state.ts';
 import { on1aClauses } from './contracts/on-1a.ts';
 import { on2aClauses } from './contracts/on-2a.ts';
 import type { Send } from './effect.ts';
 import type { Learner } from './learner.ts';
 import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';
-import type { DurableMessage, Phase1a, Phase1b, Phase2a, Reported } from './messages.ts';
+import type { DurableMessage, Phase1a, Phase1b, Phase2a, SlotReport } from './messages.ts';
 import type { Outbox } from './outbox.ts';
 import type { Slot } from './slot.ts';
 import { sameValue, type Value } from './value.ts';
@@ -24,7 +24,7 @@ export interface AcceptorOptions {
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly voteAheadSlotsMax: number;
-  readonly partBytesMax: number;
+  readonly replyValueBytesMax: number;
   readonly learner: Learner;
 }
 
@@ -32,7 +32,7 @@ export interface AcceptorOptions {
 export class Acceptor {
   readonly #options: AcceptorOptions;
   readonly #learner: Learner;
-  /** Newest votes of slots above `learner.releasedThrough`. */
+  /** Newest votes of slots above `learner.dispatchedThrough`. */
   readonly #votes: Map<Slot, Vote>;
   readonly #lost: Map<Slot, Ballot>;
   #promised: Ballot;
@@ -56,7 +56,7 @@ export class Acceptor {
     const isOurs = ({ configuration: of }: Ballot): boolean => of === configuration;
     this.#votes = new Map([...options.votes].filter(([, vote]) => isOurs(vote.ballot)));
     this.#lost = new Map([...options.lost].filter(([, ballot]) => isOurs(ballot)));
-    this.forgetReleased();
+    this.forgetDispatched();
   }
 
   get promised(): Ballot {
@@ -81,11 +81,16 @@ export class Acceptor {
    * True if the promise was given.
    */
   on1a(from: ReplicaId, message: Phase1a, out: Outbox): boolean {
-    const before = old(() => stateOf(this, this.#learner));
+    const before = old(() => captureAcceptorState(this, this.#learner));
     const mark = old(() => out.length);
     const isPromised = this.#promise(from, message, out);
     ensuresAll(on1aClauses, () => {
-      return { message, before, after: stateOf(this, this.#learner), effects: out.since(mark) };
+      return {
+        message,
+        before,
+        after: captureAcceptorState(this, this.#learner),
+        effects: out.since(mark),
+      };
     });
     return isPromised;
   }
@@ -98,7 +103,7 @@ export class Acceptor {
     }
     const records: LogRecord[] = order > 0 ? [{ kind: 'promise', ballot }] : [];
     this.#promised = ballot;
-    out.persist(records, [this.#answer(ballot, fromSlot, this.#options.partBytesMax)]);
+    out.persist(records, [this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax)]);
     return true;
   }
 
@@ -106,7 +111,7 @@ export class Acceptor {
    * A proposer's own ballot: durable before its 1a's leave. The 1b to itself goes the same way, but
    * never over a wire, and so in one part.
    */
-  stand(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
+  promiseOwnBallot(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
     const { configuration, self } = this.#options;
     const { ballot, fromSlot } = message;
     requires(() => compareBallots(ballot, this.#promised) > 0, 'stand-1 above every promise (P1)');
@@ -125,14 +130,21 @@ export class Acceptor {
     const { ballot, base, slot } = message;
     requires(() => ballot.configuration === configuration, '2a-24 in its own configuration (R1)');
     requires(() => slot >= base, '2a-25 nothing is proposed below the base (P6)');
-    const before = old(() => stateOf(this, this.#learner));
+    const before = old(() => captureAcceptorState(this, this.#learner));
     const decided = old(() => this.#learner.valueOf(slot));
     const mark = old(() => out.length);
     const slotMax = this.#slotMax(message);
     this.#answer2a(from, message, slotMax, out);
     ensuresAll(on2aClauses, () => {
       const effects = out.since(mark);
-      return { message, decided, slotMax, before, after: stateOf(this, this.#learner), effects };
+      return {
+        message,
+        decided,
+        slotMax,
+        before,
+        after: captureAcceptorState(this, this.#learner),
+        effects,
+      };
     });
   }
 
@@ -152,7 +164,7 @@ export class Acceptor {
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
-    const known = Math.max(this.#learner.releasedThrough, configurationFirstSlot - 1);
+    const known = Math.max(this.#learner.dispatchedThrough, configurationFirstSlot - 1);
     if (slot <= known + voteAheadSlotsMax || base > known + 1) return known + voteAheadSlotsMax;
     const next = Math.min(decidedThrough, this.watermark(ballot, base));
     return Math.max(known, next) + voteAheadSlotsMax;
@@ -169,7 +181,7 @@ export class Acceptor {
     const voted = this.#votes.get(slot);
     if (voted !== undefined && sameBallot(voted.ballot, ballot)) {
       if (sameValue(voted.value, value)) return this.acknowledge(ballot, base, out);
-      return out.add({ kind: 'alarm', what: `second value for slot ${slot} in one ballot (P3)` });
+      return out.add({ kind: 'alarm', reason: `second value for slot ${slot} in one ballot (P3)` });
     }
     // A vote that may exist in a higher ballot than the promise would be a broken promise.
     const vote: Vote = { ballot, value };
@@ -189,12 +201,12 @@ export class Acceptor {
   /** "Every slot from base to here is voted for in this ballot, or decided, in my log" (P6). */
   watermark(ballot: Ballot, base: Slot): Slot {
     const known = sameBallot(this.#reach.ballot, ballot) && this.#reach.base === base;
-    const { releasedThrough } = this.#learner;
-    let through = Math.max(base - 1, releasedThrough, known ? this.#reach.through : 0);
+    const { dispatchedThrough } = this.#learner;
+    let through = Math.max(base - 1, dispatchedThrough, known ? this.#reach.through : 0);
     while (this.#holds(ballot, through + 1)) through += 1;
     this.#reach = { ballot, base, through };
     ensures(
-      () => this.#isHeld(ballot, Math.max(base, releasedThrough + 1), through),
+      () => this.#isHeld(ballot, Math.max(base, dispatchedThrough + 1), through),
       'watermark-1 every slot from the base on is voted for in the ballot, or decided (P6)',
     );
     return through;
@@ -208,8 +220,8 @@ export class Acceptor {
   }
 
   /** Released slots are decided; their values are in the log and in the learner's cache. */
-  forgetReleased(): void {
-    const through = this.#learner.releasedThrough;
+  forgetDispatched(): void {
+    const through = this.#learner.dispatchedThrough;
     if (through - this.#forgottenThrough <= this.#votes.size) {
       for (let s = this.#forgottenThrough + 1; s <= through; s += 1) this.#votes.delete(s);
     } else {
@@ -226,25 +238,25 @@ export class Acceptor {
   }
 
   truncate(before: Slot): void {
-    const { releasedThrough } = this.#learner;
-    requires(() => before <= releasedThrough + 1, 'truncate-1 only released slots are cut (P11)');
-    const known = old(() => stateOf(this, this.#learner));
+    const { dispatchedThrough } = this.#learner;
+    requires(() => before <= dispatchedThrough + 1, 'truncate-1 only released slots are cut (P11)');
+    const known = old(() => captureAcceptorState(this, this.#learner));
     this.#firstSlot = Math.max(this.#firstSlot, before);
     ensures(() => this.#firstSlot >= known.firstSlot, 'truncate-2 firstSlot never goes back');
     ensures(
-      () => this.#keeps(known, known.releasedThrough),
+      () => this.#keeps(known, known.dispatchedThrough),
       'truncate-3 slots are forgotten and nothing else: promise and votes stay (P11)',
     );
   }
 
   onInstalled(slot: Slot): void {
-    const { releasedThrough } = this.#learner;
-    requires(() => slot <= releasedThrough, 'install-1 what is installed is released first (R8)');
-    const known = old(() => stateOf(this, this.#learner));
+    const { dispatchedThrough } = this.#learner;
+    requires(() => slot <= dispatchedThrough, 'install-1 what is installed is released first (R8)');
+    const known = old(() => captureAcceptorState(this, this.#learner));
     this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
-    this.forgetReleased();
+    this.forgetDispatched();
     ensures(
-      () => this.#keeps(known, releasedThrough),
+      () => this.#keeps(known, dispatchedThrough),
       'install-2 slots are forgotten and nothing else: promise and later votes stay (P11)',
     );
   }
@@ -260,7 +272,7 @@ export class Acceptor {
   #on2aOfDecided(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
     const decided = this.#learner.valueOf(slot);
     if (decided !== undefined && !sameValue(decided, value)) {
-      const decidedThrough = this.#learner.releasedThrough;
+      const decidedThrough = this.#learner.dispatchedThrough;
       out.send(from, {
         kind: 'learn-reply',
         fromSlot: slot,
@@ -292,22 +304,22 @@ export class Acceptor {
   /** What it knows from `fromSlot` on, as far as `bytesMax` of values reach. */
   #answer(ballot: Ballot, fromSlot: Slot, bytesMax: number): Send<DurableMessage> {
     const known = this.#report(fromSlot);
-    const reported = known.slice(0, countWithin(known, bytesMax));
+    const reports = known.slice(0, countWithin(known, bytesMax));
     const message: Phase1b = {
       kind: '1b',
       ballot,
       fromSlot,
-      nextSlot: known[reported.length]?.slot,
+      nextSlot: known[reports.length]?.slot,
       firstSlot: this.#firstSlot,
-      decidedThrough: this.#learner.releasedThrough,
-      reported,
+      decidedThrough: this.#learner.dispatchedThrough,
+      reports,
     };
     return { to: ballot.proposer, message };
   }
 
-  #report(fromSlot: Slot): Reported[] {
-    const first = Math.max(fromSlot, this.#learner.releasedThrough + 1);
-    const bySlot = new Map<Slot, Reported>();
+  #report(fromSlot: Slot): SlotReport[] {
+    const first = Math.max(fromSlot, this.#learner.dispatchedThrough + 1);
+    const bySlot = new Map<Slot, SlotReport>();
     for (const [slot, ballot] of this.#lost) bySlot.set(slot, { slot, state: 'lost', ballot });
     for (const [slot, { ballot, value }] of this.#votes) {
       const lost = this.#lost.get(slot);
@@ -315,7 +327,7 @@ export class Acceptor {
       if (lost !== undefined && !sameBallot(higherBallot(ballot, lost), ballot)) continue;
       bySlot.set(slot, { slot, state: 'voted', ballot, value });
     }
-    for (const [slot, value] of this.#learner.unreleased) {
+    for (const [slot, value] of this.#learner.undispatched) {
       bySlot.set(slot, { slot, state: 'decided', value });
     }
     const reported = [...bySlot.values()].filter(({ slot }) => slot >= first);
@@ -324,7 +336,7 @@ export class Acceptor {
 }
 
 /** How many of them fit, at least one. */
-function countWithin(reported: readonly Reported[], bytesMax: number): number {
+function countWithin(reported: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
   const tooMany = reported.findIndex((one, i) => {
     bytes += one.state === 'lost' ? 0 : one.value.bytes.length;

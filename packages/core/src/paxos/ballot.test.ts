@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compareBallots, describeBallot, higherBallot, sameBallot, zeroBallot } from './ballot.ts';
+import { compareBallots, formatBallot, higherBallot, sameBallot, zeroBallot } from './ballot.ts';
 import { ballot } from '../../test/paxos/fixture.ts';
 
 test('ballots are ordered by configuration, then round, then proposer', () => {
@@ -22,5 +22,5 @@ test('ballots are ordered by configuration, then round, then proposer', () => {
 });
 
 test('a ballot reads as configuration.round.proposer', () => {
-  expect(describeBallot(ballot(7, 3, 2))).toBe('2.7.3');
+  expect(formatBallot(ballot(7, 3, 2))).toBe('2.7.3');
 });

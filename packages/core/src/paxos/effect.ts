@@ -46,7 +46,7 @@ export type Effect =
       readonly decidedThrough: Slot;
     }
   /** Nobody asked so far keeps slot `need` any more. */
-  | { readonly kind: 'behind'; readonly need: Slot; readonly peer: ReplicaId }
+  | { readonly kind: 'behind'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** The configuration ended with the value of this slot, which was released right before. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
   /**
@@ -57,7 +57,7 @@ export type Effect =
   /** Every member has everything from before its configuration: nobody else is needed (R5). */
   | { readonly kind: 'settled' }
   /** Connections are kept with these as well, in place of those that were named before. */
-  | { readonly kind: 'meet'; readonly peers: readonly PeerAddress[] }
+  | { readonly kind: 'add-peers'; readonly peers: readonly PeerAddress[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
   /** The state machine is at exactly `slot`; what is executed next comes after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
@@ -73,17 +73,17 @@ export type Effect =
    * says it to itself hears it then, too.
    */
   | {
-      readonly kind: 'layer-reveal';
+      readonly kind: 'layer-send-durable';
       readonly channel: number;
       readonly to: ReplicaId;
       readonly message: object;
     }
   /** For its half beside the state machine; performed in the order of effects. */
-  | { readonly kind: 'layer-order'; readonly channel: number; readonly order: object }
+  | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
   /** Leads from now on, may propose at once; `recovered` follows, or `following` (L2). */
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** Has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
   /** Something that must never happen was seen and refused; counted and logged by the host. */
-  | { readonly kind: 'alarm'; readonly what: string };
+  | { readonly kind: 'alarm'; readonly reason: string };

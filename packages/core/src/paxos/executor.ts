@@ -2,24 +2,28 @@ import { ensures, old, requires } from '@rsl/contracts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import type { Slot } from './slot.ts';
-import { kindOf, type Value } from './value.ts';
+import { valueKindOf, type Value } from './value.ts';
 
 /** Slot order, each slot once (P7), and nothing past a stop (R9). */
 export class Executor {
   readonly #membership: Membership;
-  #releasedThrough: Slot;
+  #dispatchedThrough: Slot;
   #executedThrough: Slot;
   #stoppedAt: Slot | undefined;
 
-  constructor(membership: Membership, releasedThrough: Slot, executedThrough = releasedThrough) {
+  constructor(
+    membership: Membership,
+    dispatchedThrough: Slot,
+    executedThrough = dispatchedThrough,
+  ) {
     this.#membership = membership;
-    this.#releasedThrough = releasedThrough;
+    this.#dispatchedThrough = dispatchedThrough;
     this.#executedThrough = executedThrough;
   }
 
   /** Handed to the state machine. */
-  get releasedThrough(): Slot {
-    return this.#releasedThrough;
+  get dispatchedThrough(): Slot {
+    return this.#dispatchedThrough;
   }
 
   /** Reported back by the state machine. */
@@ -33,15 +37,15 @@ export class Executor {
   }
 
   /** Releases the next slot. The caller knows that `value` is decided there. */
-  release(slot: Slot, value: Value, out: Outbox): void {
+  dispatch(slot: Slot, value: Value, out: Outbox): void {
     requires(
-      () => slot === this.#releasedThrough + 1,
+      () => slot === this.#dispatchedThrough + 1,
       'execute-1 slots are released in their order (P7)',
     );
     requires(() => this.#stoppedAt === undefined, 'execute-2 nothing is released past a stop (R9)');
-    this.#releasedThrough = slot;
+    this.#dispatchedThrough = slot;
     out.add({ kind: 'execute', slot, value, membership: this.#membership });
-    if (kindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {
+    if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {
       this.#stoppedAt = slot;
       out.add({ kind: 'stopped', slot });
     }
@@ -49,7 +53,7 @@ export class Executor {
 
   onExecuted(through: Slot): void {
     requires(
-      () => through <= this.#releasedThrough,
+      () => through <= this.#dispatchedThrough,
       'execute-3 only what was released is executed (P7)',
     );
     const before = old(() => this.#executedThrough);
@@ -64,17 +68,17 @@ export class Executor {
    * The state is that of a snapshot which goes on in `next`. If that is a later configuration, the
    * stop of this one is in the snapshot and is never released: it has ended all the same (R2, R9).
    */
-  onSnapshotOf(next: Membership, out: Outbox): void {
+  onSnapshotMembership(next: Membership, out: Outbox): void {
     if (next.number <= this.#membership.number) return;
-    this.#stoppedAt = this.#releasedThrough;
+    this.#stoppedAt = this.#dispatchedThrough;
     out.persist([{ kind: 'configuration', membership: next }]);
   }
 
   /** The state machine was restored to exactly `slot`. */
   onInstalled(slot: Slot): void {
-    if (slot <= this.#releasedThrough) return;
+    if (slot <= this.#dispatchedThrough) return;
     const before = old(() => this.#executedThrough);
-    this.#releasedThrough = slot;
+    this.#dispatchedThrough = slot;
     this.#executedThrough = slot;
     ensures(
       () => this.#executedThrough > before,

@@ -19,7 +19,7 @@ export type Input =
    * that knows of more than one (R6). The store is the sender's.
    */
   | {
-      readonly kind: 'message-elsewhere';
+      readonly kind: 'cross-config-message';
       readonly from: ReplicaId;
       readonly store: StoreId;
       readonly configuration: number;
@@ -31,7 +31,7 @@ export type Input =
    * whoever has no vote, to whom no leader speaks, also who leads.
    */
   | {
-      readonly kind: 'told';
+      readonly kind: 'decided-hint';
       readonly from: ReplicaId;
       readonly through: Slot;
       readonly leader: LeaderView | undefined;
@@ -40,11 +40,11 @@ export type Input =
   | { readonly kind: 'propose'; readonly value: Value }
   | { readonly kind: 'read'; readonly read: ReadId }
   /** Nobody waits for this read any more. */
-  | { readonly kind: 'forget-read'; readonly read: ReadId }
+  | { readonly kind: 'cancel-read'; readonly read: ReadId }
   /** The state machine has executed every slot up to here. */
   | { readonly kind: 'executed'; readonly through: Slot }
   /** Whether the log has room for more values (S5). Said again only when it changes. */
-  | { readonly kind: 'storage'; readonly full: boolean }
+  | { readonly kind: 'storage'; readonly isDiskFull: boolean }
   /** Others have said that they remember no later life of its store: it may vote (S2a). */
   | { readonly kind: 'admitted' }
   /** It got no ticks for a while, because nothing happened; from now on it gets them again. */
@@ -54,7 +54,7 @@ export type Input =
   /** The inputs of one turn of the host are over: say what was held back. */
   | { readonly kind: 'turn-end' }
   /** The election timer fires now: safety must not depend on timers. */
-  | { readonly kind: 'stand' }
+  | { readonly kind: 'campaign' }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }
@@ -66,6 +66,6 @@ export type Input =
       readonly message: object;
     }
   /** What the layer of that channel hears from its half beside the state machine. */
-  | { readonly kind: 'layer-answer'; readonly channel: number; readonly answer: object }
+  | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
   /** A connection with a store of the group stands, or has ended. */
-  | { readonly kind: 'connection'; readonly with: ReplicaId; readonly up: boolean };
+  | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

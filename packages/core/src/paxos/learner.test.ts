@@ -17,8 +17,8 @@ const votesIn = (of: typeof b1, ...slots: Slot[]): ReadonlyMap<Slot, Vote> =>
 
 function released(l: Learner, votes = noVotes): readonly string[] {
   const out = new Outbox();
-  l.release(votes, out);
-  return executedOf(out.take());
+  l.dispatchDecided(votes, out);
+  return executedOf(out.drain());
 }
 
 test('decided values are released in order, each once', () => {
@@ -26,13 +26,13 @@ test('decided values are released in order, each once', () => {
   l.decide(2, batch('b'));
   expect(released(l)).toEqual([]);
   expect([l.isDecided(1), l.isDecided(2), l.knownThrough]).toEqual([false, true, 2]);
-  expect([...l.unreleased.keys()]).toEqual([2]);
+  expect([...l.undispatched.keys()]).toEqual([2]);
   l.decide(1, batch('a'));
   l.decide(1, batch('a'));
   expect(released(l)).toEqual(['a', 'b']);
   l.decide(1, batch('a'));
   expect(released(l)).toEqual([]);
-  expect([l.valueOf(1), l.unreleased.size, l.cacheFirstSlot]).toEqual([batch('a'), 0, 1]);
+  expect([l.valueOf(1), l.undispatched.size, l.cacheFirstSlot]).toEqual([batch('a'), 0, 1]);
 });
 
 test('what the log gave back counts, above what is executed', () => {
@@ -41,7 +41,7 @@ test('what the log gave back counts, above what is executed', () => {
     [4, batch('d')],
   ]);
   const l = learner(restored, 2);
-  expect([l.knownThrough, l.releasedThrough, [...l.unreleased.keys()]]).toEqual([4, 2, [4]]);
+  expect([l.knownThrough, l.dispatchedThrough, [...l.undispatched.keys()]]).toEqual([4, 2, [4]]);
   l.decide(3, batch('c'));
   expect(released(l)).toEqual(['c', 'd']);
 });
@@ -56,7 +56,7 @@ test('however much is decided behind a slot that cannot be read, it begins (S3)'
 test('a leader’s word releases only votes of its ballot, from its base through its word', () => {
   // P8, and each of the three limits by itself.
   const l = learner();
-  l.hear(b2, 2, 3);
+  l.onLeaderDecided(b2, 2, 3);
   expect(released(l, votesIn(b1, 1, 2, 3, 4))).toEqual([]);
   expect(released(l, votesIn(b2, 1, 2, 3, 4))).toEqual([]);
   l.decide(1, batch('a'));
@@ -66,9 +66,9 @@ test('a leader’s word releases only votes of its ballot, from its base through
 
 test('the word of a lower ballot, or an older word, changes nothing', () => {
   const l = learner();
-  l.hear(b2, 1, 2);
-  l.hear(b1, 1, 9);
-  l.hear(b2, 1, 1);
+  l.onLeaderDecided(b2, 1, 2);
+  l.onLeaderDecided(b1, 1, 9);
+  l.onLeaderDecided(b2, 1, 1);
   expect(released(l, votesIn(b1, 1, 2))).toEqual([]);
   expect(released(l, votesIn(b2, 1, 2, 3))).toEqual(['v1', 'v2']);
   expect(l.knownThrough).toBe(9);
@@ -78,14 +78,14 @@ test('a decided value outranks the vote that its leader’s word would prove', (
   // It was learned: that is stronger evidence than any vote (P11).
   const l = learner();
   l.decide(1, batch('learned'));
-  l.hear(b1, 1, 1);
+  l.onLeaderDecided(b1, 1, 1);
   expect(released(l, votesIn(b1, 1))).toEqual(['learned']);
 });
 
 test('what anybody has is known to exist', () => {
   const l = learner();
-  l.hearThrough(7);
-  l.hearThrough(3);
+  l.noteDecidedThrough(7);
+  l.noteDecidedThrough(3);
   expect(l.knownThrough).toBe(7);
   expect(released(l)).toEqual([]);
 });
@@ -95,9 +95,9 @@ test('nothing is released past a stop', () => {
   const l = learner();
   l.decide(2, batch('later'));
   l.decide(1, stop);
-  l.hear(b1, 1, 3);
+  l.onLeaderDecided(b1, 1, 3);
   expect(released(l, votesIn(b1, 3))).toEqual(['(stop)']);
-  expect([...l.unreleased.keys()]).toEqual([2]);
+  expect([...l.undispatched.keys()]).toEqual([2]);
   expect(released(l, votesIn(b1, 2, 3))).toEqual([]);
 });
 
@@ -107,7 +107,7 @@ test('an installed snapshot covers what waited below it', () => {
   for (const slot of [3, 6]) l.decide(slot, batch(`v${slot}`));
   executor.onInstalled(5);
   l.onInstalled(5);
-  expect([...l.unreleased.keys()]).toEqual([6]);
+  expect([...l.undispatched.keys()]).toEqual([6]);
   expect([l.knownThrough, l.cacheFirstSlot]).toEqual([6, 6]);
   expect(released(l)).toEqual(['v6']);
 });

@@ -4,7 +4,7 @@ import type { Executor } from './executor.ts';
 import type { Outbox } from './outbox.ts';
 import type { Slot } from './slot.ts';
 import { sameValue, type Value } from './value.ts';
-import { ValueCache } from './value-cache.ts';
+import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
 /** A leader's word on what is decided: a vote of the same ballot is then the decided value (P8). */
@@ -27,18 +27,18 @@ export class Learner {
 
   constructor(executor: Executor, decided: ReadonlyMap<Slot, Value>, cacheBytesMax: number) {
     this.#executor = executor;
-    this.#decided = new Map([...decided].filter(([slot]) => slot > executor.releasedThrough));
-    this.#cache = new ValueCache(executor.releasedThrough + 1, cacheBytesMax);
-    this.#knownThrough = executor.releasedThrough;
+    this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
+    this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
+    this.#knownThrough = executor.dispatchedThrough;
     // One by one: behind a value that cannot be read there may be more than a call takes (S3).
-    for (const slot of this.#decided.keys()) this.hearThrough(slot);
+    for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
   }
 
-  get releasedThrough(): Slot {
-    return this.#executor.releasedThrough;
+  get dispatchedThrough(): Slot {
+    return this.#executor.dispatchedThrough;
   }
 
-  /** At least one slot up to here is not released yet, if it is above `releasedThrough`. */
+  /** At least one slot up to here is not released yet, if it is above `dispatchedThrough`. */
   get knownThrough(): Slot {
     return this.#knownThrough;
   }
@@ -47,13 +47,13 @@ export class Learner {
     return this.#cache.firstSlot;
   }
 
-  /** Decided values above `releasedThrough`; reported in a 1b (P4). */
-  get unreleased(): ReadonlyMap<Slot, Value> {
+  /** Decided values above `dispatchedThrough`; reported in a 1b (P4). */
+  get undispatched(): ReadonlyMap<Slot, Value> {
     return this.#decided;
   }
 
   isDecided(slot: Slot): boolean {
-    return slot <= this.releasedThrough || this.#decided.has(slot);
+    return slot <= this.dispatchedThrough || this.#decided.has(slot);
   }
 
   /** The decided value if it is at hand; undefined if unknown, or only in the log. */
@@ -69,7 +69,7 @@ export class Learner {
       'decide-1 one decided value in a slot (P5)',
     );
     this.#knownThrough = Math.max(this.#knownThrough, slot);
-    if (slot > this.releasedThrough && known === undefined) this.#decided.set(slot, value);
+    if (slot > this.dispatchedThrough && known === undefined) this.#decided.set(slot, value);
     ensures(() => this.isDecided(slot), 'decide-2 a decided slot stays decided');
     ensures(
       () => this.#knownThrough >= slot,
@@ -78,7 +78,7 @@ export class Learner {
   }
 
   /** The leader of `ballot` says that everything up to `through` is decided. */
-  hear(ballot: Ballot, base: Slot, through: Slot): void {
+  onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#heard);
     this.#knownThrough = Math.max(this.#knownThrough, through);
     const order = compareBallots(ballot, this.#heard.ballot);
@@ -96,7 +96,7 @@ export class Learner {
   }
 
   /** Somebody has decided values up to here. */
-  hearThrough(through: Slot): void {
+  noteDecidedThrough(through: Slot): void {
     const before = old(() => this.#knownThrough);
     this.#knownThrough = Math.max(this.#knownThrough, through);
     ensures(() => this.#knownThrough >= before, 'hear-3 what was said to be decided stays so (L6)');
@@ -106,9 +106,9 @@ export class Learner {
    * Releases whatever is decided without a gap. A vote is evidence only in the ballot of the
    * leader that says what is decided, and only from that ballot's base on (P8).
    */
-  release(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
+  dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined) {
-      const slot = this.releasedThrough + 1;
+      const slot = this.dispatchedThrough + 1;
       const value = this.#decided.get(slot) ?? this.#provedBy(votes.get(slot), slot);
       if (value === undefined) return;
       requires(
@@ -118,13 +118,13 @@ export class Learner {
       );
       this.#decided.delete(slot);
       this.#cache.add(slot, value);
-      this.#executor.release(slot, value, out);
+      this.#executor.dispatch(slot, value, out);
     }
   }
 
   onInstalled(slot: Slot): void {
     requires(
-      () => this.releasedThrough === slot,
+      () => this.dispatchedThrough === slot,
       'install-4 the executor is at the snapshot when the learner hears of it (R8)',
     );
     const later = old(() => [...this.#decided.keys()].filter((s) => s > slot));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memberOf, nowhere, votersOf } from './membership.ts';
+import { memberOf, emptyMembership, votersOf } from './membership.ts';
 import { group, member, storeOf } from '../../test/paxos/fixture.ts';
 
 test('a member is a store, not an id', () => {
@@ -12,5 +12,5 @@ test('a member is a store, not an id', () => {
 test('observers are members and no voters', () => {
   const members = [member(1), member(2, 'observer'), member(3)];
   expect(votersOf(group(3, { members })).map((m) => m.id)).toEqual([1, 3]);
-  expect(votersOf(nowhere)).toEqual([]);
+  expect(votersOf(emptyMembership)).toEqual([]);
 });

@@ -35,11 +35,11 @@ export interface Membership {
   /** Whatever the application wants to be known of it on every replica: at most 8 KiB of UTF-8. */
   readonly cookie?: string;
   /** The state that the group began with, in all its configurations; absent: an empty one. */
-  readonly founding?: Founding;
+  readonly initialState?: InitialState;
 }
 
 /** A state that a group is formed on: each of its first members has this very one (S10). */
-export interface Founding {
+export interface InitialState {
   /** The group's first slot is the one behind it. */
   readonly slot: Slot;
   /** SHA-256 of the image: 64 lower-case hexadecimal digits. */
@@ -49,14 +49,16 @@ export interface Founding {
 }
 
 /** The same state, or none on both sides. */
-export const sameFounding = (a: Founding | undefined, b: Founding | undefined): boolean =>
-  a?.slot === b?.slot && a?.digest === b?.digest;
+export const sameInitialState = (
+  a: InitialState | undefined,
+  b: InitialState | undefined,
+): boolean => a?.slot === b?.slot && a?.digest === b?.digest;
 
 /** Who has not been formed into a group yet. */
 export const noGroup: GroupId = '0000000000000000';
 
 /** Whoever knows no configuration may learn nothing and vote for nothing: it asks first (S10). */
-export const nowhere: Membership = {
+export const emptyMembership: Membership = {
   group: noGroup,
   number: 0,
   firstSlot: 1,
@@ -75,7 +77,7 @@ export const isVoter = (
 ): boolean => memberOf(membership, self, store)?.role === 'voter';
 
 /** Their ids, but for one's own. */
-export const othersOf = (members: readonly Member[], self: ReplicaId): readonly ReplicaId[] =>
+export const peerIdsOf = (members: readonly Member[], self: ReplicaId): readonly ReplicaId[] =>
   members.map(({ id }) => id).filter((id) => id !== self);
 
 /** The member whose id and store both match, or undefined: an id alone proves nothing (S2). */

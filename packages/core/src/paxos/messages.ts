@@ -2,13 +2,13 @@
  * What replicas of one configuration say to each other.
  *
  *   candidate                    the others               leader               the others
- *      │ ── may-i ───────────────▶ │                         │ ── 2a (slot 17) ───▶ │ vote, sync
- *      │ ◀─────────────── you-may ─│                         │ ── 2a (slot 18) ───▶ │
+ *      │ ── pre-vote ───────────────▶ │                         │ ── 2a (slot 17) ───▶ │ vote, sync
+ *      │ ◀─────────────── pre-vote-granted ─│                         │ ── 2a (slot 18) ───▶ │
  *      │ own promise durable       │                         │ ◀─ 2b (through 18) ─ │
  *      │ ── 1a ──────────────────▶ │ promise durable         │ quorum: 17, 18 decided
  *      │ ◀──────────── 1b / nack ──│                         │ ── 2a / heartbeat ─▶ │ execute
  *      │ more to tell: 1a again    │
- *      ▼ leads: 2a for what 1b's reported, no-op for holes   │ ◀─ heartbeat-answer, grant ─│
+ *      ▼ leads: 2a for what 1b's reported, no-op for holes   │ ◀─ heartbeat-reply, grant ─│
  *
  * Whoever missed slots asks any replica: learn-request ▸ learn-reply.
  */
@@ -17,7 +17,7 @@ import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
 /** What one acceptor knows of one slot when it promises (P4). */
-export type Reported =
+export type SlotReport =
   | { readonly slot: Slot; readonly state: 'voted'; readonly ballot: Ballot; readonly value: Value }
   | { readonly slot: Slot; readonly state: 'decided'; readonly value: Value }
   /** A vote was cast here in `ballot`, but its value can no longer be read (S3). */
@@ -30,7 +30,7 @@ export interface Phase1a {
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
   /** The leader of this ballot, of no other, has given its lease up (L4); zero: of none. */
-  readonly freed: Ballot;
+  readonly releasedLease: Ballot;
   /** Room for what an application wants to send along; at most `cookieBytesMax`. */
   readonly cookie: Uint8Array;
 }
@@ -48,7 +48,7 @@ export interface Phase1b {
   /** Every slot up to here is decided, and can be learned here from `firstSlot` on. */
   readonly decidedThrough: Slot;
   /** Every slot from max(fromSlot, decidedThrough + 1) to nextSlot that this acceptor knows of. */
-  readonly reported: readonly Reported[];
+  readonly reports: readonly SlotReport[];
 }
 
 /** "Every slot from the ballot's base to `through` is voted for or decided, durably" (P6). */
@@ -64,14 +64,14 @@ export interface Phase2b {
  * "From when heartbeat `round` came I give no 1b against you, and do not stand against you, for its
  * leaseMs of my clock" (Q2). A restart must wait as long, so it must know how long.
  */
-export interface Grant {
-  readonly kind: 'grant';
+export interface LeaseGrant {
+  readonly kind: 'lease-grant';
   readonly ballot: Ballot;
   readonly round: number;
 }
 
 /** Reveal what must not be forgotten: they leave only once it is durable (P2). */
-export type DurableMessage = Phase1a | Phase1b | Phase2b | Grant;
+export type DurableMessage = Phase1a | Phase1b | Phase2b | LeaseGrant;
 
 /** A proposer asks for votes for one value in one slot (P3). Counts as hearing from the leader. */
 export interface Phase2a {
@@ -106,7 +106,7 @@ export interface Heartbeat {
 }
 
 /** Between heartbeats, for followers to execute at once; not answered. */
-export interface Decided {
+export interface DecidedMessage {
   readonly kind: 'decided';
   readonly ballot: Ballot;
   readonly base: Slot;
@@ -114,29 +114,29 @@ export interface Decided {
 }
 
 /** "I had promised nothing above this ballot when heartbeat `round` came." */
-export interface HeartbeatAnswer {
-  readonly kind: 'heartbeat-answer';
+export interface HeartbeatReply {
+  readonly kind: 'heartbeat-reply';
   readonly ballot: Ballot;
   readonly round: number;
   readonly executedThrough: Slot;
   /** Its medium has no room for more values (S5): it is no successor. */
-  readonly full: boolean;
+  readonly isDiskFull: boolean;
 }
 
 /** Pre-vote (L1): would you promise a ballot above this one? */
-export interface MayI {
-  readonly kind: 'may-i';
+export interface PreVoteRequest {
+  readonly kind: 'pre-vote';
   readonly ballot: Ballot;
 }
-/** The answer to a may-i by whoever hears of no leader: that ballot may be exceeded (L1). */
-export interface YouMay {
-  readonly kind: 'you-may';
+/** The answer to a pre-vote by whoever hears of no leader: that ballot may be exceeded (L1). */
+export interface PreVoteGranted {
+  readonly kind: 'pre-vote-granted';
   readonly ballot: Ballot;
 }
 
 /** A leader's word to one member: stand at once, it gives its place up to it (L3, L4). */
-export interface StandNow {
-  readonly kind: 'stand-now';
+export interface TimeoutNow {
+  readonly kind: 'timeout-now';
   readonly ballot: Ballot;
 }
 
@@ -163,8 +163,8 @@ export interface ReadRequest {
   readonly number: number;
 }
 /** The answer of a leader to a read-request, under its number. */
-export interface ReadAnswer {
-  readonly kind: 'read-answer';
+export interface ReadReply {
+  readonly kind: 'read-reply';
   readonly number: number;
   /** Read after executing through here; undefined: refused, ask again. */
   readonly slot: Slot | undefined;
@@ -175,15 +175,15 @@ export type VolatileMessage =
   | Phase2a
   | Nack
   | Heartbeat
-  | Decided
-  | HeartbeatAnswer
-  | MayI
-  | YouMay
-  | StandNow
+  | DecidedMessage
+  | HeartbeatReply
+  | PreVoteRequest
+  | PreVoteGranted
+  | TimeoutNow
   | LearnRequest
   | LearnReply
   | ReadRequest
-  | ReadAnswer;
+  | ReadReply;
 
 /** All that replicas of one configuration say to each other. */
 export type Message = DurableMessage | VolatileMessage;

@@ -33,7 +33,7 @@ export class Outbox {
   }
 
   /** The effects so far; the next step begins with none. */
-  take(): readonly Effect[] {
+  drain(): readonly Effect[] {
     const effects = this.#effects;
     if (effects.length === 0) return noEffects;
     this.#effects = [];

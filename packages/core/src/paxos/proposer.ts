@@ -1,23 +1,23 @@
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
-import type { Adoption } from './adoption.ts';
+import type { Adoption } from './election/adoption.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
-import { Candidacy } from './candidacy.ts';
+import { Candidacy } from './election/candidacy.ts';
 import { leadClauses, type LeadStep } from './contracts/lead.ts';
-import { Followers, type Lead } from './followers.ts';
-import { LeaderReads } from './leader-reads.ts';
+import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
+import { LeaderReads } from './reads/leader-reads.ts';
 import type { Learner } from './learner.ts';
 import type { Membership, ReplicaId } from './membership.ts';
-import type { Grant, Heartbeat, HeartbeatAnswer, Phase1b, Phase2b } from './messages.ts';
+import type { LeaseGrant, Heartbeat, HeartbeatReply, Phase1b, Phase2b } from './messages.ts';
 import type { Outbox } from './outbox.ts';
-import type { Progress } from './progress.ts';
+import type { FollowerProgress } from './follower-progress.ts';
 import type { Quorum } from './quorum.ts';
-import type { Settings } from './settings.ts';
+import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
-import { kindOf, sameValue, type Value } from './value.ts';
+import { valueKindOf, sameValue, type Value } from './value.ts';
 
 export interface ProposerOptions {
-  readonly settings: Settings;
+  readonly settings: PaxosSettings;
   readonly membership: Membership;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
@@ -25,10 +25,10 @@ export interface ProposerOptions {
 }
 
 /** Phase 1, phase 2, and which value for which slot (Paxos Made Simple, 2.2 and 3; P4, P5, P8). */
-export class Proposer implements Lead {
+export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
   readonly #others: readonly ReplicaId[];
-  readonly #followers: Followers;
+  readonly #followers: FollowerTracker;
   /** Proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
   #ballot: Ballot = zeroBallot;
@@ -52,7 +52,7 @@ export class Proposer implements Lead {
     this.#options = options;
     const { learner, membership, settings } = options;
     this.#others = membership.members.map((m) => m.id).filter((id) => id !== settings.self);
-    this.#followers = new Followers(this, settings, learner, this.#others);
+    this.#followers = new FollowerTracker(this, settings, learner, this.#others);
   }
 
   get ballot(): Ballot {
@@ -80,8 +80,8 @@ export class Proposer implements Lead {
   }
 
   /** Stands, but its log has not yet said so: its 1a's have not left. */
-  get isWriting(): boolean {
-    return this.#candidacy?.isWriting ?? false;
+  get isPersistingPromise(): boolean {
+    return this.#candidacy?.isPersistingPromise ?? false;
   }
 
   get proposedThrough(): Slot {
@@ -89,11 +89,12 @@ export class Proposer implements Lead {
   }
 
   /** How many slots may be proposed now. */
-  get room(): number {
+  get freeSlots(): number {
     if (!this.isLeading || this.#stopProposed) return 0;
     const { slotsInFlightMax, voteAheadSlotsMax } = this.#options.settings.limits;
     // What is decided, but waits for an earlier slot to be learned, takes memory too.
-    const ahead = this.#nextSlot - Math.max(this.#options.learner.releasedThrough + 1, this.#base);
+    const ahead =
+      this.#nextSlot - Math.max(this.#options.learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
   }
 
@@ -108,9 +109,15 @@ export class Proposer implements Lead {
     const before = old(() => this.#ballot);
     this.stepDown();
     this.#ballot = { configuration: membership.number, round, proposer: settings.self };
-    const floor = Math.max(learner.releasedThrough + 1, membership.firstSlot, acceptor.firstSlot);
+    const floor = Math.max(learner.dispatchedThrough + 1, membership.firstSlot, acceptor.firstSlot);
     this.#learningSinceMs = nowMs;
-    const asked = { quorum, acceptor, others: this.#others, cookie: this.cookie, freed };
+    const asked = {
+      quorum,
+      acceptor,
+      others: this.#others,
+      cookie: this.cookie,
+      releasedLease: freed,
+    };
     this.#candidacy = new Candidacy({ ...asked, ballot: this.#ballot, fromSlot: floor }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'stand-5 a ballot is used once (P1)');
     ensures(
@@ -120,17 +127,17 @@ export class Proposer implements Lead {
   }
 
   /** False if there is nothing to ask for, or it was asked for in vain: time to stand anew. */
-  askAgain(out: Outbox): boolean {
-    return this.#candidacy?.askAgain(out) ?? false;
+  resend1a(out: Outbox): boolean {
+    return this.#candidacy?.resend1a(out) ?? false;
   }
 
   /** True if a quorum has promised, and this replica leads now. */
   on1b(from: ReplicaId, message: Phase1b, nowMs: number, out: Outbox): boolean {
     const candidacy = this.#candidacy;
     if (candidacy === undefined || !sameBallot(message.ballot, this.#ballot)) return false;
-    this.#options.learner.hearThrough(message.decidedThrough);
+    this.#options.learner.noteDecidedThrough(message.decidedThrough);
     if (!candidacy.on1b(from, message, out)) return false;
-    const adoption = candidacy.adoption(this.#options.learner.releasedThrough);
+    const adoption = candidacy.tryAdopt(this.#options.learner.dispatchedThrough);
     if (adoption === undefined) return false;
     if (this.#isOutdated(adoption)) this.stepDown();
     else this.#startPhase2(adoption, nowMs, out);
@@ -142,7 +149,7 @@ export class Proposer implements Lead {
    * that the promises do not tell of. It may not propose anything else there (P8).
    */
   #isOutdated({ base, values }: Adoption): boolean {
-    for (const [slot, decided] of this.#options.learner.unreleased) {
+    for (const [slot, decided] of this.#options.learner.undispatched) {
       const value = values[slot - base];
       if (slot >= base && (value === undefined || !sameValue(value, decided))) return true;
     }
@@ -152,7 +159,7 @@ export class Proposer implements Lead {
   /** Proposes in the next slot; its own vote is on its way to the log meanwhile. */
   propose(value: Value, nowMs: number, out: Outbox): void {
     const { learner: known } = this.#options;
-    requires(() => this.#nextSlot > known.releasedThrough, 'propose-1 not over a decision (P8)');
+    requires(() => this.#nextSlot > known.dispatchedThrough, 'propose-1 not over a decision (P8)');
     requires(
       () => sameValue(known.valueOf(this.#nextSlot) ?? value, value),
       'propose-2 nor another value where one is known to be decided (P8)',
@@ -163,14 +170,14 @@ export class Proposer implements Lead {
     const slot = this.#nextSlot;
     if (this.#ownThrough === slot - 1) this.#ownSinceMs = nowMs;
     this.#nextSlot = slot + 1;
-    if (kindOf(value) === 'stop') {
+    if (valueKindOf(value) === 'stop') {
       this.#stopProposed = true;
       // Once it is decided others may lead what comes after it, and owe this ballot nothing (R10).
-      this.#reads?.lease.giveUp();
+      this.#reads?.lease.relinquish();
     }
     this.#proposed.set(slot, value);
-    this.#followers.pumpAll(nowMs, out);
-    this.#toldDecided = this.#options.learner.releasedThrough;
+    this.#followers.replicateToAll(nowMs, out);
+    this.#toldDecided = this.#options.learner.dispatchedThrough;
     if (this.#options.learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
     else acceptor.vote(this.#ballot, this.#base, slot, value, out);
     ensures(
@@ -178,7 +185,7 @@ export class Proposer implements Lead {
       'propose-5 each slot is proposed once in a ballot (P3)',
     );
     ensures(
-      () => kindOf(value) !== 'stop' || this.room === 0,
+      () => valueKindOf(value) !== 'stop' || this.freeSlots === 0,
       'propose-6 a stop closes the window (R9)',
     );
   }
@@ -195,15 +202,15 @@ export class Proposer implements Lead {
       if (through > this.#ownThrough) this.#ownSinceMs = nowMs;
       this.#ownThrough = Math.max(this.#ownThrough, through);
       ensures(
-        () => through < this.#nextSlot || through <= this.#options.learner.releasedThrough,
+        () => through < this.#nextSlot || through <= this.#options.learner.dispatchedThrough,
         'count-2 the leader’s own vote counts once its own log has said so (P5)',
       );
     } else {
-      const progress = this.#followers.of(from);
+      const progress = this.#followers.get(from);
       if (progress === undefined) return false;
       progress.on2b(through, nowMs);
       progress.payload = payload;
-      this.#followers.pump(progress, nowMs, out);
+      this.#followers.replicateTo(progress, nowMs, out);
     }
     return true;
   }
@@ -212,7 +219,7 @@ export class Proposer implements Lead {
   countVotes(): void {
     requires(() => this.isLeading, 'count-3 only a leader counts, in its own ballot (P5)');
     const { learner, quorum } = this.#options;
-    const through = quorum.reached((m) => this.#heldBy(m));
+    const through = quorum.highestReached((m) => this.#heldBy(m));
     ensures(
       () => this.#countHolding(through) >= quorum.size,
       'count-1 a quorum of distinct voters has every decided slot in its log (P5)',
@@ -232,7 +239,7 @@ export class Proposer implements Lead {
   /** Through where a member says that it holds everything from the base on. */
   #heldBy(id: ReplicaId): Slot {
     const { self } = this.#options.settings;
-    return id === self ? this.#ownThrough : (this.#followers.of(id)?.through ?? 0);
+    return id === self ? this.#ownThrough : (this.#followers.get(id)?.through ?? 0);
   }
 
   #countHolding(through: Slot): number {
@@ -251,18 +258,18 @@ export class Proposer implements Lead {
     return own !== undefined && !sameValue(own, value);
   }
 
-  onHeartbeatAnswer(from: ReplicaId, message: HeartbeatAnswer): void {
+  onHeartbeatReply(from: ReplicaId, message: HeartbeatReply): void {
     if (this.#reads === undefined || !sameBallot(message.ballot, this.#ballot)) return;
-    const progress = this.#followers.of(from);
+    const progress = this.#followers.get(from);
     if (progress === undefined || message.round > this.#reads.round) return;
     progress.executedThrough = message.executedThrough;
-    progress.full = message.full;
-    progress.hasAnswered = true;
-    this.#reads.onAnswer(from, message.round);
+    progress.isDiskFull = message.isDiskFull;
+    progress.hasReplied = true;
+    this.#reads.onHeartbeatReply(from, message.round);
   }
 
   /** A grant of another ballot, or of a round that was not begun, is of no use (Q2). */
-  onGrant(from: ReplicaId, { ballot, round }: Grant): void {
+  onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;
     if (this.#others.includes(from) && round <= this.#reads.round) this.#reads.onGrant(from, round);
   }
@@ -272,7 +279,7 @@ export class Proposer implements Lead {
     if (!this.isLeading) return;
     this.#followers.onTick(nowMs, out);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
-      this.beat(nowMs, out);
+      this.sendHeartbeat(nowMs, out);
     }
   }
 
@@ -284,30 +291,30 @@ export class Proposer implements Lead {
 
   /** True if a quorum has answered a heartbeat that is not older than this. */
   hasQuorum(withinMs: number, nowMs: number): boolean {
-    return this.#reads !== undefined && nowMs - this.#reads.quorumHeardAtMs() < withinMs;
+    return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
   /** Voters that answer, and hold everything that is decided here. */
-  successors(nowMs: number): Progress[] {
+  transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner, quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
     return this.#followers.all.filter(
-      ({ id, hasAnswered, through }) =>
+      ({ id, hasReplied, through }) =>
         quorum.voters.includes(id) &&
-        hasAnswered &&
-        through >= learner.releasedThrough &&
-        nowMs - (this.#reads?.heardAtMs(id) ?? -Infinity) < electionTimeoutMsMin,
+        hasReplied &&
+        through >= learner.dispatchedThrough &&
+        nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
     );
   }
 
   /** A leader that cannot learn what lies below its base has to stand again (R7). */
   isLearningStalled(nowMs: number): boolean {
-    return this.unlearnedMs(nowMs) > this.#options.settings.timings.learnStallMs;
+    return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
   }
 
   /** For how long it has learned nothing of what it lacks below its base; 0 if it lacks nothing. */
-  unlearnedMs(nowMs: number): number {
-    if (!this.isLeading || this.#options.learner.releasedThrough + 1 >= this.#base) return 0;
+  learnStalledMs(nowMs: number): number {
+    if (!this.isLeading || this.#options.learner.dispatchedThrough + 1 >= this.#base) return 0;
     return nowMs - this.#learningSinceMs;
   }
 
@@ -316,15 +323,15 @@ export class Proposer implements Lead {
     this.#learningSinceMs = nowMs;
   }
 
-  beat(nowMs: number, out: Outbox): void {
+  sendHeartbeat(nowMs: number, out: Outbox): void {
     requires(() => this.isLeading, 'beat-1 only a leader beats (P6)');
     const message: Heartbeat = {
       kind: 'heartbeat',
       ballot: this.#ballot,
       base: this.#base,
-      decidedThrough: this.#options.learner.releasedThrough,
+      decidedThrough: this.#options.learner.dispatchedThrough,
       round: this.#reads?.nextRound(nowMs) ?? 0,
-      leaseMs: this.#reads?.lease.askedMs ?? 0,
+      leaseMs: this.#reads?.lease.requestedMs ?? 0,
     };
     this.#heartbeatAtMs = nowMs;
     this.#toldDecided = message.decidedThrough;
@@ -333,7 +340,7 @@ export class Proposer implements Lead {
 
   /** Followers execute as soon as they are told: by the next 2a, or else by a word of its own. */
   onTurnEnd(out: Outbox): void {
-    const decidedThrough = this.#options.learner.releasedThrough;
+    const decidedThrough = this.#options.learner.dispatchedThrough;
     if (!this.isLeading || decidedThrough <= this.#toldDecided) return;
     this.#toldDecided = decidedThrough;
     const { ballot, base } = this;
@@ -350,8 +357,8 @@ export class Proposer implements Lead {
   }
 
   /** For status: how far each follower is. */
-  progressOf(id: ReplicaId): Progress | undefined {
-    return this.#followers.of(id);
+  progressOf(id: ReplicaId): FollowerProgress | undefined {
+    return this.#followers.get(id);
   }
 
   #startPhase2({ base, values, decided }: Adoption, nowMs: number, out: Outbox): void {
@@ -365,7 +372,7 @@ export class Proposer implements Lead {
     this.#ownThrough = base - 1;
     this.#toldDecided = 0;
     this.#followers.begin(base, nowMs);
-    this.beat(nowMs, out);
+    this.sendHeartbeat(nowMs, out);
     for (const [slot, value] of decided) {
       if (learner.isDecided(slot)) continue;
       out.persist([{ kind: 'decided', slot, value }]);
@@ -380,12 +387,12 @@ export class Proposer implements Lead {
   #leadStep(adoption: Adoption): LeadStep {
     return {
       adoption,
-      releasedThrough: this.#options.learner.releasedThrough,
+      dispatchedThrough: this.#options.learner.dispatchedThrough,
       nextSlot: this.#nextSlot,
       barrier: this.#barrier,
       inFlight: this.#proposed.size,
       stopProposed: this.#stopProposed,
-      throughs: this.#followers.all.map(({ through }) => through),
+      followerWatermarks: this.#followers.all.map(({ through }) => through),
     };
   }
 }

@@ -22,7 +22,7 @@ export interface Protocol {
 }
 
 /** What it does in its ballot; `asking` is before it stands (L1), `phase2` is leading. */
-export type Role = 'follower' | 'asking' | 'phase1' | 'phase2';
+export type Role = 'follower' | 'pre-candidate' | 'phase1' | 'phase2';
 
 /** What a host may know of a replica. Read only; true until the next `step`. */
 export interface ReplicaView {
@@ -31,22 +31,22 @@ export interface ReplicaView {
   readonly ballot: Ballot;
   readonly promised: Ballot;
   /** False: its store is not named by the configuration, so it learns and executes only (S2). */
-  readonly voter: boolean;
+  readonly isVoter: boolean;
   readonly leader: LeaderView | undefined;
   readonly membership: Membership;
   readonly firstSlot: Slot;
   /** Handed to the state machine. */
-  readonly releasedThrough: Slot;
+  readonly dispatchedThrough: Slot;
   /** Reported back by the state machine. */
   readonly executedThrough: Slot;
   /** The last slot proposed by this leader; 0 if it does not lead. */
   readonly proposedThrough: Slot;
   /** How many slots a leader may propose now; 0 if it does not lead. */
-  readonly room: number;
+  readonly freeSlots: number;
 }
 
 /** What a log gives back at start (P11). */
-export interface Restored {
+export interface RestoredState {
   readonly promised: Ballot;
   /** Newest votes above `decidedThrough`. */
   readonly votes: ReadonlyMap<Slot, Vote>;
@@ -65,16 +65,16 @@ export interface Restored {
    * Its store is given a vote that it did not have when it started, and may be an older copy of one
    * that had it: it neither promises nor votes before it is `admitted` (S2a).
    */
-  readonly isUnproved?: boolean;
+  readonly isAwaitingAdmission?: boolean;
   /**
    * The state that the log goes on behind is lost: nothing was executed, whatever `decidedThrough`
    * says. A layer gets a state before any protocol of its own begins (S6).
    */
-  readonly isStateless?: true;
+  readonly isAwaitingSnapshot?: true;
 }
 
 /** What a new store gives back. */
-export const restoredEmpty: Restored = {
+export const emptyRestoredState: RestoredState = {
   promised: { configuration: 0, round: 0, proposer: 0 },
   votes: new Map(),
   decided: new Map(),
@@ -91,4 +91,4 @@ export interface Identity {
 }
 
 /** Makes what decides for one configuration, from what the log remembers. */
-export type MakeProtocol = (membership: Membership, restored: Restored) => Protocol;
+export type ProtocolFactory = (membership: Membership, restored: RestoredState) => Protocol;

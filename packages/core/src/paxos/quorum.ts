@@ -2,7 +2,7 @@ import type { Membership, ReplicaId } from './membership.ts';
 import { votersOf } from './membership.ts';
 
 /** Any majority of `count` voters: two of them always share a voter. */
-export const quorumOf = (count: number): number => Math.floor(count / 2) + 1;
+export const quorumSizeOf = (count: number): number => Math.floor(count / 2) + 1;
 
 /** Who votes in one configuration, and how many of them decide. Counts each voter once (P5). */
 export class Quorum {
@@ -11,18 +11,18 @@ export class Quorum {
 
   constructor(membership: Membership) {
     this.voters = [...new Set(votersOf(membership).map((m) => m.id))];
-    this.size = quorumOf(this.voters.length);
+    this.size = quorumSizeOf(this.voters.length);
   }
 
   /** True if a quorum of distinct voters is among `ids`. An empty configuration has no quorum. */
-  includes(ids: ReadonlySet<ReplicaId>): boolean {
+  isMetBy(ids: ReadonlySet<ReplicaId>): boolean {
     let count = 0;
     for (const voter of this.voters) if (ids.has(voter)) count += 1;
     return this.voters.length > 0 && count >= this.size;
   }
 
   /** The highest value that a quorum of voters has reached; who reported nothing counts lowest. */
-  reached(reported: (voter: ReplicaId) => number): number {
+  highestReached(reported: (voter: ReplicaId) => number): number {
     // In order as they come: this is asked all the time, and of few.
     const values: number[] = [];
     for (const voter of this.voters) {

@@ -1,10 +1,10 @@
 import type { Limits, Timings } from '../limits.ts';
 import type { Random } from '../ports/random.ts';
-import type { LeaseTerms } from './lease.ts';
+import type { LeaseTerms } from './reads/lease.ts';
 import type { ReplicaId, StoreId } from './membership.ts';
 
 /** What every role is told when it begins. */
-export interface Settings {
+export interface PaxosSettings {
   readonly self: ReplicaId;
   readonly store: StoreId;
   readonly limits: Limits;

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { kindOf, noOp, sameValue } from './value.ts';
+import { valueKindOf, noOp, sameValue } from './value.ts';
 import { batch, stop } from '../../test/paxos/fixture.ts';
 
 test('the checksum of a no-op is that of zlib', () => {
@@ -9,7 +9,7 @@ test('the checksum of a no-op is that of zlib', () => {
 });
 
 test('the first byte says what a value is', () => {
-  expect([batch('x'), stop, noOp].map(kindOf)).toEqual(['batch', 'stop', 'no-op']);
+  expect([batch('x'), stop, noOp].map(valueKindOf)).toEqual(['batch', 'stop', 'no-op']);
 });
 
 test('two values are the same if length and checksum are', () => {

@@ -25,7 +25,7 @@ export const noOpByte = 3;
 export const noOp: Value = { bytes: Uint8Array.of(noOpByte), checksum: 0x4b0bbe37 };
 
 /** Bytes that start with none of the three are refused by the codec and never come this far. */
-export function kindOf(value: Value): ValueKind {
+export function valueKindOf(value: Value): ValueKind {
   const first = value.bytes[0];
   return first === batchByte ? 'batch' : first === stopByte ? 'stop' : 'no-op';
 }

@@ -7,5 +7,5 @@ export interface Clock {
   /** Calls `tick` about every `periodMs` until the returned function is called. */
   everyMs(periodMs: number, tick: () => void): () => void;
   /** Calls `run` once, after the events that are waiting now (in Node: setImmediate). */
-  soon(run: () => void): void;
+  defer(run: () => void): void;
 }

@@ -8,7 +8,7 @@ import type { Value } from '../paxos/value.ts';
  */
 export interface DecidedLog {
   /** For people. */
-  readonly where: string;
+  readonly location: string;
   /** The group's name, and whose log it is. */
   readonly name: string;
   readonly replica: ReplicaId;

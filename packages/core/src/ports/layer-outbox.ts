@@ -14,18 +14,18 @@ export class LayerOutbox<Word extends object, Order extends object> {
   }
 
   /** To another replica. */
-  say(to: ReplicaId, message: Word): void {
+  send(to: ReplicaId, message: Word): void {
     this.add({ kind: 'layer-send', channel: this.#channel, to, message });
   }
 
   /** To another replica, once everything that was persisted before is durable (P2). */
-  reveal(to: ReplicaId, message: Word): void {
-    this.add({ kind: 'layer-reveal', channel: this.#channel, to, message });
+  sendWhenDurable(to: ReplicaId, message: Word): void {
+    this.add({ kind: 'layer-send-durable', channel: this.#channel, to, message });
   }
 
   /** To the half beside the state machine. */
-  order(order: Order): void {
-    this.add({ kind: 'layer-order', channel: this.#channel, order });
+  request(request: Order): void {
+    this.add({ kind: 'layer-request', channel: this.#channel, request });
   }
 
   /** Any other. */
@@ -35,7 +35,7 @@ export class LayerOutbox<Word extends object, Order extends object> {
   }
 
   /** All effects of a step of the protocol below. */
-  hand(effects: readonly Effect[]): void {
+  addAll(effects: readonly Effect[]): void {
     if (this.#effects.length === 0 && this.#handed === undefined) {
       this.#handed = effects;
       return;
@@ -45,7 +45,7 @@ export class LayerOutbox<Word extends object, Order extends object> {
   }
 
   /** The effects so far; the next step begins with none. */
-  take(): readonly Effect[] {
+  drain(): readonly Effect[] {
     if (this.#handed === undefined && this.#effects.length === 0) return noEffects;
     const effects = this.#handed ?? this.#effects;
     if (this.#handed === undefined) this.#effects = [];

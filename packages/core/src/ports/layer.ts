@@ -1,7 +1,7 @@
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { Limits, Timings } from '../limits.ts';
-import type { MakeProtocol } from '../paxos/protocol.ts';
-import type { Founding, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { ProtocolFactory } from '../paxos/protocol.ts';
+import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Port } from './port.ts';
@@ -12,7 +12,7 @@ import type { Lane } from './transport.ts';
  * protocol does, and effects after it. Pure, as every protocol; what it wants done beside the state
  * machine it orders from its other half, which answers by inputs.
  *
- *   engine         layer ▸ protocol          `layer-order` ↓   ↑ `layer-answer`
+ *   engine         layer ▸ protocol          `layer-request` ↓   ↑ `layer-response`
  *   application    its other half beside the state machine
  */
 export interface Layer {
@@ -25,18 +25,18 @@ export interface Layer {
   /** Beside the protocol, on the engine's thread. */
   readonly engine: Port<EngineLayer>;
   /** Beside the state machine, on its thread. */
-  readonly beside: Port<BesideLayer>;
+  readonly application: Port<ApplicationLayer>;
 }
 
 /** The half that decides. */
 export interface EngineLayer {
   readonly codec: LayerCodec;
   /** Around what `inner` makes. */
-  wrap(inner: MakeProtocol, about: LayerAbout): MakeProtocol;
+  wrap(inner: ProtocolFactory, about: LayerContext): ProtocolFactory;
 }
 
 /** Of the replica that a layer decides for. */
-export interface LayerAbout {
+export interface LayerContext {
   readonly self: ReplicaId;
   readonly store: StoreId;
   /** The store was made at this start: it has never promised anything. */
@@ -44,7 +44,7 @@ export interface LayerAbout {
   readonly limits: Limits;
   readonly timings: Timings;
   /** Drawn anew: for choices that need not be the same everywhere. */
-  readonly below: (limit: number) => number;
+  readonly randomInt: (limit: number) => number;
 }
 
 /** A layer's words to its own kind. Objects of its own; nobody else looks into them. */
@@ -54,9 +54,9 @@ export type LayerMessage = object;
  * Between a layer's halves; survives structured cloning. Its `bytes`, and those of an answer, are
  * given away if they are a Uint8Array: nobody who has said them may use them any more.
  */
-export type LayerOrder = object;
+export type LayerRequest = object;
 /** What became of an order, or what the other half found by itself; survives structured cloning. */
-export type LayerAnswer = object;
+export type LayerResponse = object;
 
 /** A layer's messages as frames; see `codec/frame.ts`. */
 export interface LayerCodec {
@@ -71,36 +71,36 @@ export interface LayerCodec {
 }
 
 /** What the half beside the state machine may use. Everything on one thread. */
-export interface BesideHost {
+export interface ApplicationLayerContext {
   /** What was executed, and the image of it. */
   readonly state: ReplicatedState;
   /** That the log belongs to at this start; undefined: it is in no group yet. */
   readonly group: GroupId | undefined;
   /** The state that this group began with; undefined: an empty one, or it is in no group yet. */
-  readonly founding: Founding | undefined;
+  readonly initialState: InitialState | undefined;
   /** The state is one that its group began with, or is to be formed on: before `begin` resolves. */
-  founded(on: Founding): void;
+  setInitialState(on: InitialState): void;
   /** The state is one that goes on in this configuration (R8): before `begin` resolves. */
-  governed(by: Membership): void;
+  setMembership(by: Membership): void;
   /** To its other half. */
-  answer(answer: LayerAnswer): void;
+  respond(answer: LayerResponse): void;
   /** The replica cannot go on. */
   fail(error: Error): void;
 }
 
 /** The half that acts. Calls come in the order of the slots that were executed between them. */
-export interface BesideLayer {
+export interface ApplicationLayer {
   /**
    * At a start, before anything is executed: brings the state machine to where the log goes on, or
-   * further. `firstSlot` is the first that the log keeps. `stateless` if it has nothing that
+   * further. `firstSlot` is the first that the log keeps. `awaiting-snapshot` if it has nothing that
    * reaches it: then the half that decides gets a state from others, and makes the protocol that
    * it is around only when that is loaded (S6).
    */
-  begin(host: BesideHost, firstSlot: Slot): Promise<'stateless' | void>;
+  start(host: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** From its other half, in the order in which they were given. */
-  order(order: LayerOrder): void;
+  onRequest(order: LayerRequest): void;
   /** After each slot, at once: nothing else has been executed since. */
-  executed(slot: Slot, value: Value): void;
+  onExecuted(slot: Slot, value: Value): void;
   /** Nothing of it runs any more when it resolves. */
   close(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { RslError } from '../errors.ts';
+import type { RslError } from '../errors/errors.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';

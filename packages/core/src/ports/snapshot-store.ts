@@ -2,7 +2,7 @@ import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 
 /** Of what a snapshot is. */
-export interface SnapshotAbout {
+export interface SnapshotDescriptor {
   /** It is the state after exactly this slot. */
   readonly slot: Slot;
   /** Governs the slot after it (R8). */
@@ -12,7 +12,7 @@ export interface SnapshotAbout {
 }
 
 /** A whole snapshot; a plain object that survives JSON. Two with the same digest are the same. */
-export interface SnapshotMeta extends SnapshotAbout {
+export interface SnapshotMeta extends SnapshotDescriptor {
   /** Of its content. */
   readonly bytes: number;
   /** SHA-256 of its content: 64 lower-case hexadecimal digits. */
@@ -20,7 +20,7 @@ export interface SnapshotMeta extends SnapshotAbout {
 }
 
 /** Which one it is. */
-export type SnapshotName = Pick<SnapshotMeta, 'digest' | 'slot'>;
+export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
 
 /**
  * Where one replica's snapshots live. Opened through a `Port<SnapshotStore>`, whose `open` checks
@@ -37,12 +37,12 @@ export interface SnapshotStore {
    */
   list(): Promise<readonly SnapshotMeta[]>;
   /** Where a committed snapshot is, for people: the path of its file, for example. */
-  where(meta: SnapshotMeta): string;
+  locationOf(meta: SnapshotMeta): string;
   /**
    * A new snapshot, visible once it is committed; it takes the place of one of the same slot. One
    * at a time: RSL_INVALID_OPTION while another is being written.
    */
-  create(about: SnapshotAbout): Promise<SnapshotWriter>;
+  create(about: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
    * A copy of a snapshot that somebody else has. Goes on after the verified bytes that an earlier
    * copy of the very same left behind, also after a crash; what another one left is removed. One
@@ -50,7 +50,7 @@ export interface SnapshotStore {
    */
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
   /** Of which one a copy has left bytes for a later one to go on with, also after a crash. */
-  left(): Promise<SnapshotName | undefined>;
+  findPartialCopy(): Promise<SnapshotKey | undefined>;
   /** RSL_SNAPSHOT_GONE if it is not, or not any more, among the committed ones. */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
   /**
@@ -62,7 +62,7 @@ export interface SnapshotStore {
    * Its content could not be verified: it is not listed any more, not after a restart either. One
    * such is kept for people to look at, the last one.
    */
-  condemn(meta: SnapshotMeta): Promise<void>;
+  quarantine(meta: SnapshotMeta): Promise<void>;
   /** Aborts what is being written, closes what is read. A second call does nothing. */
   close(): Promise<void>;
 }
@@ -84,7 +84,7 @@ export interface SnapshotWriter {
   /** Nothing of it stays. After `commit`, and a second time, it does nothing. */
   abort(): Promise<void>;
   /** Of a copy: what is written stays, for a later `copy` of the same. Of a new one: as `abort`. */
-  leave(): Promise<void>;
+  suspend(): Promise<void>;
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { Slot } from '../paxos/slot.ts';
-import type { SessionId } from '../sessions/session-name.ts';
+import type { SessionId } from '../sessions/session-key.ts';
 
 /** Where and when something happens; the same on every replica. */
-export interface SlotMoment {
+export interface SlotContext {
   readonly slot: Slot;
   /** Group time, milliseconds since 1970-01-01 UTC; never goes back (P10). */
   readonly timeMs: number;
@@ -30,9 +30,9 @@ export interface Batch {
 }
 
 /** Takes one result for each command, in order. */
-export interface Results {
+export interface BatchResults {
   /** True if somebody on this replica waits for result i; if not, an empty result will do. */
-  wanted(i: number): boolean;
+  isWanted(i: number): boolean;
   /** The result of the next command. It is copied at once: the same bytes may hold the next one. */
   push(result: Uint8Array): void;
 }
@@ -44,7 +44,7 @@ export interface Results {
  */
 export interface StateMachine {
   /** Executes all commands of one slot, in order; pushes exactly `batch.count` results. */
-  execute(batch: Batch, results: Results): void;
+  execute(batch: Batch, results: BatchResults): void;
   /**
    * Returns the state as of this call, in chunks that the replica then owns. Commands keep
    * executing while the chunks are read, and must not change them.
@@ -75,7 +75,7 @@ export interface StateMachine {
    * A session was closed, or has not been used for its time-out: what was done under it and should
    * not outlive it ends now. Called after the commands of the slot, in the same order everywhere.
    */
-  sessionEnded?(session: SessionId, at: SlotMoment): void;
+  sessionEnded?(session: SessionId, at: SlotContext): void;
 }
 
 /** Bytes of a user's commands and results. */
@@ -90,7 +90,7 @@ export interface CommandCodec<C, R> {
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Of queries; bytes as they are unless given. */
-  encodeQuestion?(question: unknown): Uint8Array;
+  encodeQuery?(question: unknown): Uint8Array;
   /** The answer to a query, from what `StateMachine.query` gave. */
-  decodeAnswer?(bytes: Uint8Array): unknown;
+  decodeQueryResult?(bytes: Uint8Array): unknown;
 }

@@ -65,7 +65,7 @@ export interface Endpoint {
    * Whom to keep a connection with, from now on. Peers may come in that are not among them, and
    * those that did stay connected.
    */
-  peers(peers: readonly PeerAddress[]): void;
+  setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Queues one frame, the parts one after the other, or returns false: queue full, frame larger
    * than `frameBytesMax`, or peer down; the frame is dropped and `drain` tells when to go on. The

@@ -1,16 +1,22 @@
 import { expect, test } from 'vitest';
-import { FrameError } from '../errors.ts';
-import { type Control, decodeControl, decodeName, encodeControl, encodeName } from './control.ts';
+import { FrameError } from '../errors/errors.ts';
+import {
+  type SessionControl,
+  decodeControl,
+  decodeSessionKey,
+  encodeControl,
+  encodeSessionKey,
+} from './control.ts';
 
-const name = { slot: 0x0102_0304_0506, offset: 0x0a0b_0c0d };
+const key = { slot: 0x0102_0304_0506, offset: 0x0a0b_0c0d };
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
 
-const words: readonly (readonly [Control, string])[] = [
+const words: readonly (readonly [SessionControl, string])[] = [
   [{ kind: 'open', ttlMs: 30_000 }, '01' + '30750000'],
-  [{ kind: 'close', name }, '02' + '0605040302010000' + '0d0c0b0a'],
+  [{ kind: 'close', key }, '02' + '0605040302010000' + '0d0c0b0a'],
   [
-    { kind: 'use', name, acknowledged: 2 ** 53 - 1 },
+    { kind: 'keep-alive', key, acknowledged: 2 ** 53 - 1 },
     '03' + '0605040302010000' + '0d0c0b0a' + 'ffffffffffff1f00',
   ],
 ];
@@ -38,7 +44,7 @@ test.each([
 });
 
 test('a name is the answer to a word that opened a session', () => {
-  expect(hex(encodeName(name))).toBe('06050403020100000d0c0b0a');
-  expect(decodeName(encodeName(name))).toEqual(name);
-  expect(() => decodeName(new Uint8Array(11))).toThrowError(FrameError);
+  expect(hex(encodeSessionKey(key))).toBe('06050403020100000d0c0b0a');
+  expect(decodeSessionKey(encodeSessionKey(key))).toEqual(key);
+  expect(() => decodeSessionKey(new Uint8Array(11))).toThrowError(FrameError);
 });

@@ -6,18 +6,18 @@
  *   use     u8 3; name; u64 acknowledged                  answered with nothing
  *   name    u64 slot; u32 offset
  */
-import { Reader, Writer } from '../codec/bytes.ts';
-import { FrameError } from '../errors.ts';
-import type { SessionName } from './session-name.ts';
+import { ByteReader, ByteWriter } from '../codec/bytes.ts';
+import { FrameError } from '../errors/errors.ts';
+import type { SessionKey } from './session-key.ts';
 
-export type Control =
+export type SessionControl =
   | { readonly kind: 'open'; readonly ttlMs: number }
-  | { readonly kind: 'close'; readonly name: SessionName }
+  | { readonly kind: 'close'; readonly key: SessionKey }
   /** Nothing is to be executed, and the session goes on. */
-  | { readonly kind: 'use'; readonly name: SessionName; readonly acknowledged: number };
+  | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
 
-export function encodeControl(control: Control): Uint8Array {
-  const out = new Writer();
+export function encodeControl(control: SessionControl): Uint8Array {
+  const out = new ByteWriter();
   switch (control.kind) {
     case 'open':
       out.u8(1);
@@ -25,45 +25,48 @@ export function encodeControl(control: Control): Uint8Array {
       break;
     case 'close':
       out.u8(2);
-      writeName(control.name, out);
+      writeName(control.key, out);
       break;
-    case 'use':
+    case 'keep-alive':
       out.u8(3);
-      writeName(control.name, out);
+      writeName(control.key, out);
       out.u64(control.acknowledged);
   }
   return out.copy();
 }
 
 /** FrameError for anything else: nobody has encoded it. */
-export function decodeControl(bytes: Uint8Array): Control {
-  const fields = new Reader(bytes);
+export function decodeControl(bytes: Uint8Array): SessionControl {
+  const fields = new ByteReader(bytes);
   const control = readControl(fields);
   fields.end();
   return control;
 }
 
-function readControl(fields: Reader): Control {
+function readControl(fields: ByteReader): SessionControl {
   const kind = fields.u8();
   if (kind === 1) return { kind: 'open', ttlMs: fields.u32() };
-  if (kind === 2) return { kind: 'close', name: readName(fields) };
-  if (kind === 3) return { kind: 'use', name: readName(fields), acknowledged: fields.u64() };
+  if (kind === 2) return { kind: 'close', key: readName(fields) };
+  if (kind === 3) return { kind: 'keep-alive', key: readName(fields), acknowledged: fields.u64() };
   throw new FrameError('no word about a session');
 }
 
-export function encodeName(name: SessionName): Uint8Array {
-  const out = new Writer();
+export function encodeSessionKey(name: SessionKey): Uint8Array {
+  const out = new ByteWriter();
   writeName(name, out);
   return out.copy();
 }
 
-export function decodeName(bytes: Uint8Array): SessionName {
-  return readName(new Reader(bytes));
+export function decodeSessionKey(bytes: Uint8Array): SessionKey {
+  return readName(new ByteReader(bytes));
 }
 
-function writeName({ slot, offset }: SessionName, out: Writer): void {
+function writeName({ slot, offset }: SessionKey, out: ByteWriter): void {
   out.u64(slot);
   out.u32(offset);
 }
 
-const readName = (fields: Reader): SessionName => ({ slot: fields.slot(), offset: fields.u32() });
+const readName = (fields: ByteReader): SessionKey => ({
+  slot: fields.slot(),
+  offset: fields.u32(),
+});

@@ -1,9 +1,9 @@
 import { crc32 as crc32OfText } from 'node:zlib';
 import { crc32 } from '../codec/crc32.ts';
-import type { Batch, Results, StateMachine } from '../ports/state-machine.ts';
+import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 
 /** What was executed in one slot. */
-export interface Executed {
+export interface ExecutedDigest {
   readonly slot: number;
   readonly timeMs: number;
   readonly commands: readonly string[];
@@ -13,15 +13,15 @@ export interface Executed {
 
 /** Remembers what it executed by a digest; the result of a command is its position. */
 export class DigestMachine implements StateMachine {
-  readonly #executed: ((what: Executed) => void) | undefined;
+  readonly #executed: ((what: ExecutedDigest) => void) | undefined;
   digest = 0;
   slot = 0;
 
-  constructor(executed?: (what: Executed) => void) {
+  constructor(executed?: (what: ExecutedDigest) => void) {
     this.#executed = executed;
   }
 
-  execute(batch: Batch, results: Results): void {
+  execute(batch: Batch, results: BatchResults): void {
     const { slot, timeMs } = batch;
     for (let i = 0; i < batch.count; i += 1) {
       const [start, end] = [batch.start(i), batch.end(i)];

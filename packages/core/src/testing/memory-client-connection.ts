@@ -4,10 +4,10 @@ import type {
   ClientTransportLimits,
 } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
-import { joined } from './joined.ts';
+import { concatBytes } from './concat-bytes.ts';
 
 /** One way of one connection: of the listener at `address`, toward one of its sides. */
-export interface ClientWay {
+export interface ClientDirection {
   readonly address: string;
   readonly toward: 'client' | 'replica';
 }
@@ -15,7 +15,12 @@ export interface ClientWay {
 /** What carries frames. */
 interface Carrier {
   /** Runs it when something of that way arrives that is sent now. */
-  carry(way: ClientWay, frame: Uint8Array, clock: Clock | undefined, run: () => void): void;
+  transmit(
+    way: ClientDirection,
+    frame: Uint8Array,
+    clock: Clock | undefined,
+    run: () => void,
+  ): void;
   /** Runs it once this turn is over. */
   soon(clock: Clock | undefined, run: () => void): void;
 }
@@ -38,9 +43,9 @@ const nothing = new Uint8Array(0);
 /** One side of a connection in memory. What it sends arrives in order at the other, or is lost. */
 export class MemoryClientConnection implements ClientConnection {
   remote: string;
-  whenOver: () => void = () => {};
+  onClosed: () => void = () => {};
   readonly #carrier: Carrier;
-  readonly #way: ClientWay;
+  readonly #way: ClientDirection;
   readonly #side: Side;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
@@ -55,7 +60,7 @@ export class MemoryClientConnection implements ClientConnection {
   #over = false;
   #delivering = false;
 
-  constructor(carrier: Carrier, way: ClientWay, side: Side) {
+  constructor(carrier: Carrier, way: ClientDirection, side: Side) {
     this.#carrier = carrier;
     this.#way = way;
     this.#side = side;
@@ -63,7 +68,7 @@ export class MemoryClientConnection implements ClientConnection {
     this.#frameBytesMax = side.limits.frameBytesMax;
   }
 
-  get isOver(): boolean {
+  get isClosed(): boolean {
     return this.#over;
   }
 
@@ -71,18 +76,18 @@ export class MemoryClientConnection implements ClientConnection {
     return this.#over ? 0 : this.#queuedBytes;
   }
 
-  tell(on: ClientConnectionEvents): void {
+  setEventHandlers(on: ClientConnectionEvents): void {
     this.#on = on;
   }
 
   /** These two are one connection. It stands for this side, and for the other once it hears. */
-  join(other: MemoryClientConnection, heard: () => void): void {
+  pairWith(other: MemoryClientConnection, heard: () => void): void {
     this.#other = other;
     other.#other = this;
     const frameBytesMax = Math.min(this.#frameBytesMax, other.#frameBytesMax);
     this.#frameBytesMax = frameBytesMax;
     this.#stands = true;
-    this.carry(() => {
+    this.transmitControl(() => {
       if (other.#over) return;
       other.#frameBytesMax = frameBytesMax;
       other.#stands = true;
@@ -103,14 +108,14 @@ export class MemoryClientConnection implements ClientConnection {
       this.#owedBytes = Math.max(this.#owedBytes, bytes);
       return false;
     }
-    const frame = joined(parts, bytes);
+    const frame = concatBytes(parts, bytes);
     this.#queuedBytes += bytes;
     this.#carry(frame, () => other.#receive(frame));
     return true;
   }
 
   /** What is no frame, and arrives in its order. */
-  carry(run: () => void): void {
+  transmitControl(run: () => void): void {
     this.#carry(nothing, run);
   }
 
@@ -128,7 +133,7 @@ export class MemoryClientConnection implements ClientConnection {
   close(): void {
     const other = this.#other;
     if (!this.#end()) return;
-    if (other !== undefined) this.carry(() => other.fail(undefined));
+    if (other !== undefined) this.transmitControl(() => other.fail(undefined));
   }
 
   /** It is over for this side, which is told. */
@@ -139,7 +144,7 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   /** It is over for both sides at once, with what is on its way. */
-  break(error: Error): void {
+  reset(error: Error): void {
     const other = this.#other;
     this.fail(error);
     if (other !== undefined) other.fail(error);
@@ -148,7 +153,7 @@ export class MemoryClientConnection implements ClientConnection {
   #end(): boolean {
     if (this.#over) return false;
     this.#over = true;
-    this.whenOver();
+    this.onClosed();
     // What it had not taken in is not waited for: the other side hears the end.
     const other = this.#other;
     if (this.#paused && other !== undefined) {
@@ -160,7 +165,7 @@ export class MemoryClientConnection implements ClientConnection {
   #carry(frame: Uint8Array, run: () => void): void {
     const item: Item = { bytes: frame.length, arrived: false, run };
     this.#sent.push(item);
-    this.#carrier.carry(this.#way, frame, this.#side.clock, () => {
+    this.#carrier.transmit(this.#way, frame, this.#side.clock, () => {
       item.arrived = true;
       this.#deliver();
     });
@@ -197,7 +202,7 @@ export class MemoryClientConnection implements ClientConnection {
     } catch (error) {
       const other = this.#other;
       this.fail(error instanceof Error ? error : new Error(String(error)));
-      if (other !== undefined) this.carry(() => other.fail(undefined));
+      if (other !== undefined) this.transmitControl(() => other.fail(undefined));
     }
   }
 

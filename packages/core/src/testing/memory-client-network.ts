@@ -1,4 +1,4 @@
-import { InvalidOptionError, ListenError } from '../errors.ts';
+import { InvalidOptionError, ListenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type {
   ClientConnection,
@@ -9,18 +9,18 @@ import type {
 } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Port } from '../ports/port.ts';
-import { type ClientWay, MemoryClientConnection } from './memory-client-connection.ts';
+import { type ClientDirection, MemoryClientConnection } from './memory-client-connection.ts';
 
 /** Time on the way of frames; none unless given. */
 export interface MemoryClientNetworkOptions {
   /** Runs something in the network after a while; the sender's clock unless given. */
-  readonly later?: (delayMs: number, run: () => void) => void;
+  readonly schedule?: (delayMs: number, run: () => void) => void;
   /**
    * How long a frame is under way, in milliseconds; 0 unless given. A frame that is faster than one
    * before it waits for that one: the order of a connection stays. What opens and ends a connection
    * is under way like a frame of no bytes.
    */
-  readonly delayMs?: (way: ClientWay, frame: Uint8Array) => number;
+  readonly delayMs?: (way: ClientDirection, frame: Uint8Array) => number;
 }
 
 type Accept = (connection: ClientConnection) => ClientConnectionEvents;
@@ -61,32 +61,37 @@ export class MemoryClientNetwork {
    * Every connection of the listener breaks now, with what is on its way in either direction. The
    * listener stays, and takes new ones in.
    */
-  break(address: string): void {
+  resetConnections(address: string): void {
     this.#listeners.get(address)?.break(new Error(`${address}: the connection broke`));
   }
 
   /** Connections that a listener has now. */
-  connectionsOf(address: string): number {
+  connectionCountOf(address: string): number {
     return this.#listeners.get(address)?.connections.size ?? 0;
   }
 
   /** Runs it when something of that way arrives that is sent now. */
-  carry(way: ClientWay, frame: Uint8Array, clock: Clock | undefined, run: () => void): void {
-    const { later, delayMs } = this.#options;
-    if (later !== undefined) later(delayMs?.(way, frame) ?? 0, run);
+  transmit(
+    way: ClientDirection,
+    frame: Uint8Array,
+    clock: Clock | undefined,
+    run: () => void,
+  ): void {
+    const { schedule, delayMs } = this.#options;
+    if (schedule !== undefined) schedule(delayMs?.(way, frame) ?? 0, run);
     else this.soon(clock, run);
   }
 
   /** Runs it once this turn is over. */
   soon(clock: Clock | undefined, run: () => void): void {
-    const { later } = this.#options;
-    if (later !== undefined) later(0, run);
-    else if (clock !== undefined) clock.soon(run);
+    const { schedule } = this.#options;
+    if (schedule !== undefined) schedule(0, run);
+    else if (clock !== undefined) clock.defer(run);
     else setImmediate(run);
   }
 
   /** Its address is free again. */
-  forget(listener: MemoryClientListener): void {
+  removeListener(listener: MemoryClientListener): void {
     if (this.#listeners.get(listener.address) === listener) {
       this.#listeners.delete(listener.address);
     }
@@ -98,8 +103,8 @@ export class MemoryClientNetwork {
     from: { readonly clock: Clock | undefined; readonly limits: ClientTransportLimits },
   ): ClientConnection {
     const client = new MemoryClientConnection(this, { address, toward: 'replica' }, from);
-    client.tell(on);
-    client.carry(() => {
+    client.setEventHandlers(on);
+    client.transmitControl(() => {
       const listener = this.#listeners.get(address);
       if (listener?.isServing === true) listener.takeIn(client, () => on.open());
       else client.fail(new Error(`${address}: no listener takes connections in`));
@@ -139,7 +144,7 @@ class MemoryClientListener implements ClientListener {
   /** A client has come; `open` tells it that it is in. */
   takeIn(client: MemoryClientConnection, open: () => void): void {
     const accept = this.#accept;
-    if (accept === undefined || client.isOver) return;
+    if (accept === undefined || client.isClosed) return;
     this.#accepted += 1;
     const { address } = this;
     const ours = new MemoryClientConnection(
@@ -148,19 +153,19 @@ class MemoryClientListener implements ClientListener {
       this.#side,
     );
     ours.remote = `client ${this.#accepted} of ${address}`;
-    ours.whenOver = () => this.connections.delete(ours);
+    ours.onClosed = () => this.connections.delete(ours);
     this.connections.add(ours);
-    ours.join(client, open);
-    ours.tell(accept(ours));
+    ours.pairWith(client, open);
+    ours.setEventHandlers(accept(ours));
   }
 
   break(error: Error): void {
-    for (const connection of this.connections) connection.break(error);
+    for (const connection of this.connections) connection.reset(error);
   }
 
   async close(): Promise<void> {
     this.#accept = undefined;
-    this.#network.forget(this);
+    this.#network.removeListener(this);
     for (const connection of this.connections) connection.close();
   }
 }

@@ -1,4 +1,4 @@
-import type { RslError } from '../errors.ts';
+import type { RslError } from '../errors/errors.ts';
 import {
   type Ballot,
   compareBallots,
@@ -11,7 +11,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, StoredValue } from '../ports/log-store.ts';
 
 /** The records of one append, and who waits for them. */
-export interface Group {
+export interface PendingAppend {
   readonly records: readonly LogRecord[];
   /** Runs once they are durable, or with why they are not. */
   readonly done: (error?: RslError) => void;
@@ -47,31 +47,31 @@ export class MemoryDisk {
   copied: LogInfo['copied'] = 'no';
   isOpen = false;
   /** Appended, and not durable yet. */
-  pending: Group[] = [];
+  pending: PendingAppend[] = [];
   /** Which opening it is: a store of an earlier one writes nothing any more. */
-  opening = 0;
+  generation = 0;
   /** Set by a test: the next write fails with this. */
   failure: RslError | undefined;
   /** A write has failed: what was appended after it is never written. */
   hasFailed = false;
   /** Of the writes that fail, so many are on the medium all the same. */
-  survivorsOfFailure = 0;
+  appendsKeptOnFailure = 0;
   /** Set by a test: what is stored for this slot cannot be read. */
   isUnreadable: (slot: Slot) => boolean = () => false;
   /** Set by a test: hears every record as it becomes durable. */
-  onKept: (record: LogRecord) => void = () => {};
+  onPersisted: (record: LogRecord) => void = () => {};
   /** Set by a test: hears before slots below `before` are forgotten. */
-  onCut: (before: Slot) => void = () => {};
+  onTruncate: (before: Slot) => void = () => {};
 
   /** The process is gone: of what was not durable, the first `survivors` groups are there. */
   crash(survivors = 0): void {
     const lost = this.pending;
     this.pending = [];
     const kept = this.hasFailed ? 0 : survivors;
-    for (const { records } of lost.slice(0, kept)) this.keep(records);
+    for (const { records } of lost.slice(0, kept)) this.persist(records);
     this.hasFailed = false;
     this.isOpen = false;
-    this.opening += 1;
+    this.generation += 1;
   }
 
   /** Of values that were appended and are not durable yet. */
@@ -87,20 +87,20 @@ export class MemoryDisk {
   }
 
   /** These are durable from now on. */
-  keep(records: readonly LogRecord[]): void {
+  persist(records: readonly LogRecord[]): void {
     if (records.length > 0) this.position += 1;
     for (const record of records) {
       this.records.push(record);
       if (record.kind === 'lease') this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
       if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
       else if (record.kind === 'decided') this.#put(record.slot, undefined, record.value);
-      this.onKept(record);
+      this.onPersisted(record);
     }
   }
 
   /** See `LogStore.truncate`. */
   truncate(before: Slot): void {
-    this.onCut(before);
+    this.onTruncate(before);
     this.#keepPromise(before);
     for (let slot = this.firstSlot; slot < before; slot += 1) {
       this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
@@ -111,10 +111,10 @@ export class MemoryDisk {
     this.firstSlot = Math.max(this.firstSlot, before);
     if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
     const through = this.#decidedThrough();
-    const standings = this.records.findLast(({ kind }) => kind === 'standings');
+    const standings = this.records.findLast(({ kind }) => kind === 'store-versions');
     this.records = this.records.filter((r) => {
       if (r.kind === 'decided-through') return r.slot === through;
-      if (r.kind === 'standings') return r === standings;
+      if (r.kind === 'store-versions') return r === standings;
       return (r.kind !== 'vote' && r.kind !== 'decided') || r.slot >= this.firstSlot;
     });
   }
@@ -184,8 +184,8 @@ export class MemoryDisk {
     copy.position = this.position;
     copy.leaseMs = this.leaseMs;
     copy.isUnreadable = this.isUnreadable;
-    copy.onKept = this.onKept;
-    copy.onCut = this.onCut;
+    copy.onPersisted = this.onPersisted;
+    copy.onTruncate = this.onTruncate;
     return copy;
   }
 

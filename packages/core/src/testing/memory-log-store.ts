@@ -1,18 +1,23 @@
 import { crc32 } from '../codec/crc32.ts';
-import { CorruptionError, LogTruncatedError, type RslError, StorageError } from '../errors.ts';
+import {
+  CorruptionError,
+  LogTruncatedError,
+  type RslError,
+  StorageError,
+} from '../errors/errors.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore, StoredValue } from '../ports/log-store.ts';
 import type { Port, PortContext } from '../ports/port.ts';
 import type { Random } from '../ports/random.ts';
-import { type Group, MemoryDisk } from './memory-disk.ts';
+import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 
 /** A medium that outlives the log, and when writes on it are durable. */
 export interface MemoryLogOptions {
   /** The medium; a new one unless given. */
   readonly disk?: MemoryDisk;
   /** Calls `run` when a write that begins now is durable; after the current turn unless given. */
-  readonly write?: (run: () => void) => void;
+  readonly scheduleWrite?: (run: () => void) => void;
   /** Called before every append, which is ignored if the disk has crashed by then. */
   readonly onAppend?: () => void;
 }
@@ -44,9 +49,9 @@ class MemoryLogStore implements LogStore {
 
   constructor(disk: MemoryDisk, context: PortContext, options: MemoryLogOptions) {
     this.#disk = disk;
-    this.#write = options.write ?? ((run) => context.clock.soon(run));
+    this.#write = options.scheduleWrite ?? ((run) => context.clock.defer(run));
     this.#onAppend = options.onAppend ?? (() => {});
-    this.#opening = disk.opening;
+    this.#opening = disk.generation;
     this.#created = disk.store === undefined;
     this.#random = context.random;
     disk.store ??= this.#newStore();
@@ -98,7 +103,7 @@ class MemoryLogStore implements LogStore {
   }
 
   #newStore(): string {
-    const parts = Array.from({ length: 4 }, () => this.#random.below(2 ** 16));
+    const parts = Array.from({ length: 4 }, () => this.#random.nextInt(2 ** 16));
     return parts.map((part) => part.toString(16).padStart(4, '0')).join('');
   }
 
@@ -133,12 +138,12 @@ class MemoryLogStore implements LogStore {
     this.#disk.isOpen = false;
     this.#disk.hasFailed = false;
     this.#disk.pending = [];
-    this.#disk.opening += 1;
+    this.#disk.generation += 1;
   }
 
   /** False once its process is gone: what it still does reaches the medium no more. */
   get #isCurrent(): boolean {
-    return this.#disk.opening === this.#opening;
+    return this.#disk.generation === this.#opening;
   }
 
   /** One write at a time; everything that waits when it begins goes into it. */
@@ -158,9 +163,10 @@ class MemoryLogStore implements LogStore {
       if (this.#failure === undefined && disk.failure !== undefined) {
         this.#failure = disk.failure;
         disk.hasFailed = true;
-        for (const { records } of written.slice(0, disk.survivorsOfFailure)) disk.keep(records);
+        for (const { records } of written.slice(0, disk.appendsKeptOnFailure))
+          disk.persist(records);
       }
-      for (const { records } of written) if (this.#failure === undefined) disk.keep(records);
+      for (const { records } of written) if (this.#failure === undefined) disk.persist(records);
       for (const { done } of written) done(this.#failure);
       if (written.length < count) this.#refuse(groups);
       this.#next();
@@ -168,14 +174,14 @@ class MemoryLogStore implements LogStore {
   }
 
   /** How many of the first groups can be written: on a full disk none that holds records (S5). */
-  #countFitting(groups: readonly Group[], count: number): number {
+  #countFitting(groups: readonly PendingAppend[], count: number): number {
     if (!this.#disk.isFull) return count;
     const first = groups.findIndex(({ records }) => records.length > 0);
     return first < 0 ? count : Math.min(first, count);
   }
 
   /** What does not fit is refused with all that was appended behind it. */
-  #refuse(groups: Group[]): void {
+  #refuse(groups: PendingAppend[]): void {
     const error = new StorageError('RSL_STORAGE_FULL', 'this disk is full; make room');
     for (const { done } of groups.splice(0)) done(error);
   }

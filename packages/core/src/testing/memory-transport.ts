@@ -1,4 +1,4 @@
-import { InvalidOptionError } from '../errors.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -11,11 +11,11 @@ import type {
   Transport,
   TransportEvents,
 } from '../ports/transport.ts';
-import { joined } from './joined.ts';
+import { concatBytes } from './concat-bytes.ts';
 
 /** Decides the fate of one frame: when it arrives, in milliseconds; never, or more than once. The
  * first arrival is the one that the sender's queue waits for. */
-export type Fate = (
+export type DeliveryPolicy = (
   from: ReplicaId,
   to: ReplicaId,
   lane: Lane,
@@ -25,11 +25,11 @@ export type Fate = (
 /** What becomes of frames: all arrive, once and in order, unless given. */
 export interface MemoryNetworkOptions {
   /** Runs something in the network after a while; the receiver's clock unless given. */
-  readonly later?: (delayMs: number, run: () => void) => void;
+  readonly schedule?: (delayMs: number, run: () => void) => void;
   /** Every frame arrives once and at once unless given. */
-  readonly fate?: Fate;
+  readonly deliveryDelays?: DeliveryPolicy;
   /** A frame arrives also on a later connection of the same two replicas; false unless given. */
-  readonly outlive?: boolean;
+  readonly deliverAfterReconnect?: boolean;
 }
 
 /**
@@ -40,41 +40,41 @@ export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
   readonly transports = new Map<string, MemoryTransport>();
   /** Frames under way survive their sender and their connection, as they may in a network. */
-  readonly outlive: boolean;
+  readonly deliverAfterReconnect: boolean;
   /** Whether these two can hear each other at all; a connection breaks when they cannot. */
-  reachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
+  isReachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
 
   constructor(options: MemoryNetworkOptions = {}) {
     this.#options = options;
-    this.outlive = options.outlive ?? false;
+    this.deliverAfterReconnect = options.deliverAfterReconnect ?? false;
   }
 
   /** Runs something in the network after a while. */
-  later(delayMs: number, clock: Clock, run: () => void): void {
-    const { later } = this.#options;
-    if (later !== undefined) later(delayMs, run);
-    else clock.soon(run);
+  schedule(delayMs: number, clock: Clock, run: () => void): void {
+    const { schedule } = this.#options;
+    if (schedule !== undefined) schedule(delayMs, run);
+    else clock.defer(run);
   }
 
   /** When this frame arrives, in milliseconds; never, or more than once. */
-  fate(from: ReplicaId, to: ReplicaId, lane: Lane, frame: Uint8Array): readonly number[] {
-    return this.#options.fate?.(from, to, lane, frame) ?? [0];
+  deliveryDelays(from: ReplicaId, to: ReplicaId, lane: Lane, frame: Uint8Array): readonly number[] {
+    return this.#options.deliveryDelays?.(from, to, lane, frame) ?? [0];
   }
 
   /** Connects whoever can be, and disconnects whoever cannot hear the other any more. */
-  settle(): void {
+  updateConnections(): void {
     for (const a of this.endpoints()) {
       for (const link of a.links.values()) {
-        if (!this.reachable(a.local.id, link.local.id)) a.unlink(link);
+        if (!this.isReachable(a.local.id, link.local.id)) a.unlink(link);
       }
     }
     for (const a of this.endpoints())
-      for (const { id, addresses } of a.known) this.#connect(a, id, addresses.memory);
+      for (const { id, addresses } of a.knownPeers) this.#connect(a, id, addresses.memory);
   }
 
   /** A frame that was held back arrives now, if there is a connection. */
   deliver(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
-    this.connectedTo(from, to)?.receive(from, frame);
+    this.findReceiver(from, to)?.receive(from, frame);
   }
 
   /** The most bytes that this replica has queued for any one peer. */
@@ -83,7 +83,8 @@ export class MemoryNetwork {
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {
         if (endpoint.local.id !== id) continue;
-        for (const peer of endpoint.known) most = Math.max(most, endpoint.queuedBytes(peer.id));
+        for (const peer of endpoint.knownPeers)
+          most = Math.max(most, endpoint.queuedBytes(peer.id));
       }
     }
     return most;
@@ -98,7 +99,7 @@ export class MemoryNetwork {
   }
 
   /** Replica `to`, if it has a connection with replica `from` now. */
-  connectedTo(from: ReplicaId, to: ReplicaId): MemoryEndpoint | undefined {
+  findReceiver(from: ReplicaId, to: ReplicaId): MemoryEndpoint | undefined {
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {
         if (endpoint.local.id === to && endpoint.links.has(from)) return endpoint;
@@ -118,7 +119,7 @@ export class MemoryNetwork {
     // Whoever was told of the last connection may have closed this very one.
     if (a.isClosed) return;
     if (a.links.has(id) || b.links.has(a.local.id)) return;
-    if (this.reachable(a.local.id, id)) a.link(b);
+    if (this.isReachable(a.local.id, id)) a.link(b);
   }
 }
 
@@ -156,7 +157,7 @@ export class MemoryTransport implements Transport {
     }
     const endpoint = new MemoryEndpoint(this, local, on);
     this.endpoints.set(local.group, endpoint);
-    this.network.settle();
+    this.network.updateConnections();
     return endpoint;
   }
 
@@ -165,7 +166,7 @@ export class MemoryTransport implements Transport {
     if (this.network.transports.get(this.address) === this) {
       this.network.transports.delete(this.address);
     }
-    this.network.settle();
+    this.network.updateConnections();
   }
 }
 
@@ -174,7 +175,7 @@ export class MemoryEndpoint implements Endpoint {
   readonly links = new Map<ReplicaId, MemoryEndpoint>();
   /** Which connection with a peer it is: another one carries no frames of this one. */
   readonly #connections = new Map<ReplicaId, number>();
-  known: readonly PeerAddress[] = [];
+  knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
   readonly #on: TransportEvents;
   readonly #queues = new Map<ReplicaId, Record<Lane, number>>();
@@ -187,9 +188,9 @@ export class MemoryEndpoint implements Endpoint {
     this.#on = on;
   }
 
-  peers(peers: readonly PeerAddress[]): void {
-    this.known = peers;
-    this.#transport.network.settle();
+  setPeers(peers: readonly PeerAddress[]): void {
+    this.knownPeers = peers;
+    this.#transport.network.updateConnections();
   }
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
@@ -202,25 +203,25 @@ export class MemoryEndpoint implements Endpoint {
     if (peer === undefined || full || bytes > limits.frameBytesMax) {
       this.#refused.add(to);
       if (peer !== undefined && queue[lane] === 0)
-        network.later(0, clock, () => this.#sent(to, lane, 0));
+        network.schedule(0, clock, () => this.#sent(to, lane, 0));
       return false;
     }
-    const frame = joined(parts, bytes);
+    const frame = concatBytes(parts, bytes);
     queue[lane] += bytes;
     const connection = this.#connections.get(to);
-    const delays = network.fate(this.local.id, to, lane, frame);
+    const delays = network.deliveryDelays(this.local.id, to, lane, frame);
     // The way to its end takes the queue's room until the first copy has arrived, or is lost.
     for (let i = 0; i < delays.length; i += 1) {
-      network.later(delays[i] as number, clock, () => {
+      network.schedule(delays[i] as number, clock, () => {
         if (i === 0) this.#sent(to, lane, bytes);
         const stands = this.links.get(to) === peer && this.#connections.get(to) === connection;
-        if (!stands && !network.outlive) return;
-        const receiver = stands ? peer : network.connectedTo(this.local.id, to);
+        if (!stands && !network.deliverAfterReconnect) return;
+        const receiver = stands ? peer : network.findReceiver(this.local.id, to);
         if (receiver !== undefined)
           receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
       });
     }
-    if (delays.length === 0) network.later(0, clock, () => this.#sent(to, lane, bytes));
+    if (delays.length === 0) network.schedule(0, clock, () => this.#sent(to, lane, bytes));
     return true;
   }
 

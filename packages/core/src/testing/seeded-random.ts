@@ -9,7 +9,7 @@ export class SeededRandom implements Random {
     this.#state = seed >>> 0;
   }
 
-  below(limit: number): number {
+  nextInt(limit: number): number {
     if (limit <= 1) return 0;
     if (limit <= 2 ** 32) return Math.floor((this.#next() / 2 ** 32) * limit);
     return (this.#next() * 2 ** 21 + (this.#next() >>> 11)) % limit;
@@ -27,7 +27,7 @@ export class SeededRandom implements Random {
 
   /** One of them, all with the same chance. */
   pick<T>(from: readonly T[]): T {
-    return from[this.below(from.length)] as T;
+    return from[this.nextInt(from.length)] as T;
   }
 
   #next(): number {

@@ -8,15 +8,15 @@ test('timers fire in order, without waiting for real time', async () => {
   const clock = new SimulatedClock();
   const fired: number[] = [];
   const cancel = clock.everyMs(hourMs, () => fired.push(clock.nowMs() / hourMs));
-  clock.later(2.5 * hourMs, cancel);
-  await new Promise<void>((resolve) => clock.later(5 * hourMs, resolve));
+  clock.schedule(2.5 * hourMs, cancel);
+  await new Promise<void>((resolve) => clock.schedule(5 * hourMs, resolve));
   expect(fired).toEqual([1, 2]);
 });
 
 test('time does not jump while callbacks are pending', async () => {
   const clock = new SimulatedClock();
-  clock.later(hourMs, () => {});
-  for (let i = 0; i < 100; i += 1) await new Promise<void>((resolve) => clock.soon(resolve));
+  clock.schedule(hourMs, () => {});
+  for (let i = 0; i < 100; i += 1) await new Promise<void>((resolve) => clock.defer(resolve));
   expect(clock.nowMs()).toBeCloseTo(1);
 });
 

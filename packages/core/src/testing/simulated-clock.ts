@@ -34,14 +34,14 @@ export class SimulatedClock implements Clock {
     let isActive = true;
     const fire = (): void => {
       if (!isActive) return;
-      this.later(periodMs, fire);
+      this.schedule(periodMs, fire);
       tick();
     };
-    this.later(periodMs, fire);
+    this.schedule(periodMs, fire);
     return () => void (isActive = false);
   }
 
-  soon(run: () => void): void {
+  defer(run: () => void): void {
     this.#pendingCallbacks += 1;
     setImmediate(() => {
       this.#pendingCallbacks -= 1;
@@ -52,7 +52,7 @@ export class SimulatedClock implements Clock {
   }
 
   /** Calls `run` once, after `delayMs` of simulated time. */
-  later(delayMs: number, run: () => void): void {
+  schedule(delayMs: number, run: () => void): void {
     this.#timers.push(this.#nowMs + delayMs, run);
     if (this.#isRunning) return;
     this.#isRunning = true;
@@ -84,7 +84,7 @@ export class SimulatedClock implements Clock {
       };
       this.#conditions.add(check);
       check();
-      if (this.#conditions.has(check)) this.later(timeoutMs, () => {});
+      if (this.#conditions.has(check)) this.schedule(timeoutMs, () => {});
     });
   }
 

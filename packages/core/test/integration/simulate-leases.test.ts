@@ -1,16 +1,21 @@
-import { CheckFailed, type Clocks, type Mix, Simulation } from '@rsl/core/testing';
+import {
+  CheckFailedError,
+  type ClockConfig,
+  type FaultProfile,
+  Simulation,
+} from '@rsl/core/simulator';
 import { expect, test } from 'vitest';
 
 /** Leaders are cut off often, and many read: then a lease that lasts too long shows. */
-function simulation(seed: number, clocks: Clocks): Simulation {
+function simulation(seed: number, clocks: ClockConfig): Simulation {
   return new Simulation({
     seed,
     clocks,
     replicas: 3,
     clients: 12,
     durationMs: 10_000,
-    stormMs: 8_000,
-    beyond: false,
+    faultPhaseMs: 8_000,
+    safetyOnly: false,
     timings: {
       heartbeatMs: 50,
       tickMs: 10,
@@ -18,23 +23,23 @@ function simulation(seed: number, clocks: Clocks): Simulation {
       candidateTimeoutMsMin: 100,
     },
     faults: { ...none(seed), cut: 2, oneWay: 2, succession: 1, clockRate: 2 },
-    client: async (turn) => {
+    workload: async (turn) => {
       if (turn.random.chance(70)) await turn.read('linearizable', 300);
       else await turn.propose(Buffer.from('x'), { timeoutMs: 1_000 });
     },
   });
 }
 
-function none(seed: number): Mix {
-  const { mix } = new Simulation({ seed, faults: 'none' });
-  return mix;
+function none(seed: number): FaultProfile {
+  const { faultProfile } = new Simulation({ seed, faults: 'none' });
+  return faultProfile;
 }
 
-const rates = [0.75, 1.25];
-const clocksOf = (drift: number): Clocks => ({
-  lease: { forMs: 199, drift },
-  rates,
-  changedRates: rates,
+const initialRates = [0.75, 1.25];
+const clocksOf = (drift: number): ClockConfig => ({
+  lease: { durationMs: 199, drift },
+  initialRates,
+  changedRates: initialRates,
 });
 
 /** The first seed with a stale read, and what was found. */
@@ -43,7 +48,7 @@ async function stale(drift: number, seeds: number): Promise<string | undefined> 
     try {
       await simulation(seed, clocksOf(drift)).run();
     } catch (error) {
-      if (error instanceof CheckFailed) return `seed ${seed}: ${error.message}`;
+      if (error instanceof CheckFailedError) return `seed ${seed}: ${error.message}`;
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { defaultLimits, defaultTimings, type Limits, type Timings } from '../../src/limits.ts';
 import { type Ballot, zeroBallot } from '../../src/paxos/ballot.ts';
 import type { Effect } from '../../src/paxos/effect.ts';
-import type { LeaseTerms } from '../../src/paxos/lease.ts';
+import type { LeaseTerms } from '../../src/paxos/reads/lease.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { Member, Membership, ReplicaId } from '../../src/paxos/membership.ts';
 import type {
@@ -13,11 +13,11 @@ import type {
   Phase1a,
   Phase1b,
   Phase2a,
-  Reported,
+  SlotReport,
 } from '../../src/paxos/messages.ts';
-import type { Settings } from '../../src/paxos/settings.ts';
+import type { PaxosSettings } from '../../src/paxos/settings.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
-import { batchByte, kindOf, stopByte, type Value } from '../../src/paxos/value.ts';
+import { batchByte, valueKindOf, stopByte, type Value } from '../../src/paxos/value.ts';
 import { SeededRandom } from '../../src/testing/seeded-random.ts';
 
 const valueOf = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
@@ -29,7 +29,7 @@ export const stop: Value = valueOf(Uint8Array.of(stopByte));
 
 /** A batch's text; `(stop)` and `(no-op)` for the other two. */
 export function textOf(value: Value): string {
-  const kind = kindOf(value);
+  const kind = valueKindOf(value);
   return kind === 'batch' ? new TextDecoder().decode(value.bytes.subarray(1)) : `(${kind})`;
 }
 
@@ -58,13 +58,16 @@ export const group = (count: number, change: Partial<Membership> = {}): Membersh
   ...change,
 });
 
-export interface Tuning {
+export interface SettingsOverrides {
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
   readonly lease?: LeaseTerms;
 }
 
-export const settingsOf = (self: ReplicaId, { limits, timings, lease }: Tuning = {}): Settings => ({
+export const settingsOf = (
+  self: ReplicaId,
+  { limits, timings, lease }: SettingsOverrides = {},
+): PaxosSettings => ({
   self,
   store: storeOf(self),
   limits: { ...defaultLimits, ...limits },
@@ -79,7 +82,7 @@ export const phase1a = (of: Ballot, fromSlot: Slot = 1): Phase1a => ({
   kind: '1a',
   ballot: of,
   fromSlot,
-  freed: zeroBallot,
+  releasedLease: zeroBallot,
   cookie: noCookie,
 });
 
@@ -90,7 +93,7 @@ export const phase1b = (of: Ballot, change: Partial<Phase1b> = {}): Phase1b => (
   nextSlot: undefined,
   firstSlot: 1,
   decidedThrough: 0,
-  reported: [],
+  reports: [],
   ...change,
 });
 
@@ -140,18 +143,18 @@ export const learnReply = (
   ...change,
 });
 
-export const voted = (slot: Slot, of: Ballot, text: string): Reported => ({
+export const voted = (slot: Slot, of: Ballot, text: string): SlotReport => ({
   slot,
   state: 'voted',
   ballot: of,
   value: batch(text),
 });
-export const decided = (slot: Slot, text: string): Reported => ({
+export const decided = (slot: Slot, text: string): SlotReport => ({
   slot,
   state: 'decided',
   value: batch(text),
 });
-export const lost = (slot: Slot, of: Ballot): Reported => ({ slot, state: 'lost', ballot: of });
+export const lost = (slot: Slot, of: Ballot): SlotReport => ({ slot, state: 'lost', ballot: of });
 
 // ---- what came out of a step
 
@@ -165,14 +168,14 @@ export const recordsOf = (effects: readonly Effect[]): readonly LogRecord[] =>
   persistsOf(effects).flatMap((e) => e.records);
 
 /** Messages that leave at once. */
-export const sentOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
+export const sentMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
   effects
     .filter((e): e is SendEffect => e.kind === 'send')
     .filter((e) => to === undefined || e.to === to)
     .map((e) => e.message);
 
 /** Messages that wait for the log. */
-export const heldOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
+export const durableMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
   persistsOf(effects)
     .flatMap((e) => e.then)
     .filter((s) => to === undefined || s.to === to)
@@ -182,13 +185,13 @@ export const executedOf = (effects: readonly Effect[]): readonly string[] =>
   effects.flatMap((e) => (e.kind === 'execute' ? [textOf(e.value)] : []));
 
 export const alarmsOf = (effects: readonly Effect[]): readonly string[] =>
-  effects.flatMap((e) => (e.kind === 'alarm' ? [e.what] : []));
+  effects.flatMap((e) => (e.kind === 'alarm' ? [e.reason] : []));
 
 export const kindsOf = (messages: readonly Message[]): readonly string[] =>
   messages.map((m) => m.kind);
 
 /** Messages of one kind, with their type. */
-export const only = <K extends Message['kind']>(
+export const filterByKind = <K extends Message['kind']>(
   messages: readonly Message[],
   kind: K,
 ): readonly (Message & { kind: K })[] =>

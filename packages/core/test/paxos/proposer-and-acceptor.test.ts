@@ -8,7 +8,15 @@ import type { Message } from '../../src/paxos/messages.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
 import { Proposer } from '../../src/paxos/proposer.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
-import { batch, executedOf, group, heldOf, sentOf, settingsOf, textOf } from './fixture.ts';
+import {
+  batch,
+  executedOf,
+  group,
+  durableMessagesOf,
+  sentMessagesOf,
+  settingsOf,
+  textOf,
+} from './fixture.ts';
 
 /** The roles of one replica, without election, reads and catching up. */
 function roles(self: ReplicaId) {
@@ -23,7 +31,7 @@ function roles(self: ReplicaId) {
     configuration: 1,
     lost: new Map(),
     voteAheadSlotsMax: 16,
-    partBytesMax: 1_000,
+    replyValueBytesMax: 1_000,
     learner,
   });
   const quorum = new Quorum(membership);
@@ -38,9 +46,9 @@ function run(all: ReadonlyMap<ReplicaId, Roles>, away?: ReplicaId): void {
   for (let busy = true; busy; ) {
     busy = false;
     for (const [from, role] of all) {
-      const effects = role.out.take();
+      const effects = role.out.drain();
       for (const to of all.keys()) {
-        for (const message of [...sentOf(effects, to), ...heldOf(effects, to)]) {
+        for (const message of [...sentMessagesOf(effects, to), ...durableMessagesOf(effects, to)]) {
           busy = true;
           const other = all.get(to);
           if (other !== undefined && to !== away && from !== away) give(other, from, message);
@@ -55,11 +63,12 @@ function give({ acceptor, learner, proposer, out, executed }: Roles, from: Repli
   if (m.kind === '1b') proposer.on1b(from, m, 0, out);
   if (m.kind === '2a') acceptor.on2a(from, m, out);
   if (m.kind === '2b' && proposer.on2b(from, m, 0, out)) proposer.countVotes();
-  if (m.kind === '2a' || m.kind === 'heartbeat') learner.hear(m.ballot, m.base, m.decidedThrough);
+  if (m.kind === '2a' || m.kind === 'heartbeat')
+    learner.onLeaderDecided(m.ballot, m.base, m.decidedThrough);
   const released = new Outbox();
-  learner.release(acceptor.votes, released);
-  executed.push(...executedOf(released.take()));
-  acceptor.forgetReleased();
+  learner.dispatchDecided(acceptor.votes, released);
+  executed.push(...executedOf(released.drain()));
+  acceptor.forgetDispatched();
 }
 
 const three = () => new Map([1, 2, 3].map((id) => [id, roles(id)] as const));
@@ -74,7 +83,7 @@ test('one proposer and three acceptors decide a value', () => {
   expect(proposer.isLeading).toBe(true);
   proposer.propose(batch('x'), 0, out);
   run(all);
-  expect(learner.releasedThrough).toBe(1);
+  expect(learner.dispatchedThrough).toBe(1);
   for (const id of [2, 3]) {
     expect([...of(all, id).acceptor.votes.values()].map((v) => textOf(v.value))).toEqual(['x']);
   }
@@ -109,7 +118,7 @@ test('learners hear what is decided, and all of them the same', () => {
   for (const text of ['a', 'b', 'c']) proposer.propose(batch(text), 0, out);
   run(all);
   expect(of(all, 2).executed).not.toEqual(['a', 'b', 'c']);
-  proposer.beat(0, out);
+  proposer.sendHeartbeat(0, out);
   run(all);
   for (const id of [1, 2, 3]) expect(of(all, id).executed).toEqual(['a', 'b', 'c']);
 });

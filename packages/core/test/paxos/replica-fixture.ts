@@ -1,30 +1,30 @@
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { type Restored, restoredEmpty } from '../../src/paxos/protocol.ts';
-import { Replica } from '../../src/paxos/replica.ts';
+import { type RestoredState, emptyRestoredState } from '../../src/paxos/protocol.ts';
+import { MultiPaxos } from '../../src/paxos/multi-paxos.ts';
 import {
   ballot,
   group,
-  heldOf,
-  only,
+  durableMessagesOf,
+  filterByKind,
   phase1b,
-  sentOf,
+  sentMessagesOf,
   settingsOf,
-  type Tuning,
+  type SettingsOverrides,
 } from './fixture.ts';
 
-export const of = ballot(1, 1);
+export const firstBallot = ballot(1, 1);
 
 /** A replica of a new group, or what is left of one, and how to speak to it. */
-export function replica(
+export function createReplica(
   id = 1,
-  restored: Partial<Restored> = {},
-  tuning: Tuning = {},
+  restored: Partial<RestoredState> = {},
+  tuning: SettingsOverrides = {},
   members = 3,
 ) {
   const settings = settingsOf(id, tuning);
-  const r = new Replica(group(members), { ...restoredEmpty, ...restored }, settings, 0);
+  const r = new MultiPaxos(group(members), { ...emptyRestoredState, ...restored }, settings, 0);
   const step = (input: Input, nowMs = 0) => r.step(input, nowMs);
   const hear = (from: number, message: Message, nowMs = 0) =>
     step({ kind: 'message', from, message }, nowMs);
@@ -32,21 +32,25 @@ export function replica(
 }
 
 /** Replica 1, leading in ballot 1.1 with the promise of 2. */
-export function leader(tuning: Tuning = {}, firstSlot = 1) {
-  const b = replica(1, {}, tuning);
-  const effects = b.step({ kind: 'stand' });
-  for (const own of heldOf(effects, 1)) b.hear(1, own);
-  b.hear(2, phase1b(of, { firstSlot, decidedThrough: firstSlot - 1 }));
+export function createLeader(tuning: SettingsOverrides = {}, firstSlot = 1) {
+  const b = createReplica(1, {}, tuning);
+  const effects = b.step({ kind: 'campaign' });
+  for (const own of durableMessagesOf(effects, 1)) b.hear(1, own);
+  b.hear(2, phase1b(firstBallot, { firstSlot, decidedThrough: firstSlot - 1 }));
   return b;
 }
 
 /** 2 answers every heartbeat among these effects. */
-export function answerAll(
-  hear: ReturnType<typeof replica>['hear'],
+export function replyToHeartbeats(
+  hear: ReturnType<typeof createReplica>['hear'],
   effects: readonly Effect[],
   nowMs = 0,
 ): readonly Effect[] {
-  return only(sentOf(effects, 2), 'heartbeat').flatMap(({ ballot: b, round }) =>
-    hear(2, { kind: 'heartbeat-answer', ballot: b, round, executedThrough: 0, full: false }, nowMs),
+  return filterByKind(sentMessagesOf(effects, 2), 'heartbeat').flatMap(({ ballot: b, round }) =>
+    hear(
+      2,
+      { kind: 'heartbeat-reply', ballot: b, round, executedThrough: 0, isDiskFull: false },
+      nowMs,
+    ),
   );
 }

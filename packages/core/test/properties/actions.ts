@@ -1,22 +1,27 @@
 import fc, { type Arbitrary } from 'fast-check';
-import { sealed } from '../../src/codec/checksum.ts';
+import { sealValue } from '../../src/codec/checksum.ts';
 import { stopByte } from '../../src/paxos/value.ts';
 import { batch } from '../paxos/fixture.ts';
-import type { World } from './world.ts';
+import type { ModelCluster } from './model-cluster.ts';
 
 /** What may happen next; letters are picked by their place in the bag, modulo its size. */
 export type Action =
-  | { readonly kind: 'deliver' | 'drop' | 'repeat'; readonly letter: number }
+  | { readonly kind: 'deliver' | 'drop' | 'repeat'; readonly messageIndex: number }
   /** So many times: one write of everybody is durable, and the oldest letter arrives. */
-  | { readonly kind: 'flow'; readonly letters: number }
-  | { readonly kind: 'sync' | 'stand' | 'start' | 'read' | 'turn-end'; readonly id: number }
-  | { readonly kind: 'propose'; readonly id: number; readonly last: boolean }
-  | { readonly kind: 'executed'; readonly id: number; readonly behind: number }
+  | { readonly kind: 'flow'; readonly messageCount: number }
+  | { readonly kind: 'sync' | 'campaign' | 'start' | 'read' | 'turn-end'; readonly id: number }
+  | { readonly kind: 'propose'; readonly id: number; readonly isStop: boolean }
+  | { readonly kind: 'executed'; readonly id: number; readonly lag: number }
   | { readonly kind: 'tick'; readonly id: number; readonly ms: number }
-  | { readonly kind: 'crash'; readonly id: number; readonly kept: number; readonly loses: boolean }
-  | { readonly kind: 'truncate'; readonly id: number; readonly back: number };
+  | {
+      readonly kind: 'crash';
+      readonly id: number;
+      readonly writesKept: number;
+      readonly losesVote: boolean;
+    }
+  | { readonly kind: 'truncate'; readonly id: number; readonly retainedSlots: number };
 
-export interface Mix {
+export interface ActionProfile {
   readonly voters: number;
   readonly actions: number;
   readonly stops?: boolean;
@@ -29,7 +34,7 @@ export interface Mix {
 const nat = (max: number) => fc.nat({ max });
 const one = <K extends string>(kind: K) => fc.constant(kind);
 
-export function actionsOf(mix: Mix): Arbitrary<Action[]> {
+export function arbitraryActions(mix: ActionProfile): Arbitrary<Action[]> {
   const id = fc.integer({ min: 1, max: mix.voters });
   const loses = mix.losesVotesOf === undefined ? fc.constant(false) : fc.boolean();
   const duels = mix.duels === true;
@@ -39,33 +44,33 @@ export function actionsOf(mix: Mix): Arbitrary<Action[]> {
     arbitrary: arbitrary as Arbitrary<Action>,
   });
   const action = fc.oneof(
-    weighted(14, fc.record({ kind: one('deliver'), letter: nat(7) })),
-    weighted(duels ? 5 : 2, fc.record({ kind: one('drop'), letter: nat(7) })),
-    weighted(2, fc.record({ kind: one('repeat'), letter: nat(7) })),
-    weighted(duels ? 9 : 5, fc.record({ kind: one('flow'), letters: nat(duels ? 5 : 12) })),
+    weighted(14, fc.record({ kind: one('deliver'), messageIndex: nat(7) })),
+    weighted(duels ? 5 : 2, fc.record({ kind: one('drop'), messageIndex: nat(7) })),
+    weighted(2, fc.record({ kind: one('repeat'), messageIndex: nat(7) })),
+    weighted(duels ? 9 : 5, fc.record({ kind: one('flow'), messageCount: nat(duels ? 5 : 12) })),
     weighted(8, fc.record({ kind: one('sync'), id })),
-    weighted(duels ? 6 : 2, fc.record({ kind: one('stand'), id })),
-    weighted(6, fc.record({ kind: one('propose'), id, last })),
-    weighted(3, fc.record({ kind: one('executed'), id, behind: nat(2) })),
+    weighted(duels ? 6 : 2, fc.record({ kind: one('campaign'), id })),
+    weighted(6, fc.record({ kind: one('propose'), id, isStop: last })),
+    weighted(3, fc.record({ kind: one('executed'), id, lag: nat(2) })),
     weighted(2, fc.record({ kind: one('turn-end'), id })),
     weighted(4, fc.record({ kind: one('tick'), id, ms: nat(700) })),
-    weighted(1, fc.record({ kind: one('crash'), id, kept: nat(3), loses })),
+    weighted(1, fc.record({ kind: one('crash'), id, writesKept: nat(3), losesVote: loses })),
     weighted(2, fc.record({ kind: one('start'), id })),
     weighted(2, fc.record({ kind: one('read'), id })),
     weighted(
       mix.truncates === true ? 1 : 0,
-      fc.record({ kind: one('truncate'), id, back: nat(3) }),
+      fc.record({ kind: one('truncate'), id, retainedSlots: nat(3) }),
     ),
   );
   return fc.array(action, { maxLength: mix.actions, size: 'max' });
 }
 
-export class Director {
-  readonly #world: World;
-  readonly #mix: Mix;
+export class ActionRunner {
+  readonly #world: ModelCluster;
+  readonly #mix: ActionProfile;
   #proposals = 0;
 
-  constructor(world: World, mix: Mix) {
+  constructor(world: ModelCluster, mix: ActionProfile) {
     this.#world = world;
     this.#mix = mix;
   }
@@ -76,33 +81,33 @@ export class Director {
       case 'deliver':
       case 'drop':
       case 'repeat':
-        return this.#onLetter(action.kind, action.letter);
+        return this.#onLetter(action.kind, action.messageIndex);
       case 'flow':
-        return this.flow(action.letters);
+        return this.syncAndDeliver(action.messageCount);
       case 'sync':
         return world.sync(action.id);
       case 'start':
         return world.start(action.id);
       case 'read':
         return world.read(action.id);
-      case 'stand':
+      case 'campaign':
       case 'turn-end':
         world.trace.push(`${action.id} ${action.kind}`);
         return void world.step(action.id, { kind: action.kind });
       case 'propose':
-        return void this.propose(action.id, action.last);
+        return void this.propose(action.id, action.isStop);
       case 'executed':
-        return this.executed(action.id, action.behind);
+        return this.reportExecuted(action.id, action.lag);
       case 'tick':
         world.nowMs += action.ms;
         world.trace.push(`${action.id} tick at ${world.nowMs}`);
         return void world.step(action.id, { kind: 'tick' });
       case 'crash': {
-        const loses = action.loses && action.id === this.#mix.losesVotesOf;
-        return world.crash(action.id, action.kept, loses);
+        const loses = action.losesVote && action.id === this.#mix.losesVotesOf;
+        return world.crash(action.id, action.writesKept, loses);
       }
       case 'truncate':
-        return this.#truncate(action.id, action.back);
+        return this.#truncate(action.id, action.retainedSlots);
     }
   }
 
@@ -111,33 +116,33 @@ export class Director {
     this.#proposals += 1;
     const text = `c${this.#proposals}`;
     this.#world.trace.push(`${id} is asked to propose ${last ? 'a stop' : text}`);
-    const value = last ? sealed(Uint8Array.of(stopByte, this.#proposals)) : batch(text);
+    const value = last ? sealValue(Uint8Array.of(stopByte, this.#proposals)) : batch(text);
     this.#world.step(id, { kind: 'propose', value });
     return text;
   }
 
   /** The state machine has executed everything but the newest `behind` slots. */
-  executed(id: number, behind: number): void {
+  reportExecuted(id: number, behind: number): void {
     const { replica } = this.#world.node(id);
     if (replica === undefined) return;
-    const { releasedThrough, executedThrough } = replica.view;
-    const through = releasedThrough - behind;
+    const { dispatchedThrough, executedThrough } = replica.view;
+    const through = dispatchedThrough - behind;
     if (through > executedThrough) this.#world.step(id, { kind: 'executed', through });
   }
 
-  flow(letters: number): void {
+  syncAndDeliver(letters: number): void {
     for (let i = 0; i < letters; i += 1) {
       for (const id of this.#world.nodes.keys()) this.#world.sync(id);
-      const letter = this.#world.bag.shift();
+      const letter = this.#world.inFlight.shift();
       if (letter !== undefined) this.#world.deliver(letter);
     }
   }
 
   #onLetter(what: 'deliver' | 'drop' | 'repeat', place: number): void {
-    const { bag } = this.#world;
-    const letter = bag[place % Math.max(1, bag.length)];
+    const { inFlight } = this.#world;
+    const letter = inFlight[place % Math.max(1, inFlight.length)];
     if (letter === undefined) return;
-    if (what !== 'repeat') bag.splice(bag.indexOf(letter), 1);
+    if (what !== 'repeat') inFlight.splice(inFlight.indexOf(letter), 1);
     if (what !== 'drop') this.#world.deliver(letter);
   }
 

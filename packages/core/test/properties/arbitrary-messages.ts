@@ -1,7 +1,7 @@
 import fc, { type Arbitrary } from 'fast-check';
-import { sealed } from '../../src/codec/checksum.ts';
+import { sealValue } from '../../src/codec/checksum.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
-import type { Message, Reported } from '../../src/paxos/messages.ts';
+import type { Message, SlotReport } from '../../src/paxos/messages.ts';
 import type { Value } from '../../src/paxos/value.ts';
 
 /** Small ones, powers of two and their neighbours, and any. */
@@ -25,9 +25,9 @@ export const ballot: Arbitrary<Ballot> = fc.record({
 
 const value: Arbitrary<Value> = fc
   .tuple(fc.constantFrom(1, 2, 3), bytes(300))
-  .map(([first, rest]) => sealed(Uint8Array.of(first, ...rest)));
+  .map(([first, rest]) => sealValue(Uint8Array.of(first, ...rest)));
 
-const reportedOf = (slot: number): Arbitrary<Reported> =>
+const reportedOf = (slot: number): Arbitrary<SlotReport> =>
   fc.oneof(
     fc.record({ slot: fc.constant(slot), state: kind('voted'), ballot, value }),
     fc.record({ slot: fc.constant(slot), state: kind('decided'), value }),
@@ -43,12 +43,12 @@ const phase1b: Arbitrary<Message> = fc
   .chain(([fromSlot = 0, ...slots]) => {
     const nextSlot = slots.length > 1 ? fc.constantFrom(undefined, slots.pop()) : undefinedSlot;
     const reported = fc.tuple(...slots.map(reportedOf));
-    const rest = { ballot, nextSlot, firstSlot: u64, decidedThrough: u64, reported };
+    const rest = { ballot, nextSlot, firstSlot: u64, decidedThrough: u64, reports: reported };
     return fc.record({ kind: kind('1b'), fromSlot: fc.constant(fromSlot), ...rest });
   });
 
 export const message: Arbitrary<Message> = fc.oneof(
-  fc.record({ kind: kind('1a'), ballot, fromSlot: u64, freed: ballot, cookie: bytes(200) }),
+  fc.record({ kind: kind('1a'), ballot, fromSlot: u64, releasedLease: ballot, cookie: bytes(200) }),
   phase1b,
   fc.record({
     kind: kind('2a'),
@@ -69,18 +69,18 @@ export const message: Arbitrary<Message> = fc.oneof(
     round: u64,
     leaseMs: u32,
   }),
-  fc.record({ kind: kind('grant'), ballot, round: u64 }),
+  fc.record({ kind: kind('lease-grant'), ballot, round: u64 }),
   fc.record({
-    kind: kind('heartbeat-answer'),
+    kind: kind('heartbeat-reply'),
     ballot,
     round: u64,
     executedThrough: u64,
-    full: fc.boolean(),
+    isDiskFull: fc.boolean(),
   }),
   fc.record({ kind: kind('decided'), ballot, base: u64, decidedThrough: u64 }),
-  fc.record({ kind: kind('may-i'), ballot }),
-  fc.record({ kind: kind('you-may'), ballot }),
-  fc.record({ kind: kind('stand-now'), ballot }),
+  fc.record({ kind: kind('pre-vote'), ballot }),
+  fc.record({ kind: kind('pre-vote-granted'), ballot }),
+  fc.record({ kind: kind('timeout-now'), ballot }),
   fc.record({ kind: kind('learn-request'), fromSlot: u64, bytesMax: u32 }),
   fc.record({
     kind: kind('learn-reply'),
@@ -90,5 +90,5 @@ export const message: Arbitrary<Message> = fc.oneof(
     values: fc.array(value, { maxLength: 6 }),
   }),
   fc.record({ kind: kind('read-request'), number: u64 }),
-  fc.record({ kind: kind('read-answer'), number: u64, slot: fc.option(u64, { nil: undefined }) }),
+  fc.record({ kind: kind('read-reply'), number: u64, slot: fc.option(u64, { nil: undefined }) }),
 );

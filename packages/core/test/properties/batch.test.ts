@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment, type SessionPart } from '../../src/codec/segment.ts';
-import { sealed } from '../../src/codec/checksum.ts';
-import { FrameError } from '../../src/errors.ts';
+import { encodeSegment, type SegmentSession } from '../../src/codec/segment.ts';
+import { sealValue } from '../../src/codec/checksum.ts';
+import { FrameError } from '../../src/errors/errors.ts';
 import { ballot } from './arbitrary-messages.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 interface Segment {
   readonly origin: number;
   readonly epoch: number;
   readonly firstSequence: number;
   readonly isControl: boolean;
-  readonly session: SessionPart | undefined;
+  readonly session: SegmentSession | undefined;
   readonly commands: readonly string[];
 }
 
@@ -38,12 +38,12 @@ const batch = fc.record({
   stampMs: u48,
   ballot,
   segments: fc.array(segment, { maxLength: 4 }),
-  ledMs: fc.nat({ max: 2 ** 32 - 1 }),
+  leaderTimeMs: fc.nat({ max: 2 ** 32 - 1 }),
 });
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-/** docs/wire-format.md, "batches", by the letter; undefined for what it does not describe. */
+/** docs/reference/wire-format.md, "batches", by the letter; undefined for what it does not describe. */
 function documented(bytes: Buffer): readonly Segment[] | undefined {
   if (bytes.length < 32 || bytes[0] !== 1 || bytes[1] !== 1) return undefined;
   const segments: Segment[] = [];
@@ -78,14 +78,14 @@ function documented(bytes: Buffer): readonly Segment[] | undefined {
   return counted ? segments : undefined;
 }
 
-function sessionAt(bytes: Buffer, at: number): SessionPart {
+function sessionAt(bytes: Buffer, at: number): SegmentSession {
   const u64 = (offset: number): number => Number(bytes.readBigUInt64LE(at + offset));
   const offset = bytes.readUInt32LE(at + 56);
   return { slot: u64(32), offset, firstSequence: u64(40), acknowledged: u64(48) };
 }
 
 /** What cannot be, as the reader has it: not a slot, not a sequence. */
-const fits = ({ slot, firstSequence, acknowledged }: SessionPart, count: number): boolean =>
+const fits = ({ slot, firstSequence, acknowledged }: SegmentSession, count: number): boolean =>
   [slot, acknowledged, firstSequence + count].every(Number.isSafeInteger) && firstSequence > 0;
 
 const reader = new BatchReader();
@@ -93,7 +93,7 @@ const reader = new BatchReader();
 /** What the reader finds, or undefined if it refuses. */
 function opened(bytes: Buffer): readonly Segment[] | undefined {
   try {
-    reader.open(sealed(Uint8Array.from(bytes)));
+    reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
     if (error instanceof FrameError) return undefined;
     throw error;
@@ -112,12 +112,12 @@ function opened(bytes: Buffer): readonly Segment[] | undefined {
 }
 
 const sealedBytes = (
-  one: { stampMs: number; ledMs: number; ballot: Parameters<typeof sealBatch>[1] } & {
+  one: { stampMs: number; leaderTimeMs: number; ballot: Parameters<typeof sealBatch>[1] } & {
     segments: readonly (Omit<Segment, 'commands'> & { commands: Uint8Array[] })[];
   },
 ): Buffer => {
   const segments = one.segments.map((s) => encodeSegment(s, s.commands));
-  return Buffer.from(sealBatch(one.stampMs, one.ballot, segments, one.ledMs).bytes);
+  return Buffer.from(sealBatch(one.stampMs, one.ballot, segments, one.leaderTimeMs).bytes);
 };
 
 test(
@@ -132,13 +132,13 @@ test(
         expect(Number(bytes.readBigUInt64LE(8))).toBe(one.stampMs);
         expect(reader.stampMs).toBe(one.stampMs);
         expect(reader.ballot).toEqual(one.ballot);
-        expect([bytes.readUInt16LE(26), bytes.readUInt32LE(28)]).toEqual([0, one.ledMs]);
-        expect(reader.ledMs).toBe(one.ledMs);
+        expect([bytes.readUInt16LE(26), bytes.readUInt32LE(28)]).toEqual([0, one.leaderTimeMs]);
+        expect(reader.leaderTimeMs).toBe(one.leaderTimeMs);
       }),
-      runs(211, 800),
+      propertyRuns(211, 800),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -166,10 +166,10 @@ test(
           expect(found).toEqual(documented(bytes));
         }
       }),
-      runs(212, 3_000),
+      propertyRuns(212, 3_000),
     );
     expect(outcomes.read).toBeGreaterThan(100);
     expect(outcomes.refused).toBeGreaterThan(100);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

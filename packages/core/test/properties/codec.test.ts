@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../src/codec/frame.ts';
-import { readHostMessage } from '../../src/codec/host-codec.ts';
+import { readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { messageKinds, readMessage, writeMessage } from '../../src/codec/message-codec.ts';
-import { FrameError } from '../../src/errors.ts';
+import { FrameError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import type { Message } from '../../src/paxos/messages.ts';
 import { message } from './arbitrary-messages.ts';
-import { documentedFrame, resealed } from './documented-frame.ts';
-import { patienceMs, runs } from './runs.ts';
+import { encodeReferenceFrame, recomputeChecksum } from './reference-encoder.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const envelope: Envelope = { group: '0123456789abcdef', configuration: 3, fingerprint: 0x89abcdef };
 
@@ -26,7 +26,7 @@ function read(frame: Uint8Array): Message | 'refused' | 'not a message of the pr
     const opened = readFrame(frame);
     const one = readMessage(opened);
     if (one !== undefined) return one;
-    readHostMessage(opened, defaultLimits.membersMax);
+    readEngineMessage(opened, defaultLimits.membersMax);
     return 'not a message of the protocol';
   } catch (error) {
     if (error instanceof FrameError) return 'refused';
@@ -39,14 +39,14 @@ test(
   () => {
     fc.assert(
       fc.property(message, (one) => {
-        const frame = documentedFrame(one, envelope);
+        const frame = encodeReferenceFrame(one, envelope);
         expect(frame.equals(frameOf(one))).toBe(true);
         expect(readMessage(readFrame(Uint8Array.from(frame)))).toEqual(one);
       }),
-      runs(201, 1_500),
+      propertyRuns(201, 1_500),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 /** What somebody with a wrong program, but the right checksum, may send. */
@@ -107,7 +107,7 @@ test(
           const before = frameOf(one);
           let frame = harms.reduce(harmed, before);
           if (fits) frame = withLengths(frame, frame.length - before.length);
-          frame = resealed(frame);
+          frame = recomputeChecksum(frame);
           const found = read(frame);
           if (typeof found === 'string') {
             outcomes.refused += 1;
@@ -118,12 +118,12 @@ test(
           expect(read(frameOf(found))).toEqual(found);
         },
       ),
-      runs(202, 6_000),
+      propertyRuns(202, 6_000),
     );
     expect(outcomes.message).toBeGreaterThan(300);
     expect(outcomes.refused).toBeGreaterThan(300);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 /** Bytes and items that a message holds; each item takes more than one byte of a frame. */
@@ -132,7 +132,7 @@ function weightOf(one: Message): number {
   if (one.kind === '2a') return one.cookie.length + one.value.bytes.length;
   if (one.kind === 'learn-reply') return one.values.reduce((sum, v) => sum + v.bytes.length, 0);
   if (one.kind !== '1b') return 0;
-  return one.reported.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);
+  return one.reports.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);
 }
 
 test(
@@ -147,13 +147,13 @@ test(
           fields,
         ]);
         frame.writeUInt32LE(frame.length, 24);
-        const found = read(resealed(withLengths(frame, 0)));
+        const found = read(recomputeChecksum(withLengths(frame, 0)));
         if (typeof found !== 'string') expect(read(frameOf(found))).toEqual(found);
       }),
-      runs(203, 3_000),
+      propertyRuns(203, 3_000),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -166,15 +166,15 @@ test(
         const before = process.memoryUsage();
         for (let place = 32; place + 4 <= frame.length && place < 200; place += 1) {
           for (const word of [0xffffffff, 0x00ffffff]) {
-            read(resealed(harmed(frame, { kind: 'word', at: place, word })));
+            read(recomputeChecksum(harmed(frame, { kind: 'word', at: place, word })));
           }
         }
         const after = process.memoryUsage();
         expect(after.arrayBuffers - before.arrayBuffers).toBeLessThan(bytesMax);
         expect(after.heapTotal - before.heapTotal).toBeLessThan(16 * bytesMax);
       }),
-      runs(204, 100),
+      propertyRuns(204, 100),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

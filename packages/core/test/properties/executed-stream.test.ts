@@ -3,15 +3,15 @@ import { expect, test } from 'vitest';
 import type { ExecutedSlot } from '../../src/api.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
-import { Execution } from '../../src/host/execution.ts';
-import { executedStream } from '../../src/host/executed-stream.ts';
-import { Proposals } from '../../src/host/proposals.ts';
-import { systemClock } from '../../src/host/system-clock.ts';
+import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { systemClock } from '../../src/ports/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 type Step =
   /** `round` against the highest there was: a lower one is void. */
@@ -47,7 +47,7 @@ const met = { read: 0, behind: 0, waited: 0, empty: 0 };
 /** What was executed, as the rules say it, and streams of it. */
 class History {
   readonly #skip = new Set<number>();
-  readonly #execution: Execution;
+  readonly #execution: StateMachineRunner;
   readonly #model: { slot: number; timeMs: number; commands: string[] }[] = [];
   readonly #bytes: number[] = [];
   readonly #streamBytesMax: number;
@@ -57,9 +57,9 @@ class History {
 
   constructor(streamBytesMax: number) {
     this.#streamBytesMax = streamBytesMax;
-    const proposals = new Proposals({ self: 1, epoch: 7, limits: defaultLimits });
+    const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
     const limits = { streamBytesMax, streamsMax: 100 };
-    this.#execution = new Execution(new DigestMachine(), 1, proposals, this.#skip, limits);
+    this.#execution = new StateMachineRunner(new DigestMachine(), 1, proposals, this.#skip, limits);
   }
 
   async run(next: Step): Promise<void> {
@@ -80,7 +80,7 @@ class History {
 
   /** Streams that still wait. */
   async end(): Promise<void> {
-    this.#execution.executed.close(undefined);
+    this.#execution.executedSlots.close(undefined);
     for (const { stream } of this.#streams) {
       await expect(stream.next()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
     }
@@ -108,7 +108,7 @@ class History {
 
   #open(from: number): void {
     const options = { clock: systemClock, decode: textOf, from, signal: undefined };
-    const stream = executedStream(this.#execution.executed, options);
+    const stream = streamExecutedSlots(this.#execution.executedSlots, options);
     this.#streams.push({ stream, next: from });
   }
 
@@ -159,11 +159,11 @@ test(
         for (const each of all) await history.run(each);
         await history.end();
       }),
-      runs(941, 250),
+      propertyRuns(941, 250),
     );
     for (const [what, times] of Object.entries(met)) {
       expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
     }
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSegment } from '../../src/codec/segment.ts';
-import type { Forward, ForwardAck } from '../../src/codec/host-codec.ts';
-import { Forwarder, Intake } from '../../src/host/forwarding.ts';
-import { Proposals } from '../../src/host/proposals.ts';
+import type { ForwardMessage, ForwardAck } from '../../src/codec/engine-codec.ts';
+import { Forwarder, ForwardQueue } from '../../src/engine/forwarding.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ballot } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const limits = {
   ...defaultLimits,
@@ -46,21 +46,21 @@ const actions = fc.array(
 
 /** A follower, a leader and a network that loses, repeats and reorders. */
 class Stage {
-  readonly proposals = new Proposals({ self, epoch, limits });
-  readonly intake = new Intake(limits);
+  readonly proposals = new ProposalQueue({ self, epoch, limits });
+  readonly intake = new ForwardQueue(limits);
   /** By ballot, the sequences in the order in which its leader took them. */
   readonly taken = new Map<number, number[]>();
-  #frames: (Forward | ForwardAck)[] = [];
+  #frames: (ForwardMessage | ForwardAck)[] = [];
   #round = 1;
   #nowMs = 0;
   proposed = 0;
   readonly #forwarder = new Forwarder(limits, this.proposals, (to, message) => {
     assert.equal(to, leader);
-    this.#frames.push(message as Forward);
+    this.#frames.push(message as ForwardMessage);
   });
 
   constructor() {
-    this.intake.begin(ballot(this.#round, leader));
+    this.intake.setBallot(ballot(this.#round, leader));
   }
 
   run(action: Action): void {
@@ -82,7 +82,7 @@ class Stage {
     if (action.kind === 'take') this.take(action.commands);
     if (action.kind === 'elect') {
       this.#round += 1;
-      this.intake.begin(ballot(this.#round, leader));
+      this.intake.setBallot(ballot(this.#round, leader));
       assert.equal(this.intake.isEmpty, true);
     }
     expect(this.intake.bytes).toBeLessThanOrEqual(limits.forwardedBytesMax);
@@ -94,7 +94,7 @@ class Stage {
   }
 
   acknowledge(): void {
-    this.intake.acknowledge((to, message) => {
+    this.intake.sendAcks((to, message) => {
       assert.equal(to, self);
       this.#frames.push(message as ForwardAck);
     });
@@ -123,7 +123,7 @@ class Stage {
     }
   }
 
-  #deliver(frame: Forward | ForwardAck): void {
+  #deliver(frame: ForwardMessage | ForwardAck): void {
     if (frame.kind === 'forward') this.intake.onForward(self, frame);
     else this.#forwarder.onAck(frame, this.#nowMs);
   }
@@ -155,8 +155,8 @@ test(
           );
         }
       }),
-      runs(701, 400),
+      propertyRuns(701, 400),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type RslError, StorageError } from '../../src/errors.ts';
-import { GroupCommit } from '../../src/host/group-commit.ts';
+import { type RslError, StorageError } from '../../src/errors/errors.ts';
+import { GroupCommit } from '../../src/engine/group-commit.ts';
 import type { Send } from '../../src/paxos/effect.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { DurableMessage } from '../../src/paxos/messages.ts';
 import type { LogStore } from '../../src/ports/log-store.ts';
 import { ballot, batch, phase1a, phase2b } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 type Action =
   | {
@@ -165,8 +165,8 @@ test(
         for (const action of all) stage.run(action);
         stage.end();
       }),
-      runs(721, 1_000),
+      propertyRuns(721, 1_000),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -9,7 +9,7 @@ import type { Slot } from '../../src/paxos/slot.ts';
 import type { Value } from '../../src/paxos/value.ts';
 import type { Vote } from '../../src/paxos/vote.ts';
 import { ballot, batch, group, stop } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const slots = 12;
 const stopSlot = 10;
@@ -76,16 +76,16 @@ test(
         const out = new Outbox();
         for (const action of all) {
           take(action, learner, model);
-          learner.release(model.votes, out);
+          learner.dispatchDecided(model.votes, out);
           model.release();
-          const released = out.take().flatMap((e) => (e.kind === 'execute' ? [e] : []));
+          const released = out.drain().flatMap((e) => (e.kind === 'execute' ? [e] : []));
           const before = model.released.length - released.length;
           assert.deepEqual(
             released.map((e) => e.slot),
             model.released.slice(before),
           );
           for (const { slot: at, value } of released) assert.deepEqual(value, decidedIn(at));
-          assert.equal(learner.releasedThrough, model.released.length);
+          assert.equal(learner.dispatchedThrough, model.released.length);
           assert.equal(
             executor.stoppedAt,
             model.released.includes(stopSlot) ? stopSlot : undefined,
@@ -93,10 +93,10 @@ test(
           expectKnowledge(learner, model);
         }
       }),
-      runs(121, 300),
+      propertyRuns(121, 300),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 function take(action: Action, learner: Learner, model: Model): void {
@@ -109,7 +109,7 @@ function take(action: Action, learner: Learner, model: Model): void {
     const at = ballot(action.round, 1);
     const before = model.votes.get(action.slot);
     if (before !== undefined && compareBallots(before.ballot, at) > 0) return;
-    if (action.slot <= learner.releasedThrough) return;
+    if (action.slot <= learner.dispatchedThrough) return;
     // Before its base a ballot has decided nothing: what it votes for there is no evidence.
     const value = action.slot < baseOf(at) ? batch('no evidence') : decidedIn(action.slot);
     model.votes.set(action.slot, { ballot: at, value });
@@ -118,11 +118,11 @@ function take(action: Action, learner: Learner, model: Model): void {
     const at = ballot(action.round, 1);
     model.words.push({ ballot: at, through: action.through });
     model.known = Math.max(model.known, action.through);
-    learner.hear(at, baseOf(at), action.through);
+    learner.onLeaderDecided(at, baseOf(at), action.through);
   }
   if (action.kind === 'hear-through') {
     model.known = Math.max(model.known, action.slot);
-    learner.hearThrough(action.slot);
+    learner.noteDecidedThrough(action.slot);
   }
 }
 
@@ -134,6 +134,6 @@ function expectKnowledge(learner: Learner, model: Model): void {
     const isReleased = at <= model.released.length;
     assert.equal(learner.isDecided(at), isReleased || model.learned.has(at), `slot ${at}`);
     if (learner.isDecided(at)) assert.deepEqual(learner.valueOf(at), decidedIn(at));
-    assert.equal(learner.unreleased.has(at), !isReleased && model.learned.has(at));
+    assert.equal(learner.undispatched.has(at), !isReleased && model.learned.has(at));
   }
 }

@@ -1,23 +1,23 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Grantor } from '../../src/paxos/grantor.ts';
-import { LeaderReads } from '../../src/paxos/leader-reads.ts';
-import { suspendMarginMs } from '../../src/paxos/lease.ts';
-import type { Grant, Heartbeat } from '../../src/paxos/messages.ts';
+import { LeaseGrantor } from '../../src/paxos/reads/lease-grantor.ts';
+import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';
+import { suspendMarginMs } from '../../src/paxos/reads/lease.ts';
+import type { LeaseGrant, Heartbeat } from '../../src/paxos/messages.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
-import { ballot, group, heartbeat, heldOf, recordsOf } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { ballot, group, heartbeat, durableMessagesOf, recordsOf } from '../paxos/fixture.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const drift = 0.1;
-const terms = { forMs: 250, drift };
+const terms = { durationMs: 250, drift };
 const others = [2, 3, 4, 5];
 const of = ballot(1, 1);
 
 type Action =
   | { readonly kind: 'pass'; readonly ms: number }
   | { readonly kind: 'beat' }
-  | { readonly kind: 'heartbeat' | 'grant'; readonly letter: number }
+  | { readonly kind: 'heartbeat' | 'lease-grant'; readonly letter: number }
   | { readonly kind: 'restart'; readonly id: number }
   | { readonly kind: 'suspend'; readonly ms: number };
 
@@ -32,7 +32,7 @@ const actions = fc.array(
     weighted(6, fc.record({ kind: one('pass'), ms: fc.nat({ max: 120 }) })),
     weighted(5, fc.record({ kind: one('beat') })),
     weighted(10, fc.record({ kind: one('heartbeat'), letter: fc.nat({ max: 12 }) })),
-    weighted(10, fc.record({ kind: one('grant'), letter: fc.nat({ max: 12 }) })),
+    weighted(10, fc.record({ kind: one('lease-grant'), letter: fc.nat({ max: 12 }) })),
     weighted(1, fc.record({ kind: one('restart'), id: fc.constantFrom(...others) })),
     weighted(1, fc.record({ kind: one('suspend'), ms: fc.nat({ max: suspendMarginMs }) })),
   ),
@@ -49,10 +49,10 @@ const rate = fc.oneof(
 class Stage {
   readonly #rates: readonly number[];
   readonly #reads = new LeaderReads(1, new Quorum(group(5)), 0, terms);
-  readonly #grantors = new Map<number, Grantor>();
+  readonly #grantors = new Map<number, LeaseGrantor>();
   readonly #remembered = new Map<number, number>();
   #heartbeats: { readonly to: number; readonly message: Heartbeat }[] = [];
-  #grants: { readonly from: number; readonly message: Grant }[] = [];
+  #grants: { readonly from: number; readonly message: LeaseGrant }[] = [];
   #nowMs = 0;
   /** For how long the leader's clock has stood still, unnoticed. */
   #stoodMs = 0;
@@ -73,11 +73,11 @@ class Stage {
     }
     if (action.kind === 'beat') {
       const round = this.#reads.nextRound(this.#clock(1));
-      const message = heartbeat(of, { round, leaseMs: this.#reads.lease.askedMs });
+      const message = heartbeat(of, { round, leaseMs: this.#reads.lease.requestedMs });
       for (const to of others) this.#heartbeats.push({ to, message });
     }
     if (action.kind === 'heartbeat') this.#deliver(action.letter);
-    if (action.kind === 'grant') {
+    if (action.kind === 'lease-grant') {
       const [letter] = this.#grants.splice(action.letter % Math.max(1, this.#grants.length), 1);
       if (letter !== undefined) this.#reads.onGrant(letter.from, letter.message.round);
     }
@@ -88,7 +88,7 @@ class Stage {
   #check(): void {
     if (!this.#reads.lease.isHeld(this.#clock(1))) return;
     this.held += 1;
-    const free = others.filter((id) => this.#grantors.get(id)?.isFree(9, this.#clock(id)));
+    const free = others.filter((id) => this.#grantors.get(id)?.canPromise(9, this.#clock(id)));
     expect(free.length, `free at ${this.#nowMs}: ${free.join(', ')}`).toBeLessThan(3);
   }
 
@@ -98,19 +98,22 @@ class Stage {
     const { to, message } = letter;
     const out = new Outbox();
     this.#grantors.get(to)?.onHeartbeat(message, this.#clock(to), out);
-    const effects = out.take();
+    const effects = out.drain();
     for (const record of recordsOf(effects)) {
       if (record.kind === 'lease') this.#remembered.set(to, record.leaseMs);
     }
-    for (const grant of heldOf(effects)) {
-      if (grant.kind === 'grant') this.#grants.push({ from: to, message: grant });
+    for (const grant of durableMessagesOf(effects)) {
+      if (grant.kind === 'lease-grant') this.#grants.push({ from: to, message: grant });
     }
   }
 
   #start(id: number): void {
     const leaseMs = this.#remembered.get(id) ?? 0;
     const nowMs = this.#clock(id);
-    this.#grantors.set(id, new Grantor({ self: id, electionTimeoutMsMin: 300, leaseMs, nowMs }));
+    this.#grantors.set(
+      id,
+      new LeaseGrantor({ self: id, electionTimeoutMsMin: 300, leaseMs, nowMs }),
+    );
   }
 
   #clock(id: number): number {
@@ -130,9 +133,9 @@ test(
         for (const action of all) stage.run(action);
         held += stage.held;
       }),
-      runs(143, 800),
+      propertyRuns(143, 800),
     );
     expect(held).toBeGreaterThan(100);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

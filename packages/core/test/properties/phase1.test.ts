@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Ballot, compareBallots } from '../../src/paxos/ballot.ts';
-import type { Phase1b, Reported } from '../../src/paxos/messages.ts';
-import type { Adoption } from '../../src/paxos/adoption.ts';
-import { Phase1 } from '../../src/paxos/phase1.ts';
+import type { Phase1b, SlotReport } from '../../src/paxos/messages.ts';
+import type { Adoption } from '../../src/paxos/election/adoption.ts';
+import { Phase1 } from '../../src/paxos/election/phase1.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
 import { noOp } from '../../src/paxos/value.ts';
 import { ballot, batch, group, phase1b } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const of = ballot(9, 1);
 const members = 5;
@@ -19,17 +19,17 @@ const quorum = 3;
 const roundOf = fc.integer({ min: 1, max: 3 });
 const reportedAt = (slot: Slot) =>
   fc.oneof(
-    { weight: 4, arbitrary: roundOf.map((n): Reported => vote(slot, ballot(n, 2))) },
+    { weight: 4, arbitrary: roundOf.map((n): SlotReport => vote(slot, ballot(n, 2))) },
     {
       weight: 1,
-      arbitrary: fc.constant<Reported>({ slot, state: 'decided', value: batch(`d${slot}`) }),
+      arbitrary: fc.constant<SlotReport>({ slot, state: 'decided', value: batch(`d${slot}`) }),
     },
     {
       weight: 2,
-      arbitrary: roundOf.map((n): Reported => ({ slot, state: 'lost', ballot: ballot(n, 2) })),
+      arbitrary: roundOf.map((n): SlotReport => ({ slot, state: 'lost', ballot: ballot(n, 2) })),
     },
   );
-const vote = (slot: Slot, at: Ballot): Reported => ({
+const vote = (slot: Slot, at: Ballot): SlotReport => ({
   slot,
   state: 'voted',
   ballot: at,
@@ -64,13 +64,13 @@ type Arrival = typeof arrivals extends fc.Arbitrary<readonly (infer A)[]> ? A : 
 
 /** One acceptor, and what the proposer has heard of it in parts that follow each other. */
 class Member {
-  readonly told: Reported[] = [];
+  readonly told: SlotReport[] = [];
   next: Slot | undefined = 1;
   #firstSlot = 1;
   #decidedThrough = 0;
-  readonly #known: readonly Reported[];
+  readonly #known: readonly SlotReport[];
 
-  constructor(all: readonly Reported[]) {
+  constructor(all: readonly SlotReport[]) {
     this.#known = all;
   }
 
@@ -80,27 +80,27 @@ class Member {
     const fromSlot = elsewhere ?? this.next ?? 1;
     const first = Math.max(fromSlot, this.#decidedThrough + 1);
     const left = this.#known.filter(({ slot }) => slot >= first);
-    const reported = left.slice(0, count);
+    const reports = left.slice(0, count);
     return phase1b(of, {
       fromSlot,
       nextSlot: left[count]?.slot,
       firstSlot: this.#firstSlot,
       decidedThrough: this.#decidedThrough,
-      reported,
+      reports,
     });
   }
 
   /** True if it follows what was heard. */
-  hear({ fromSlot, nextSlot, reported }: Phase1b): boolean {
+  hear({ fromSlot, nextSlot, reports }: Phase1b): boolean {
     if (fromSlot !== this.next) return false;
-    this.told.push(...reported);
+    this.told.push(...reports);
     this.next = nextSlot;
     return true;
   }
 }
 
 /** P4, R7 and S3 by the letter. `told` is what whole promises say. */
-function allowed(told: readonly (readonly Reported[])[], base: Slot): Adoption | undefined {
+function allowed(told: readonly (readonly SlotReport[])[], base: Slot): Adoption | undefined {
   const all = told.flat().filter((r) => r.slot >= base);
   const last = Math.max(base - 1, ...all.map((r) => r.slot));
   const values = [];
@@ -141,14 +141,14 @@ test(
           if (isNew) floor = Math.max(floor, message.firstSlot, message.decidedThrough + 1);
           const whole = heard.filter(({ next }) => next === undefined).map(({ told }) => told);
           const expected = allowed(whole, Math.max(floor, released + 1));
-          assert.deepEqual(phase1.adoption(released), expected);
+          assert.deepEqual(phase1.tryAdopt(released), expected);
           adopted.all += 1;
           if ((expected?.values.length ?? 0) > 0) adopted.some += 1;
         }
       }),
-      runs(111, 1_000),
+      propertyRuns(111, 1_000),
     );
     expect(adopted.some / adopted.all, 'enough of them adopt something').toBeGreaterThan(0.1);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ManyResults } from '../../src/api.ts';
+import type { ResultListener } from '../../src/api.ts';
 import { checkSegment } from '../../src/codec/segment.ts';
-import type { RslError } from '../../src/errors.ts';
-import { Proposals } from '../../src/host/proposals.ts';
+import type { RslError } from '../../src/errors/errors.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ballot } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const limits = {
   ...defaultLimits,
@@ -77,7 +77,7 @@ interface Command {
 
 /** Commands with their states, one after the other; and what their callers were told. */
 class Pair {
-  readonly #proposals = new Proposals({ self: 3, epoch, limits });
+  readonly #proposals = new ProposalQueue({ self: 3, epoch, limits });
   readonly #commands: Command[] = [];
   #nowMs = 0;
   #highest = 1;
@@ -125,7 +125,7 @@ class Pair {
       : span > limits.pendingCommandsMax || held + adds > limits.pendingBytesMax
         ? 'RSL_OVERLOADED'
         : undefined;
-    const sink: ManyResults = {
+    const sink: ResultListener = {
       result: (i) => this.#hear(first + i, 'result'),
       error: (i, error: RslError) => this.#hear(first + i, error.outcome),
     };
@@ -175,7 +175,7 @@ class Pair {
     const sent = this.#commands.filter((c) => c.round > 0);
     const command = sent[at % Math.max(1, sent.length)];
     if (command === undefined || command.state === 'queued') return;
-    assert.equal(this.#proposals.wants(command.sequence), command.state !== 'done');
+    assert.equal(this.#proposals.isPending(command.sequence), command.state !== 'done');
     this.#proposals.resolve(command.sequence, new Uint8Array(0));
     this.#end(command, 'result');
   }
@@ -210,8 +210,8 @@ test(
         for (const action of all) pair.run(action);
         pair.close();
       }),
-      runs(711, 120),
+      propertyRuns(711, 120),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LeaderReads } from '../../src/paxos/leader-reads.ts';
+import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
-import { Reads } from '../../src/paxos/reads.ts';
+import { PendingReads } from '../../src/paxos/reads/pending-reads.ts';
 import { ballot, group } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const members = 5;
 const one = <K extends string>(kind: K) => fc.constant(kind);
@@ -49,9 +49,9 @@ test(
           if (action.kind === 'ask') {
             number += 1;
             askedAfter.set(number, sent);
-            reads.ask({ from: 2, number });
+            reads.enqueue({ from: 2, number });
           }
-          if (action.kind === 'begin' && reads.begin(target + 1)) {
+          if (action.kind === 'begin' && reads.startRound(target + 1)) {
             target += 1;
             sent = reads.nextRound(sent);
           }
@@ -59,10 +59,10 @@ test(
           if (action.kind === 'answer' && sent > action.back) {
             const round = sent - action.back;
             answered.set(action.from, Math.max(round, answered.get(action.from) ?? 0));
-            reads.onAnswer(action.from, round);
+            reads.onHeartbeatReply(action.from, round);
           }
-          const confirmed = action.kind === 'confirm' ? reads.confirmed() : undefined;
-          for (const read of confirmed?.asked ?? []) {
+          const confirmed = action.kind === 'confirm' ? reads.takeConfirmedRound() : undefined;
+          for (const read of confirmed?.requests ?? []) {
             const since = askedAfter.get(read.number) ?? Infinity;
             const voters = [...answered.values()].filter((round) => round > since).length + 1;
             expect(voters, `read ${read.number}`).toBeGreaterThan(members / 2);
@@ -74,10 +74,10 @@ test(
         const left = reads.drain().map((read) => read.number);
         expect([...granted, ...left].toSorted((a, b) => a - b)).toEqual([...askedAfter.keys()]);
       }),
-      runs(141, 600),
+      propertyRuns(141, 600),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 type Action =
@@ -108,7 +108,7 @@ const actions = fc.array(
 
 /** The reads of a replica's callers, with the requests that may speak for each. */
 class Stage {
-  readonly #reads = new Reads(300, 1_000);
+  readonly #reads = new PendingReads(300, 1_000);
   readonly #askedAt = new Map<number, number>();
   /** Requests in their order: what was waiting when each left, and what it was answered. */
   readonly #requests: { readonly number: number; readonly reads: number; slot?: number }[] = [];
@@ -128,21 +128,21 @@ class Stage {
     if (action.kind === 'elect') this.#round += 1;
     if (action.kind === 'forget' && this.#count > action.back) {
       this.#forgotten.add(this.#count - action.back);
-      this.#reads.forget(this.#count - action.back);
+      this.#reads.cancel(this.#count - action.back);
     }
     if (action.kind === 'due') this.due(action.ms);
     if (action.kind === 'answer') {
       const request = this.#requests.at(-1 - action.back);
       if (request === undefined) return;
       if (action.slot !== undefined) request.slot ??= action.slot;
-      this.#reads.onAnswer(request.number, action.slot);
+      this.#reads.onReply(request.number, action.slot);
     }
     if (action.kind === 'release') this.release(action.slots);
   }
 
   due(ms: number): number | undefined {
     this.#nowMs += ms;
-    const number = this.#reads.due({ id: 2, ballot: ballot(this.#round, 2) }, this.#nowMs);
+    const number = this.#reads.nextRequest({ id: 2, ballot: ballot(this.#round, 2) }, this.#nowMs);
     if (number === undefined) return undefined;
     expect(
       this.#requests.some((r) => r.number === number),
@@ -156,8 +156,8 @@ class Stage {
   release(slots: number): void {
     this.#executed += slots;
     const out = new Outbox();
-    this.#reads.release(this.#executed, out);
-    for (const effect of out.take()) {
+    this.#reads.emitReady(this.#executed, out);
+    for (const effect of out.drain()) {
       if (effect.kind !== 'read-ready') throw new Error(effect.kind);
       const { read } = effect;
       expect(this.#ready.has(read) || this.#forgotten.has(read), `${read} once`).toBe(false);
@@ -175,7 +175,7 @@ class Stage {
       const request = this.#requests.at(-1);
       if (number !== undefined && request !== undefined) {
         request.slot = this.#executed;
-        this.#reads.onAnswer(number, this.#executed);
+        this.#reads.onReply(number, this.#executed);
       }
       this.release(20);
     }
@@ -193,8 +193,8 @@ test(
         for (const action of all) stage.run(action);
         stage.settle();
       }),
-      runs(142, 800),
+      propertyRuns(142, 800),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

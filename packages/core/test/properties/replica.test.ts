@@ -1,17 +1,17 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Action, actionsOf, Director, type Mix } from './actions.ts';
-import { patienceMs, runs } from './runs.ts';
-import { World } from './world.ts';
-import type { Tuning } from '../paxos/fixture.ts';
+import { type Action, arbitraryActions, ActionRunner, type ActionProfile } from './actions.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
+import { ModelCluster } from './model-cluster.ts';
+import type { SettingsOverrides } from '../paxos/fixture.ts';
 
 /** Small enough that every bound is met. */
 const tuning = {
-  limits: { slotsInFlightMax: 3, voteAheadSlotsMax: 4, partBytesMax: 6, cacheBytesMax: 8 },
+  limits: { slotsInFlightMax: 3, voteAheadSlotsMax: 4, replyValueBytesMax: 6, cacheBytesMax: 8 },
 };
 
 /** Everything that a failure needs to be understood is in its message. */
-function told<T>(world: World, run: () => T): T {
+function told<T>(world: ModelCluster, run: () => T): T {
   try {
     return run();
   } catch (error) {
@@ -22,9 +22,9 @@ function told<T>(world: World, run: () => T): T {
   }
 }
 
-function play(mix: Mix, actions: readonly Action[], tuned: Tuning = tuning) {
-  const world = new World(mix.voters, tuned);
-  const director = new Director(world, mix);
+function play(mix: ActionProfile, actions: readonly Action[], tuned: SettingsOverrides = tuning) {
+  const world = new ModelCluster(mix.voters, tuned);
+  const director = new ActionRunner(world, mix);
   told(world, () => {
     for (const action of actions) director.run(action);
   });
@@ -32,24 +32,29 @@ function play(mix: Mix, actions: readonly Action[], tuned: Tuning = tuning) {
 }
 
 /** From now on everything works: everybody runs, nothing is lost, and time passes. */
-function repair(world: World, director: Director, ms: number, isDone: () => boolean): void {
+function repair(
+  world: ModelCluster,
+  director: ActionRunner,
+  ms: number,
+  isDone: () => boolean,
+): void {
   for (const id of world.nodes.keys()) world.start(id);
   for (const endMs = world.nowMs + ms; world.nowMs < endMs && !isDone(); ) {
     world.nowMs += 10;
     for (const id of world.nodes.keys()) {
       world.step(id, { kind: 'tick' });
       world.step(id, { kind: 'turn-end' });
-      director.executed(id, 0);
+      director.reportExecuted(id, 0);
     }
-    for (let i = 0; i < 1_000 && isBusy(world); i += 1) director.flow(1);
+    for (let i = 0; i < 1_000 && isBusy(world); i += 1) director.syncAndDeliver(1);
   }
 }
 
-const isBusy = (world: World): boolean =>
-  world.bag.length > 0 || [...world.nodes.values()].some((node) => node.writes.length > 0);
+const isBusy = (world: ModelCluster): boolean =>
+  world.inFlight.length > 0 || [...world.nodes.values()].some((node) => node.writes.length > 0);
 
-const leaderOf = (world: World): number | undefined =>
-  [...world.nodes].find(([, { replica }]) => (replica?.view.room ?? 0) > 0)?.[0];
+const leaderOf = (world: ModelCluster): number | undefined =>
+  [...world.nodes].find(([, { replica }]) => (replica?.view.freeSlots ?? 0) > 0)?.[0];
 
 /** A leader is found, takes a command, and everybody executes the same. */
 function expectRecovery({ world, director }: ReturnType<typeof play>): void {
@@ -73,87 +78,87 @@ function expectRecovery({ world, director }: ReturnType<typeof play>): void {
 test(
   'three replicas never disagree, and go on when everything works again',
   () => {
-    const mix: Mix = { voters: 3, actions: 150 };
+    const mix: ActionProfile = { voters: 3, actions: 150 };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => expectRecovery(play(mix, actions))),
-      runs(301, 150),
+      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      propertyRuns(301, 150),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'five replicas never disagree, and go on when everything works again',
   () => {
-    const mix: Mix = { voters: 5, actions: 200 };
+    const mix: ActionProfile = { voters: 5, actions: 200 };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => expectRecovery(play(mix, actions))),
-      runs(302, 30),
+      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      propertyRuns(302, 30),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'replicas that depose each other all the time never disagree',
   () => {
-    const mix: Mix = { voters: 3, actions: 250, duels: true };
+    const mix: ActionProfile = { voters: 3, actions: 250, duels: true };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => expectRecovery(play(mix, actions))),
-      runs(306, 100),
+      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      propertyRuns(306, 100),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'replicas with leases never disagree, nor read what is stale, and go on',
   () => {
     // All have one true clock here; that clocks go wrong is the matter of leases.test.ts.
-    const mix: Mix = { voters: 3, actions: 250, duels: true };
-    const leased = { ...tuning, lease: { forMs: 250, drift: 0.001 } };
+    const mix: ActionProfile = { voters: 3, actions: 250, duels: true };
+    const leased = { ...tuning, lease: { durationMs: 250, drift: 0.001 } };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => expectRecovery(play(mix, actions, leased))),
-      runs(307, 100),
+      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions, leased))),
+      propertyRuns(307, 100),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'a replica that cannot read some of its votes keeps nobody from deciding rightly',
   () => {
-    const mix: Mix = { voters: 3, actions: 150, losesVotesOf: 2 };
+    const mix: ActionProfile = { voters: 3, actions: 150, losesVotesOf: 2 };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => expectRecovery(play(mix, actions))),
-      runs(303, 60),
+      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      propertyRuns(303, 60),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'replicas that forget what they have executed never disagree',
   () => {
     // Whoever is behind what is kept waits for a snapshot, so not everybody goes on.
-    const mix: Mix = { voters: 3, actions: 150, truncates: true };
+    const mix: ActionProfile = { voters: 3, actions: 150, truncates: true };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => {
+      fc.property(arbitraryActions(mix), (actions) => {
         const { world, director } = play(mix, actions);
         told(world, () => repair(world, director, 3_000, () => false));
       }),
-      runs(304, 40),
+      propertyRuns(304, 40),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
   'nothing is executed after a stop, anywhere',
   () => {
-    const mix: Mix = { voters: 3, actions: 150, stops: true };
+    const mix: ActionProfile = { voters: 3, actions: 150, stops: true };
     fc.assert(
-      fc.property(actionsOf(mix), (actions) => {
+      fc.property(arbitraryActions(mix), (actions) => {
         const { world, director } = play(mix, actions);
         told(world, () => {
           repair(world, director, 1_000, () => false);
@@ -163,8 +168,8 @@ test(
           }
         });
       }),
-      runs(305, 60),
+      propertyRuns(305, 60),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

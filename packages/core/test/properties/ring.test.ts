@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { RingReader, ringMemory, RingWriter } from '../../src/engine/ring.ts';
-import { patienceMs, runs } from './runs.ts';
+import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 type Action =
   | { readonly kind: 'write'; readonly lengths: readonly number[] }
@@ -34,7 +34,7 @@ test(
   () => {
     fc.assert(
       fc.property(actions, beginnings, (all, beginning) => {
-        const memory = ringMemory(4_096);
+        const memory = allocateRing(4_096);
         new Int32Array(memory).fill(beginning, 0, 2);
         let wakes = 0;
         const writer = new RingWriter(memory, () => void (wakes += 1));
@@ -57,17 +57,17 @@ test(
           } else if (action.kind === 'flush') writer.flush();
           else if (action.kind === 'sleep') {
             wakesExpected = wakes + 1;
-            sleeps = reader.sleep();
+            sleeps = reader.requestWakeup();
           } else {
             number += 1;
             const parts = action.lengths.map((bytes, i) => new Uint8Array(bytes).fill(number + i));
             const kind = 1 + (number % 255);
-            if (writer.offer(kind, parts))
+            if (writer.tryWrite(kind, parts))
               model.push({ kind, bytes: new Uint8Array(Buffer.concat(parts)) });
-            if (sleeps && writer.used > 0 && wakes !== wakesExpected)
+            if (sleeps && writer.usedBytes > 0 && wakes !== wakesExpected)
               throw new Error(`woken ${wakes} times, not ${wakesExpected}`);
           }
-          if (writer.used > writer.capacity) throw new Error('more than there is room for');
+          if (writer.usedBytes > writer.capacity) throw new Error('more than there is room for');
         }
         for (let turns = 0; model.length > 0 && turns < 1_000; turns += 1) {
           writer.flush();
@@ -76,8 +76,8 @@ test(
         expect(model).toEqual([]);
         expect(writer.flush()).toBe(true);
       }),
-      runs(31, 300),
+      propertyRuns(31, 300),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

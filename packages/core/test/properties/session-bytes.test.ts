@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
-import { FrameError } from '../../src/errors.ts';
+import { FrameError } from '../../src/errors/errors.ts';
 import { decodeControl, encodeControl } from '../../src/sessions/control.ts';
-import { Sessions } from '../../src/sessions/sessions.ts';
-import { decodeSessions, encodeSessions } from '../../src/sessions/sessions-codec.ts';
-import { patienceMs, runs } from './runs.ts';
+import { SessionTable } from '../../src/sessions/session-table.ts';
+import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 interface Executed {
   readonly which: number;
@@ -27,12 +27,12 @@ const executed: fc.Arbitrary<readonly Executed[]> = fc.array(
 
 /** The bytes of a table with these sessions, in which so much has executed. */
 const saved = fc.tuple(ttls, executed).map(([opened, all]) => {
-  const sessions = new Sessions();
+  const sessions = new SessionTable();
   for (const [i, ttlMs] of opened.entries()) sessions.open({ slot: 1 + i, offset: 0 }, ttlMs);
   for (const { which, sequence, size } of all) {
-    sessions.pass(1);
-    const session = sessions.use({ slot: 1 + which, offset: 0 });
-    if (session?.standingOf(sequence) !== 'new') continue;
+    sessions.advanceTime(1);
+    const session = sessions.touch({ slot: 1 + which, offset: 0 });
+    if (session?.statusOf(sequence) !== 'new') continue;
     session.begin(sequence);
     sessions.finish(session, sequence, size === undefined ? size : new Uint8Array(size));
   }
@@ -85,17 +85,17 @@ test(
       fc.property(saved, changes, fc.nat({ max: 30 }), (bytes, all, cut) => {
         readsOrRefuses(changed(bytes, all, cut), (b) => encodeSessions(decodeSessions(b)));
       }),
-      runs(913, 2_000),
+      propertyRuns(913, 2_000),
     );
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         bytes[0] = 1;
         readsOrRefuses(bytes, (b) => encodeSessions(decodeSessions(b)));
       }),
-      runs(914, 2_000),
+      propertyRuns(914, 2_000),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 const name = fc.record({
@@ -105,8 +105,8 @@ const name = fc.record({
 const u53 = fc.nat({ max: Number.MAX_SAFE_INTEGER });
 const word = fc.oneof(
   fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 2 ** 32 - 1 }) }),
-  fc.record({ kind: one('close'), name }),
-  fc.record({ kind: one('use'), name, acknowledged: u53 }),
+  fc.record({ kind: one('close'), key: name }),
+  fc.record({ kind: one('keep-alive'), key: name, acknowledged: u53 }),
 );
 
 test('a word about a session comes back as it was said', () => {
@@ -114,7 +114,7 @@ test('a word about a session comes back as it was said', () => {
     fc.property(word, (said) => {
       expect(decodeControl(encodeControl(said))).toEqual(said);
     }),
-    runs(915, 500),
+    propertyRuns(915, 500),
   );
 });
 
@@ -126,7 +126,7 @@ test('bytes that are no word are refused as a frame is', () => {
       counts[readsOrRefuses(bytes, (b) => encodeControl(decodeControl(b))) ? 'read' : 'refused'] +=
         1;
     }),
-    runs(916, 2_000),
+    propertyRuns(916, 2_000),
   );
   expect(counts.read).toBeGreaterThan(100);
   expect(counts.refused).toBeGreaterThan(100);
@@ -178,10 +178,10 @@ test(
           counts.refused += 1;
         }
       }),
-      runs(917, 2_000),
+      propertyRuns(917, 2_000),
     );
     expect(counts.read).toBeGreaterThan(100);
     expect(counts.refused).toBeGreaterThan(100);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

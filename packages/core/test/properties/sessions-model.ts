@@ -1,6 +1,6 @@
-import type { Standing } from '../../src/sessions/session.ts';
+import type { SequenceStatus } from '../../src/sessions/session-state.ts';
 
-export interface Bounds {
+export interface SessionLimits {
   readonly resultBytesMax: number;
   readonly resultOverheadBytes: number;
   readonly sessionResultBytesMax: number;
@@ -22,13 +22,13 @@ interface Known {
 
 /** Rule P9 by the letter: lists and maps, and no ring, heap or running sum. */
 export class SessionsModel {
-  readonly #bounds: Bounds;
+  readonly #bounds: SessionLimits;
   readonly open = new Map<string, Known>();
   /** Ids of those with results, the one used longest ago first. */
-  held: string[] = [];
-  ledMs = 0;
+  resultLru: string[] = [];
+  leaderTimeMs = 0;
 
-  constructor(bounds: Bounds) {
+  constructor(bounds: SessionLimits) {
     this.#bounds = bounds;
   }
 
@@ -36,7 +36,7 @@ export class SessionsModel {
     const { sessionTtlMsMax, sessionTtlMsMin, sessionsMax } = this.#bounds;
     if (this.open.size >= sessionsMax) return false;
     const bounded = Math.max(sessionTtlMsMin, Math.min(sessionTtlMsMax, ttlMs));
-    const rest = { usedMs: this.ledMs, acknowledged: 0, executed: new Map() };
+    const rest = { usedMs: this.leaderTimeMs, acknowledged: 0, executed: new Map() };
     this.open.set(`${slot}.${offset}`, { slot, offset, ttlMs: bounded, ...rest });
     return true;
   }
@@ -44,8 +44,8 @@ export class SessionsModel {
   use(id: string): boolean {
     const known = this.open.get(id);
     if (known === undefined) return false;
-    known.usedMs = this.ledMs;
-    if (this.held.includes(id)) this.#toEnd(id);
+    known.usedMs = this.leaderTimeMs;
+    if (this.resultLru.includes(id)) this.#toEnd(id);
     return true;
   }
 
@@ -53,10 +53,10 @@ export class SessionsModel {
     const known = this.at(id);
     known.acknowledged = Math.max(known.acknowledged, through);
     for (const s of known.executed.keys()) if (s <= through) known.executed.delete(s);
-    if (this.bytesOf(id) === 0) this.held = this.held.filter((other) => other !== id);
+    if (this.bytesOf(id) === 0) this.resultLru = this.resultLru.filter((other) => other !== id);
   }
 
-  standing(id: string, sequence: number): Standing {
+  sequenceState(id: string, sequence: number): SequenceStatus {
     const { acknowledged, executed } = this.at(id);
     if (sequence <= acknowledged) return 'gone';
     if (executed.has(sequence)) return executed.get(sequence) === undefined ? 'gone' : 'executed';
@@ -68,32 +68,32 @@ export class SessionsModel {
     if (sequence > known.acknowledged) known.executed.set(sequence, result);
     if (this.bytesOf(id) > this.#bounds.sessionResultBytesMax) {
       this.#forget(id);
-      this.held = this.held.filter((other) => other !== id);
+      this.resultLru = this.resultLru.filter((other) => other !== id);
     }
-    if (this.bytesOf(id) > 0 && !this.held.includes(id)) this.held.push(id);
-    while (this.bytes > this.#bounds.resultBytesMax) this.#forget(this.held.shift() as string);
+    if (this.bytesOf(id) > 0 && !this.resultLru.includes(id)) this.resultLru.push(id);
+    while (this.bytes > this.#bounds.resultBytesMax) this.#forget(this.resultLru.shift() as string);
   }
 
   close(id: string): boolean {
-    this.held = this.held.filter((other) => other !== id);
+    this.resultLru = this.resultLru.filter((other) => other !== id);
     return this.open.delete(id);
   }
 
-  pass(ms: number): void {
-    this.ledMs += ms;
+  advanceTime(ms: number): void {
+    this.leaderTimeMs += ms;
   }
 
   /** Ids of those that end now, in the order of their ends. */
   expire(): string[] {
-    const late = this.#byEnd().filter(({ usedMs, ttlMs }) => this.ledMs - usedMs > ttlMs);
+    const late = this.#byEnd().filter(({ usedMs, ttlMs }) => this.leaderTimeMs - usedMs > ttlMs);
     const ids = late.map(({ slot, offset }) => `${slot}.${offset}`);
     for (const id of ids) this.close(id);
     return ids;
   }
 
-  get endsInMs(): number | undefined {
+  get nextExpiryInMs(): number | undefined {
     const [first] = this.#byEnd();
-    return first && first.usedMs + first.ttlMs + 1 - this.ledMs;
+    return first && first.usedMs + first.ttlMs + 1 - this.leaderTimeMs;
   }
 
   get bytes(): number {
@@ -123,6 +123,6 @@ export class SessionsModel {
   }
 
   #toEnd(id: string): void {
-    this.held = [...this.held.filter((other) => other !== id), id];
+    this.resultLru = [...this.resultLru.filter((other) => other !== id), id];
   }
 }

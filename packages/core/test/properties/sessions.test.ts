@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import type { Session } from '../../src/sessions/session.ts';
+import type { SessionState } from '../../src/sessions/session-state.ts';
 import { sessionLimits } from '../../src/sessions/session-limits.ts';
-import { sessionNameOf, type SessionName } from '../../src/sessions/session-name.ts';
-import { Sessions } from '../../src/sessions/sessions.ts';
-import { decodeSessions, encodeSessions } from '../../src/sessions/sessions-codec.ts';
-import { patienceMs, runs } from './runs.ts';
+import { parseSessionId, type SessionKey } from '../../src/sessions/session-key.ts';
+import { SessionTable } from '../../src/sessions/session-table.ts';
+import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import { SessionsModel } from './sessions-model.ts';
 
 // Bounds that a short history reaches. The window is wider than the ring that a session gives back.
@@ -35,7 +35,7 @@ interface Part {
 
 type Action =
   | { readonly kind: 'open'; readonly ttlMs: number }
-  | { readonly kind: 'use'; readonly which: number; readonly acknowledge: number }
+  | { readonly kind: 'keep-alive'; readonly which: number; readonly acknowledge: number }
   | { readonly kind: 'slot'; readonly parts: readonly Part[] }
   | { readonly kind: 'close'; readonly which: number }
   | { readonly kind: 'time'; readonly ms: number }
@@ -65,7 +65,7 @@ const part: fc.Arbitrary<Part> = fc.record({
 const weighted = (weight: number, arbitrary: fc.Arbitrary<Action>) => ({ weight, arbitrary });
 const busy = [
   weighted(3, fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 2 * sessionTtlMsMax }) })),
-  weighted(2, fc.record({ kind: one('use'), which, acknowledge })),
+  weighted(2, fc.record({ kind: one('keep-alive'), which, acknowledge })),
   weighted(8, fc.record({ kind: one('slot'), parts: fc.array(part, { maxLength: 4 }) })),
   weighted(1, fc.record({ kind: one('close'), which })),
   weighted(3, fc.record({ kind: one('time'), ms: fc.nat({ max: sessionTtlMsMax }) })),
@@ -78,13 +78,13 @@ const met = { tooMany: 0, executed: 0, gone: 0, refused: 0, new: 0, expired: 0, 
 
 /** The table and the model, told the same. */
 class Pair {
-  #sessions = new Sessions();
+  #sessions = new SessionTable();
   readonly #model = new SessionsModel(sessionLimits);
   readonly #names: string[] = [];
 
   run(action: Action): void {
     if (action.kind === 'open') this.#open(action.ttlMs);
-    if (action.kind === 'use') this.#part({ ...action, from: 1, sizes: [] }, []);
+    if (action.kind === 'keep-alive') this.#part({ ...action, from: 1, sizes: [] }, []);
     if (action.kind === 'slot') this.#slot(action.parts);
     if (action.kind === 'close') {
       const id = this.#named(action.which);
@@ -114,7 +114,7 @@ class Pair {
   #part({ which: at, acknowledge: more, from, sizes }: Part, begun: (() => void)[]): void {
     const id = this.#named(at);
     if (id === undefined) return;
-    const session = this.#sessions.use(nameOf(id));
+    const session = this.#sessions.touch(nameOf(id));
     assert.equal(session !== undefined, this.#model.use(id));
     if (session === undefined) return;
     const through = this.#model.at(id).acknowledged + more;
@@ -122,9 +122,9 @@ class Pair {
     this.#model.acknowledge(id, through);
     for (const [i, length] of sizes.entries()) {
       const sequence = Math.max(1, through + from) + i;
-      const inThisSlot = session.standingOf(sequence) === 'executed' && this.#isBegun(id, sequence);
-      const standing = inThisSlot ? 'executed' : this.#model.standing(id, sequence);
-      same(session.standingOf(sequence), standing, `standing of ${id} ${sequence}`);
+      const inThisSlot = session.statusOf(sequence) === 'executed' && this.#isBegun(id, sequence);
+      const standing = inThisSlot ? 'executed' : this.#model.sequenceState(id, sequence);
+      same(session.statusOf(sequence), standing, `standing of ${id} ${sequence}`);
       met[standing] += 1;
       if (standing === 'new') begun.push(this.#begin(session, sequence, length));
     }
@@ -136,7 +136,7 @@ class Pair {
     return this.#running.has(`${id} ${sequence}`);
   }
 
-  #begin(session: Session, sequence: number, length: number | undefined): () => void {
+  #begin(session: SessionState, sequence: number, length: number | undefined): () => void {
     const key = `${session.id} ${sequence}`;
     this.#running.add(key);
     session.begin(sequence);
@@ -151,8 +151,8 @@ class Pair {
   }
 
   #time(ms: number): void {
-    this.#sessions.pass(ms);
-    this.#model.pass(ms);
+    this.#sessions.advanceTime(ms);
+    this.#model.advanceTime(ms);
     const ended = this.#sessions.expire().map(({ id }) => id);
     same(ended.join(), this.#model.expire().join(), 'in the order of their ends');
     met.expired += ended.length;
@@ -168,26 +168,26 @@ class Pair {
     const sessions = this.#sessions;
     const model = this.#model;
     same(sessions.count, model.open.size, 'count');
-    same(sessions.ledMs, model.ledMs, 'led time');
+    same(sessions.leaderTimeMs, model.leaderTimeMs, 'led time');
     same(sessions.bytes, model.bytes, 'bytes');
     same(sessions.bytes <= sessionLimits.resultBytesMax, true, 'within resultBytesMax');
-    same(sessions.endsInMs, model.endsInMs, 'endsInMs');
+    same(sessions.nextExpiryInMs, model.nextExpiryInMs, 'nextExpiryInMs');
     same(idsOf(sessions.all()), [...model.open.keys()].join(), 'in the order they were opened');
-    same(idsOf(sessions.holding()), model.held.join(), 'used longest ago first');
+    same(idsOf(sessions.sessionsWithResults()), model.resultLru.join(), 'used longest ago first');
     for (const session of sessions.all()) this.#compareOne(session);
   }
 
-  #compareOne(session: Session): void {
+  #compareOne(session: SessionState): void {
     const known = this.#model.at(session.id);
     const { acknowledged, executed } = known;
     same(session.ttlMs, known.ttlMs, 'ttlMs');
-    same(session.endMs, known.usedMs + known.ttlMs, 'endMs');
+    same(session.expiresAtMs, known.usedMs + known.ttlMs, 'endMs');
     same(session.acknowledged, acknowledged, 'acknowledged');
     same(session.bytes, this.#model.bytesOf(session.id), 'bytes');
     const around = [...executed.keys()].flatMap((s) => [s - 1, s, s + 1]);
     const last = acknowledged + sessionWindowMax;
     for (const s of new Set([acknowledged, acknowledged + 1, ...around, last, last + 1])) {
-      same(session.standingOf(s), this.#model.standing(session.id, s), `standing of ${s}`);
+      same(session.statusOf(s), this.#model.sequenceState(session.id, s), `standing of ${s}`);
       same(session.resultOf(s), executed.get(s), `result of ${s}`);
     }
   }
@@ -199,14 +199,15 @@ class Pair {
   }
 }
 
-const idsOf = (sessions: Iterable<Session>): string => [...sessions].map(({ id }) => id).join();
+const idsOf = (sessions: Iterable<SessionState>): string =>
+  [...sessions].map(({ id }) => id).join();
 
 /** One `expect` for each of so many would take most of the time. */
 function same(found: unknown, wanted: unknown, what: string): void {
   if (found !== wanted) assert.deepEqual(found, wanted, what);
 }
 
-const nameOf = (id: string): SessionName => sessionNameOf(id) as SessionName;
+const nameOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
 test(
   'the table is a list of sessions with maps of results, whatever happens in whatever order',
@@ -216,13 +217,13 @@ test(
         const pair = new Pair();
         for (const action of all) pair.run(action);
       }),
-      runs(911, 400),
+      propertyRuns(911, 400),
     );
     for (const [what, times] of Object.entries(met)) {
       expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
     }
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -233,8 +234,8 @@ test(
         const pair = new Pair();
         for (const action of all) pair.run(action);
       }),
-      runs(912, 300),
+      propertyRuns(912, 300),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

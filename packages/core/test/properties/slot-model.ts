@@ -1,15 +1,15 @@
 import { type Ballot, compareBallots, zeroBallot } from '../../src/paxos/ballot.ts';
-import { type Bounds, SessionsModel } from './sessions-model.ts';
+import { type SessionLimits, SessionsModel } from './sessions-model.ts';
 
-export type Word =
+export type ModelControlCommand =
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'close'; readonly id: string }
-  | { readonly kind: 'use'; readonly id: string; readonly acknowledged: number };
+  | { readonly kind: 'keep-alive'; readonly id: string; readonly acknowledged: number };
 
 /** Commands as the model sees them: texts, each with the result that it will have. */
-export type Piece =
+export type ModelSegment =
   | { readonly kind: 'plain'; readonly commands: readonly string[] }
-  | { readonly kind: 'words'; readonly words: readonly Word[] }
+  | { readonly kind: 'control'; readonly controls: readonly ModelControlCommand[] }
   | {
       readonly kind: 'session';
       readonly id: string;
@@ -18,12 +18,12 @@ export type Piece =
       readonly commands: readonly string[];
     };
 
-export interface Slotful {
+export interface ModelSlot {
   readonly slot: number;
   readonly ballot: Ballot;
   readonly stampMs: number;
-  readonly ledMs: number;
-  readonly pieces: readonly Piece[];
+  readonly leaderTimeMs: number;
+  readonly segments: readonly ModelSegment[];
 }
 
 /** A command that was sent once more: what has become of it is known when the slot is over. */
@@ -45,20 +45,20 @@ export class SlotModel {
   /** Of every session that ever was. */
   readonly ids: string[] = [];
 
-  constructor(bounds: Bounds, resultOf: (command: string) => string) {
+  constructor(bounds: SessionLimits, resultOf: (command: string) => string) {
     this.sessions = new SessionsModel(bounds);
     this.#resultOf = resultOf;
   }
 
   /** What the callers of all commands hear, or undefined if nobody hears anything: it is void. */
-  run({ slot, ballot, ledMs, stampMs, pieces }: Slotful): readonly string[] | undefined {
+  run({ slot, ballot, leaderTimeMs, stampMs, segments }: ModelSlot): readonly string[] | undefined {
     if (compareBallots(ballot, this.#sealedIn) < 0) return undefined;
     const timeMs = Math.max(this.timeMs, stampMs);
-    this.sessions.pass(ledMs);
+    this.sessions.advanceTime(leaderTimeMs);
     this.#sealedIn = ballot;
     this.timeMs = timeMs;
     const one = new OneSlot(this.sessions, slot, this.#resultOf);
-    for (const piece of pieces) one.plan(piece);
+    for (const piece of segments) one.plan(piece);
     this.executed.push(...one.executed);
     this.ids.push(...one.opened);
     const answers = one.finish();
@@ -85,12 +85,12 @@ class OneSlot {
     this.#resultOf = resultOf;
   }
 
-  plan(piece: Piece): void {
+  plan(piece: ModelSegment): void {
     if (piece.kind === 'plain') {
       this.executed.push(...piece.commands);
       this.#answers.push(...piece.commands.map(this.#resultOf));
-    } else if (piece.kind === 'words') {
-      for (const word of piece.words) this.#answers.push(this.#say(word));
+    } else if (piece.kind === 'control') {
+      for (const word of piece.controls) this.#answers.push(this.#say(word));
     } else if (this.#sessions.use(piece.id)) {
       this.#sessions.acknowledge(piece.id, piece.acknowledged);
       for (const [i, command] of piece.commands.entries()) {
@@ -110,7 +110,7 @@ class OneSlot {
     );
   }
 
-  #say(word: Word): string {
+  #say(word: ModelControlCommand): string {
     if (word.kind === 'open') {
       const offset = this.#answers.length;
       if (!this.#sessions.add(this.#slot, offset, word.ttlMs)) return 'RSL_OVERLOADED';
@@ -119,7 +119,7 @@ class OneSlot {
       return id;
     }
     if (!this.#sessions.use(word.id)) return 'RSL_SESSION_EXPIRED';
-    if (word.kind === 'use') this.#sessions.acknowledge(word.id, word.acknowledged);
+    if (word.kind === 'keep-alive') this.#sessions.acknowledge(word.id, word.acknowledged);
     else {
       this.#sessions.close(word.id);
       this.closed.push(word.id);
@@ -132,7 +132,7 @@ class OneSlot {
     const { acknowledged, executed } = this.#sessions.at(id);
     const isAcknowledged = sequence <= acknowledged;
     if (!isAcknowledged && this.#begun.has(key)) return { executed, key, sequence };
-    const standing = this.#sessions.standing(id, sequence);
+    const standing = this.#sessions.sequenceState(id, sequence);
     if (standing === 'gone') return 'RSL_RESULT_GONE';
     if (standing === 'refused') return 'RSL_OVERLOADED';
     if (standing === 'executed') return { executed, key, sequence };

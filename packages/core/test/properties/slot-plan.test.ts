@@ -3,21 +3,31 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
-import { Execution } from '../../src/host/execution.ts';
-import { executedStream } from '../../src/host/executed-stream.ts';
-import { control } from '../../src/host/proposal-ring.ts';
-import { Proposals } from '../../src/host/proposals.ts';
-import { systemClock as clock } from '../../src/host/system-clock.ts';
+import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
+import { streamExecutedSlots } from '../../src/application/executed-stream.ts';
+import { controlMarker } from '../../src/proposals/proposal-ring.ts';
+import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
+import { systemClock as clock } from '../../src/ports/system-clock.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { noOp, type Value } from '../../src/paxos/value.ts';
-import type { Batch, Results, SlotMoment, StateMachine } from '../../src/ports/state-machine.ts';
-import { decodeName, encodeControl } from '../../src/sessions/control.ts';
+import type {
+  Batch,
+  BatchResults,
+  SlotContext,
+  StateMachine,
+} from '../../src/ports/state-machine.ts';
+import { decodeSessionKey, encodeControl } from '../../src/sessions/control.ts';
 import { sessionLimits } from '../../src/sessions/session-limits.ts';
-import { sessionIdOf, sessionNameOf, type SessionName } from '../../src/sessions/session-name.ts';
-import { encodeSessions } from '../../src/sessions/sessions-codec.ts';
+import { sessionIdOf, parseSessionId, type SessionKey } from '../../src/sessions/session-key.ts';
+import { encodeSessions } from '../../src/sessions/session-table-codec.ts';
 import { ballot } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
-import { type Piece, SlotModel, type Slotful, type Word } from './slot-model.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
+import {
+  type ModelSegment,
+  SlotModel,
+  type ModelSlot,
+  type ModelControlCommand,
+} from './slot-model.ts';
 
 // Bounds that a short history reaches.
 vi.mock('../../src/sessions/session-limits.ts', () => ({
@@ -38,7 +48,7 @@ type Part =
   | { readonly kind: 'plain'; readonly count: number }
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'close'; readonly which: Which }
-  | { readonly kind: 'use'; readonly which: Which; readonly more: number }
+  | { readonly kind: 'keep-alive'; readonly which: Which; readonly more: number }
   | {
       readonly kind: 'session';
       readonly which: Which;
@@ -50,7 +60,7 @@ interface Filling {
   /** Added to the highest round there was. */
   readonly round: number;
   readonly ms: number;
-  readonly ledMs: number;
+  readonly leaderTimeMs: number;
   readonly isNoOp: boolean;
   readonly parts: readonly { readonly own: boolean; readonly part: Part }[];
 }
@@ -77,7 +87,7 @@ const part = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Part> }[]>(
   { weight: 2, arbitrary: fc.record({ kind: one('plain'), count: fc.nat({ max: 3 }) }) },
   { weight: 3, arbitrary: fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 300 }) }) },
   { weight: 1, arbitrary: fc.record({ kind: one('close'), which }) },
-  { weight: 2, arbitrary: fc.record({ kind: one('use'), which, more }) },
+  { weight: 2, arbitrary: fc.record({ kind: one('keep-alive'), which, more }) },
 );
 const filling: fc.Arbitrary<Filling> = fc.record({
   round: fc.oneof(
@@ -85,7 +95,7 @@ const filling: fc.Arbitrary<Filling> = fc.record({
     { weight: 2, arbitrary: fc.integer({ min: -1, max: 1 }) },
   ),
   ms: fc.integer({ min: -10, max: 80 }),
-  ledMs: fc.nat({ max: 80 }),
+  leaderTimeMs: fc.nat({ max: 80 }),
   isNoOp: fc.nat({ max: 9 }).map((n) => n === 0),
   parts: fc.array(fc.record({ own: fc.boolean(), part }), { maxLength: 6 }),
 });
@@ -101,17 +111,17 @@ class Recorder implements StateMachine {
   readonly ended: string[] = [];
   readonly slots = new Set<number>();
 
-  execute(batch: Batch, results: Results): void {
+  execute(batch: Batch, results: BatchResults): void {
     this.slots.add(batch.slot);
     for (let i = 0; i < batch.count; i += 1) {
       const text = Buffer.from(batch.bytes.subarray(batch.start(i), batch.end(i))).toString();
       this.executed.push(text);
       this.under.push(batch.session(i));
-      results.push(results.wanted(i) ? Buffer.from(resultOf(text)) : new Uint8Array(0));
+      results.push(results.isWanted(i) ? Buffer.from(resultOf(text)) : new Uint8Array(0));
     }
   }
 
-  sessionEnded(id: string, { slot, timeMs }: SlotMoment): void {
+  sessionEnded(id: string, { slot, timeMs }: SlotContext): void {
     this.ended.push(`${id} at ${slot} ${timeMs}`);
   }
 
@@ -124,14 +134,14 @@ class Recorder implements StateMachine {
 
 interface Stage {
   readonly machine: Recorder;
-  readonly proposals: Proposals;
-  readonly execution: Execution;
+  readonly proposals: ProposalQueue;
+  readonly execution: StateMachineRunner;
 }
 
 function stage(self: number): Stage {
   const machine = new Recorder();
-  const proposals = new Proposals({ self, epoch: 7, limits: defaultLimits });
-  return { machine, proposals, execution: new Execution(machine, self, proposals) };
+  const proposals = new ProposalQueue({ self, epoch: 7, limits: defaultLimits });
+  return { machine, proposals, execution: new StateMachineRunner(machine, self, proposals) };
 }
 
 const met = { told: 0, repeated: 0, void: 0, ended: 0 };
@@ -148,7 +158,7 @@ class History {
   #sent = 0;
   #told: (string | undefined)[] = [];
 
-  run({ round, ms, ledMs, isNoOp, parts }: Filling): void {
+  run({ round, ms, leaderTimeMs, isNoOp, parts }: Filling): void {
     const slot = this.values.length + 1;
     const sealedIn = ballot(Math.max(1, this.#round + round), 1);
     this.#round = Math.max(this.#round, sealedIn.round);
@@ -160,13 +170,13 @@ class History {
       if (lengthOf(piece) > 0)
         segments.push(this.#segment(piece, parts[i]?.own === true, sealedIn));
     }
-    const value = isNoOp ? noOp : sealBatch(stampMs, sealedIn, segments, ledMs);
+    const value = isNoOp ? noOp : sealBatch(stampMs, sealedIn, segments, leaderTimeMs);
     this.values.push(value);
     for (const { execution } of [this.here, this.there]) execution.execute(slot, value, true);
     const owners = pieces.flatMap((piece, i) =>
       new Array<boolean>(lengthOf(piece)).fill(parts[i]?.own === true),
     );
-    const filled = { slot, ballot: sealedIn, ledMs, stampMs, pieces };
+    const filled = { slot, ballot: sealedIn, leaderTimeMs, stampMs, segments: pieces };
     const said = isNoOp ? undefined : this.model.run(filled);
     if (said === undefined && !isNoOp) met.void += 1;
     // Of a void batch nobody hears anything.
@@ -189,16 +199,17 @@ class History {
     assert.equal(this.here.execution.sessions.bytes, this.model.sessions.bytes);
   }
 
-  #piece(each: Part): Piece {
+  #piece(each: Part): ModelSegment {
     if (each.kind === 'plain') {
       return { kind: 'plain', commands: Array.from({ length: each.count }, () => this.#named(20)) };
     }
-    if (each.kind === 'open') return { kind: 'words', words: [each] };
+    if (each.kind === 'open') return { kind: 'control', controls: [each] };
     const id = this.#idOf(each.which);
-    if (each.kind === 'close') return { kind: 'words', words: [{ kind: 'close', id }] };
+    if (each.kind === 'close') return { kind: 'control', controls: [{ kind: 'close', id }] };
     const known = this.model.sessions.open.get(id);
     const acknowledged = (known?.acknowledged ?? 0) + each.more;
-    if (each.kind === 'use') return { kind: 'words', words: [{ kind: 'use', id, acknowledged }] };
+    if (each.kind === 'keep-alive')
+      return { kind: 'control', controls: [{ kind: 'keep-alive', id, acknowledged }] };
     const first = Math.max(1, acknowledged + each.from);
     // Each says whose it is, so that one that executes twice is seen.
     const commands = each.sizes.map((bytes, i) => `${id}:${first + i}/${bytes}`);
@@ -216,10 +227,10 @@ class History {
     return ids[ids.length - 1 - (at % Math.min(5, ids.length))] as string;
   }
 
-  #segment(piece: Piece, own: boolean, sealedIn: Slotful['ballot']): Uint8Array {
+  #segment(piece: ModelSegment, own: boolean, sealedIn: ModelSlot['ballot']): Uint8Array {
     const commands =
-      piece.kind === 'words'
-        ? piece.words.map((word) => encodeControl(controlOf(word)))
+      piece.kind === 'control'
+        ? piece.controls.map((word) => encodeControl(controlOf(word)))
         : piece.commands.map((text) => Buffer.from(text));
     if (!own) {
       this.#sent += 100;
@@ -235,36 +246,36 @@ class History {
       assert.equal(told[from + i], undefined, 'each caller hears once');
       told[from + i] = text;
     };
-    const isOpen = piece.kind === 'words' && piece.words[0]?.kind === 'open';
+    const isOpen = piece.kind === 'control' && piece.controls[0]?.kind === 'open';
     const textOf = (bytes: Uint8Array): string =>
-      isOpen ? sessionIdOf(decodeName(bytes)) : Buffer.from(bytes).toString();
+      isOpen ? sessionIdOf(decodeSessionKey(bytes)) : Buffer.from(bytes).toString();
     const sink = {
       result: (i: number, bytes: Uint8Array): void => tell(i, textOf(bytes)),
       error: (i: number, { code }: { code: string }): void => tell(i, code),
     };
     const { session } = headOf(piece);
-    const under = piece.kind === 'words' ? control : session;
+    const under = piece.kind === 'control' ? controlMarker : session;
     const { proposals } = this.here;
     proposals.add(commands, sink, 1e9, under, session?.firstSequence);
     return proposals.takeSegment(sealedIn, commands.length, 1e6) as Uint8Array;
   }
 }
 
-const lengthOf = (piece: Piece): number =>
-  piece.kind === 'words' ? piece.words.length : piece.commands.length;
-const nameOf = (id: string): SessionName => sessionNameOf(id) as SessionName;
+const lengthOf = (piece: ModelSegment): number =>
+  piece.kind === 'control' ? piece.controls.length : piece.commands.length;
+const nameOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
-function headOf(piece: Piece) {
+function headOf(piece: ModelSegment) {
   if (piece.kind === 'plain') return {};
-  if (piece.kind === 'words') return { isControl: true };
+  if (piece.kind === 'control') return { isControl: true };
   const { acknowledged, first, id } = piece;
   return { session: { ...nameOf(id), firstSequence: first, acknowledged } };
 }
 
-function controlOf(word: Word): Parameters<typeof encodeControl>[0] {
+function controlOf(word: ModelControlCommand): Parameters<typeof encodeControl>[0] {
   if (word.kind === 'open') return word;
   const { id, ...rest } = word;
-  return { ...rest, name: nameOf(id) } as Parameters<typeof encodeControl>[0];
+  return { ...rest, key: nameOf(id) } as Parameters<typeof encodeControl>[0];
 }
 
 const hex = ({ execution }: Stage): string =>
@@ -294,13 +305,13 @@ test(
         }
         met.ended += history.here.machine.ended.length;
       }),
-      runs(921, 250),
+      propertyRuns(921, 250),
     );
     for (const [what, times] of Object.entries(met)) {
       expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
     }
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -314,10 +325,10 @@ test(
         assert.deepEqual(again.machine, history.here.machine);
         assert.equal(hex(again), hex(history.here));
       }),
-      runs(922, 120),
+      propertyRuns(922, 120),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test(
@@ -338,24 +349,24 @@ test(
         );
         assert.deepEqual(again.machine.ended, here.machine.ended.slice(before.ended.length));
         for (const one of again.execution.sessions.all()) {
-          for (const [sequence, result] of one.executed()) {
+          for (const [sequence, result] of one.executedEntries()) {
             const standing = result === undefined ? 'gone' : 'executed';
-            assert.equal(one.standingOf(sequence), standing, `${one.id} ${sequence}`);
+            assert.equal(one.statusOf(sequence), standing, `${one.id} ${sequence}`);
           }
         }
         const standings = ({ execution }: Stage) =>
           [...execution.sessions.all()].map((s) => [
             s.id,
-            s.endMs,
+            s.expiresAtMs,
             s.acknowledged,
-            [...s.executed()].map(([sequence]) => sequence),
+            [...s.executedEntries()].map(([sequence]) => sequence),
           ]);
         assert.deepEqual(standings(again), standings(here));
       }),
-      runs(923, 250),
+      propertyRuns(923, 250),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 /** What a stream of all slots tells. */
@@ -364,7 +375,7 @@ async function streamed({ execution }: Stage): Promise<string[]> {
   const options = { clock, decode, from: 1, signal: undefined };
   const all: string[] = [];
   if (execution.executedThrough === 0) return all;
-  for await (const { commands, slot } of executedStream(execution.executed, options)) {
+  for await (const { commands, slot } of streamExecutedSlots(execution.executedSlots, options)) {
     all.push(...commands);
     if (slot === execution.executedThrough) break;
   }
@@ -383,8 +394,8 @@ test(
         const again = replayed(values, Math.min(reflected, values.length));
         assert.deepEqual(await streamed(again), model.executed);
       }),
-      runs(924, 120),
+      propertyRuns(924, 120),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Election } from '../../src/paxos/election.ts';
-import { Progress } from '../../src/paxos/progress.ts';
+import { Election } from '../../src/paxos/election/election.ts';
+import { FollowerProgress } from '../../src/paxos/follower-progress.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
 import { SeededRandom } from '../../src/testing/seeded-random.ts';
 import { group } from '../paxos/fixture.ts';
-import { patienceMs, runs } from './runs.ts';
+import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const timings = { electionTimeoutMsMin: 300, candidateTimeoutMsMin: 200 };
 const one = <K extends string>(kind: K) => fc.constant(kind);
@@ -32,7 +32,7 @@ const happenings = fc.array(
   { maxLength: 40, size: 'max' },
 );
 
-/** Bounds of the wait that each happening begins (docs/limits.md; L1, L5, L6). */
+/** Bounds of the wait that each happening begins (docs/reference/limits.md; L1, L5, L6). */
 const waits: Readonly<Record<Happening, readonly [msMin: number, msMax: number] | undefined>> = {
   heard: [300, 600],
   'stepped-down': [300, 600],
@@ -57,18 +57,18 @@ test(
         let grants = new Set<number>();
         for (const { what, ms, from } of all) {
           nowMs += ms;
-          if (what === 'heard') election.onLeaderHeard((heardAtMs = nowMs));
+          if (what === 'heard') election.onLeaderContact((heardAtMs = nowMs));
           if (what === 'stepped-down') election.onSteppedDown(nowMs);
           if (what === 'nack') election.onNack(nowMs);
           if (what === 'ask') {
-            election.ask(1, nowMs);
+            election.startPreVote(1, nowMs);
             grants = new Set([1]);
           }
-          if (what === 'stood') election.onStood(nowMs);
+          if (what === 'stood') election.onCampaignStarted(nowMs);
           if (what === 'promised') election.onPromised(nowMs);
-          if (what === 'led') election.onLed();
+          if (what === 'led') election.onElected();
           if (what === 'granted') {
-            election.onYouMay(from);
+            election.onPreVoteGranted(from);
             grants.add(from);
           }
           const bounds = waits[what];
@@ -76,15 +76,16 @@ test(
             assert.equal(election.isDue(nowMs + bounds[0] - 1), false, what);
             assert.equal(election.isDue(nowMs + bounds[1]), true, what);
           }
-          assert.equal(election.wouldGrant(nowMs), nowMs - heardAtMs >= 300);
+          assert.equal(election.wouldGrantPreVote(nowMs), nowMs - heardAtMs >= 300);
           const voters = [...grants].filter((id) => id <= 5).length;
-          if (what === 'ask' || what === 'granted') assert.equal(election.isGranted(), voters >= 3);
+          if (what === 'ask' || what === 'granted')
+            assert.equal(election.hasPreVoteQuorum(), voters >= 3);
         }
       }),
-      runs(151, 500),
+      propertyRuns(151, 500),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 type Step =
@@ -114,8 +115,8 @@ test(
     const [base, resendMsMin, resendMsMax] = [4, 200, 2_000];
     fc.assert(
       fc.property(steps, (all) => {
-        const progress = new Progress(2, base, resendMsMin, 0);
-        progress.hasAnswered = true;
+        const progress = new FollowerProgress(2, base, resendMsMin, 0);
+        progress.hasReplied = true;
         let through = base - 1;
         let nowMs = 0;
         let changedAtMs = 0;
@@ -123,7 +124,7 @@ test(
           nowMs += step.ms;
           if (step.kind === 'send') {
             if (progress.next === through + 1) changedAtMs = nowMs;
-            progress.sent(progress.next, nowMs);
+            progress.markSent(progress.next, nowMs);
           }
           if (step.kind === '2b') {
             const reported = through + step.ahead;
@@ -145,8 +146,8 @@ test(
           expect(progress.next).toBeGreaterThan(through);
         }
       }),
-      runs(152, 1_000),
+      propertyRuns(152, 1_000),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { play } from './script.ts';
+import { runScript } from './interpreter.ts';
 
 const here = new URL('.', import.meta.url);
 
@@ -12,7 +12,7 @@ const scriptsIn = (folder: URL): readonly (readonly [string, string])[] =>
 const lesson = (script: string): string => /^# (.+)/.exec(script)?.[1] ?? '';
 
 for (const [name, script] of scriptsIn(here)) {
-  test(`${name}: ${lesson(script)}`, () => play(script));
+  test(`${name}: ${lesson(script)}`, () => runScript(script));
 }
 
 test('every script says in its first line what it teaches', () => {
@@ -21,6 +21,6 @@ test('every script says in its first line what it teaches', () => {
 });
 
 test('what a script expects must come true', async () => {
-  const lies = ['executed 1 x', 'state 1 newcomer', 'no-leader 3000', 'answered x', 'fly 1'];
-  for (const lie of lies) await expect(play(`lead 1\n${lie}`), lie).rejects.toThrow(lie);
+  const lies = ['executed 1 x', 'state 1 non-voter', 'no-leader 3000', 'answered x', 'fly 1'];
+  for (const lie of lies) await expect(runScript(`lead 1\n${lie}`), lie).rejects.toThrow(lie);
 });

@@ -4,9 +4,15 @@
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
-import { DecidedPlaces } from './decided-places.ts';
+import { DecidedLocations } from './decided-locations.ts';
 import { inspectLog } from './inspect-log.ts';
-import type { FoundGroup, FoundRecord, FoundValue, InspectedStore, LogReport } from './report.ts';
+import type {
+  InspectedGroup,
+  InspectedRecord,
+  InspectedValue,
+  InspectedStore,
+  LogReport,
+} from './report.ts';
 
 /** Values that wait for those of lower slots. */
 const waitingBytesMax = 256 * 1024 * 1024;
@@ -28,28 +34,28 @@ export async function decidedLog(
   directory: string,
   { group }: DecidedLogOptions = {},
 ): Promise<DecidedLog> {
-  const { known, places, store } = await readValues(directory, group);
-  return new FileDecidedLog(directory, store, places, known);
+  const { knownThrough, locations, store } = await scanValues(directory, group);
+  return new FileDecidedLog(directory, store, locations, knownThrough);
 }
 
 /** Where the values are, and through which slot they are known to be decided. */
-export interface ValuesRead {
+export interface ValueScanResult {
   readonly identity: LogReport['identity'];
   readonly store: InspectedStore;
-  readonly places: DecidedPlaces;
-  readonly known: Slot;
+  readonly locations: DecidedLocations;
+  readonly knownThrough: Slot;
 }
 
-export async function readValues(
+export async function scanValues(
   directory: string,
   group: string | undefined,
-  visit: (record: FoundRecord['record']) => void = () => {},
-): Promise<ValuesRead> {
-  const places = new DecidedPlaces();
+  visit: (record: InspectedRecord['record']) => void = () => {},
+): Promise<ValueScanResult> {
+  const locations = new DecidedLocations();
   const { damage, identity, stores } = await inspectLog(directory, {
     visit: (found) => {
       eachValue(found, group, ({ kind, slot }, offset) =>
-        places.found(slot, found.file, offset, kind === 'decided'),
+        locations.add(slot, found.file, offset, kind === 'decided'),
       );
       for (const one of found.records) {
         if (group === undefined || one.group === group) visit(one.record);
@@ -61,9 +67,9 @@ export async function readValues(
     throw new CorruptionError(damaged.file, damaged.offset, damaged.problem);
   }
   const store = storeOf(directory, stores, group);
-  let known = Math.max(store.decidedThrough, store.firstSlot - 1);
-  while (places.isLearned(known + 1)) known += 1;
-  return { identity, store, places, known };
+  let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
+  while (locations.isLearned(knownThrough + 1)) knownThrough += 1;
+  return { identity, store, locations, knownThrough };
 }
 
 function storeOf(
@@ -79,9 +85,9 @@ function storeOf(
 
 /** In the order they were stored. */
 function eachValue(
-  { records }: FoundGroup,
+  { records }: InspectedGroup,
   wanted: string | undefined,
-  run: (value: FoundValue, offset: number) => void,
+  run: (value: InspectedValue, offset: number) => void,
 ): void {
   for (const { group, offset, record } of records) {
     if (wanted !== undefined && group !== wanted) continue;
@@ -92,13 +98,13 @@ function eachValue(
 }
 
 export class FileDecidedLog implements DecidedLog {
-  readonly where: string;
+  readonly location: string;
   readonly decidedThrough: Slot;
   readonly #store: InspectedStore;
-  readonly #places: DecidedPlaces;
+  readonly #places: DecidedLocations;
 
-  constructor(directory: string, store: InspectedStore, places: DecidedPlaces, through: Slot) {
-    this.where = directory;
+  constructor(directory: string, store: InspectedStore, places: DecidedLocations, through: Slot) {
+    this.location = directory;
     this.#store = store;
     this.#places = places;
     this.decidedThrough = through;
@@ -127,10 +133,13 @@ export class FileDecidedLog implements DecidedLog {
   async read(from: Slot, to: Slot, take: Take): Promise<void> {
     if (from < this.firstSlot) throw new LogTruncatedError(from, this.firstSlot);
     if (to > this.decidedThrough) {
-      throw new InvalidOptionError('to', `slot ${to} is not known to be decided in ${this.where}`);
+      throw new InvalidOptionError(
+        'to',
+        `slot ${to} is not known to be decided in ${this.location}`,
+      );
     }
     const order = new InOrder(from, to, take);
-    await inspectLog(this.where, {
+    await inspectLog(this.location, {
       visit: async (found) => {
         eachValue(found, this.name, (value, offset) => {
           const { slot } = value;
@@ -159,7 +168,7 @@ class InOrder {
     this.#take = take;
   }
 
-  add({ checksum, slot, value }: FoundValue, file: string, offset: number): void {
+  add({ checksum, slot, value }: InspectedValue, file: string, offset: number): void {
     if (value === undefined) {
       throw new CorruptionError(file, offset, `the value of slot ${slot} fails its checksum`);
     }

@@ -14,9 +14,9 @@ export { inspectLog } from './inspect-log.ts';
 export { type SurvivingLog, type SurvivingLogOptions, survivingLog } from './surviving-log.ts';
 export type {
   Damage,
-  FoundGroup,
-  FoundRecord,
-  FoundValue,
+  InspectedGroup,
+  InspectedRecord,
+  InspectedValue,
   InspectedSegment,
   InspectedStore,
   InspectLogOptions,

@@ -5,23 +5,23 @@
  */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
-import { isEmptySegment } from '../create.ts';
+import { isEmptySegment } from '../write/create-store.ts';
 import {
-  type Contents,
-  contentsOf,
-  type Identity,
+  type DirectoryListing,
+  listDirectory,
+  type StoreIdentity,
   identityFile,
   parseIdentity,
   segmentFile,
-} from '../directory.ts';
-import { holderOf } from '@rsl/directory-lock';
-import { formatVersion } from '../segment-header.ts';
-import { Damages } from './damages.ts';
-import { readSegments, type SegmentsRead } from './read-segments.ts';
+} from '../format/directory.ts';
+import { findLockHolder } from '@rsl/storage/directory-lock';
+import { formatVersion } from '../format/segment-header.ts';
+import { DamageList } from './damage-list.ts';
+import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
 import type { InspectLogOptions, LogReport } from './report.ts';
-import { mayHaveForgotten } from '../unsynced.ts';
-import { isShared } from './take.ts';
-import { noteUnreadable } from './walk.ts';
+import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
+import { isSharedIdentity } from './record-collector.ts';
+import { recordReadError } from './walk-segment.ts';
 
 /** A listing may be taken while names change. */
 const listingsMax = 5;
@@ -38,9 +38,9 @@ export async function inspectLog(
   directory: string,
   { visit }: InspectLogOptions = {},
 ): Promise<LogReport> {
-  const damages = new Damages();
+  const damages = new DamageList();
   return reading(directory, async () => {
-    const usedBy = await holderOf(directory);
+    const usedBy = await findLockHolder(directory);
     const contents = listed(directory);
     const identity = identityIn(directory, contents, damages);
     const isUnfinished = !contents.hasIdentity && isNew(directory, contents);
@@ -50,14 +50,14 @@ export async function inspectLog(
     if (contents.segments.length === 0) {
       damages.add(segmentFile(directory, 1), 0, 'there is no segment');
     }
-    const list = () => listed(directory).segments;
-    const read = await readSegments({ directory, list, identity, visit }, damages);
+    const listSegments = () => listed(directory).segments;
+    const read = await scanSegments({ directory, listSegments, identity, visit }, damages);
     return {
       directory,
       usedBy,
-      mayHaveForgotten: mayHaveForgotten(directory),
+      mayHaveLostWrites: mayHaveLostWrites(directory),
       identity,
-      isShared: identity === undefined ? read.isShared : isShared(identity),
+      isShared: identity === undefined ? read.isShared : isSharedIdentity(identity),
       ...segmentsOf(read),
       spares: { files: contents.spares.length, bytes: bytesOf(contents.spares) },
       damage: damages.list,
@@ -66,7 +66,7 @@ export async function inspectLog(
   });
 }
 
-const segmentsOf = ({ segments, stores, tail }: SegmentsRead) => ({ segments, stores, tail });
+const segmentsOf = ({ segments, stores, tail }: SegmentScanResult) => ({ segments, stores, tail });
 
 async function reading<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {
@@ -83,10 +83,10 @@ async function reading<T>(directory: string, run: () => Promise<T>): Promise<T> 
 }
 
 /** Looks again while a segment seems to be missing between others. */
-function listed(directory: string): Contents {
-  let contents = contentsOf(directory);
+function listed(directory: string): DirectoryListing {
+  let contents = listDirectory(directory);
   for (let listings = 1; listings < listingsMax && hasGap(contents); listings++) {
-    contents = contentsOf(directory);
+    contents = listDirectory(directory);
   }
   const { hasIdentity, segments } = contents;
   if (hasIdentity || segments.length > 0) return contents;
@@ -94,25 +94,25 @@ function listed(directory: string): Contents {
   throw new InvalidOptionError('directory', `${what} (of rsl-server: DATA/log)`);
 }
 
-const hasGap = ({ segments }: Contents): boolean =>
+const hasGap = ({ segments }: DirectoryListing): boolean =>
   segments.some((sequence, i) => sequence !== (segments[0] as number) + i);
 
 /** Making a store was cut off, or is under way: its identity comes last. */
-const isNew = (directory: string, { segments }: Contents): boolean =>
+const isNew = (directory: string, { segments }: DirectoryListing): boolean =>
   segments.length === 1 && segments[0] === 1 && isEmptySegment(segmentFile(directory, 1));
 
 function identityIn(
   directory: string,
-  { hasIdentity }: Contents,
-  damages: Damages,
-): Identity | undefined {
+  { hasIdentity }: DirectoryListing,
+  damages: DamageList,
+): StoreIdentity | undefined {
   if (!hasIdentity) return undefined;
   const file = identityFile(directory);
   let text: string;
   try {
     text = fs.readFileSync(file, 'utf8');
   } catch (error) {
-    noteUnreadable(error, file, 0, damages);
+    recordReadError(error, file, 0, damages);
     return undefined;
   }
   const identity = parseIdentity(text);

@@ -5,12 +5,12 @@ import type {
   Membership,
   ReplicaId,
   Slot,
-  Standing,
+  StoreVersion,
   StoreId,
 } from '@rsl/core/protocol';
-import type { Copied } from '@rsl/log-parts';
-import type { Identity } from '../directory.ts';
-import type { SharedRecord } from '../shared/shared-record.ts';
+import type { CopyStatus } from '@rsl/storage';
+import type { StoreIdentity } from '../format/directory.ts';
+import type { SharedRecord } from '../format/shared-record.ts';
 
 /** Something that is not as it was written. */
 export interface Damage {
@@ -32,9 +32,9 @@ export interface InspectedSegment {
   readonly usedBytes: number;
   readonly groups: number;
   /** The file is not the one that the segment was made in. */
-  readonly copied: Copied;
+  readonly copied: CopyStatus;
   /** The log needed it no more, and gave it up while it was read: perhaps not all of it was. */
-  readonly left: boolean;
+  readonly wasRemoved: boolean;
 }
 
 /** What one replica has stored; of a shared log there are many. */
@@ -54,7 +54,7 @@ export interface InspectedStore {
   readonly bootstrap: Membership | undefined;
   /** The last one. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
-  readonly standings: readonly Standing[];
+  readonly storeVersions: readonly StoreVersion[];
   /** The longest lease it may have granted, in milliseconds. */
   readonly leaseMs: number;
   /** Number of the last group of records that is its own. */
@@ -88,9 +88,9 @@ export interface LogReport {
    * It was not synced when the machine stopped, or a sync of it has failed: no damage, and whatever
    * is here was stored, but votes may be missing. Opening it is refused with RSL_LOG_UNSYNCED.
    */
-  readonly mayHaveForgotten: boolean;
+  readonly mayHaveLostWrites: boolean;
   /** Undefined if it is missing or damaged, or the store was not finished when it was made. */
-  readonly identity: Identity | undefined;
+  readonly identity: StoreIdentity | undefined;
   /** It is the log of many groups. */
   readonly isShared: boolean;
   readonly segments: readonly InspectedSegment[];
@@ -107,7 +107,7 @@ export interface LogReport {
 }
 
 /** The value of a slot, as it is stored. */
-export interface FoundValue {
+export interface InspectedValue {
   readonly kind: 'vote' | 'decided';
   readonly slot: Slot;
   /** Of a vote. */
@@ -121,8 +121,8 @@ export interface FoundValue {
 type OfNoSlot = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
 /** A record, and where it is. */
-export interface FoundRecord {
-  readonly record: FoundValue | OfNoSlot | SharedRecord;
+export interface InspectedRecord {
+  readonly record: InspectedValue | OfNoSlot | SharedRecord;
   /** Of the replica group whose it is. */
   readonly group: string;
   /** In the file, of the record's header. */
@@ -132,11 +132,11 @@ export interface FoundRecord {
 }
 
 /** Records that were stored together. */
-export interface FoundGroup {
+export interface InspectedGroup {
   readonly file: string;
   readonly offset: number;
   readonly number: number;
-  readonly records: readonly FoundRecord[];
+  readonly records: readonly InspectedRecord[];
 }
 
 /** Nothing of it is needed. */
@@ -145,5 +145,5 @@ export interface InspectLogOptions {
    * Visits what verifies, in the order it was stored; what a segment repeats of those before it is
    * left out. Reading goes on when what it gives is resolved.
    */
-  readonly visit?: (group: FoundGroup) => void | Promise<void>;
+  readonly visit?: (group: InspectedGroup) => void | Promise<void>;
 }

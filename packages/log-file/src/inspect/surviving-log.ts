@@ -1,7 +1,7 @@
 import type { DecidedLog, Slot, SnapshotMeta } from '@rsl/core/protocol';
-import { givenUp } from '../successor.ts';
-import { type DecidedLogOptions, FileDecidedLog, readValues } from './decided-log.ts';
-import { LastVotes } from './last-votes.ts';
+import { abandonedStoreError } from '../format/successor.ts';
+import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-log.ts';
+import { TailVotes } from './tail-votes.ts';
 
 /** The log of a member whose group has lost its majority for good. */
 export interface SurvivingLog extends DecidedLog {
@@ -11,7 +11,7 @@ export interface SurvivingLog extends DecidedLog {
    */
   readonly knownThrough: Slot;
   /** Later slots that have a value here and do not count: one before them has none. */
-  readonly leftOut: number;
+  readonly omittedSlots: number;
 }
 
 /** Nothing of it is needed. */
@@ -29,16 +29,16 @@ export async function survivingLog(
   directory: string,
   { group, snapshot }: SurvivingLogOptions = {},
 ): Promise<SurvivingLog> {
-  const votes = new LastVotes();
-  const read = await readValues(directory, group, (record) => votes.take(record));
-  const { identity, known, places, store } = read;
-  if (identity?.successor !== undefined) throw givenUp(directory, identity.successor);
-  if (snapshot !== undefined) votes.governedBy(snapshot.membership);
+  const votes = new TailVotes();
+  const read = await scanValues(directory, group, (record) => votes.apply(record));
+  const { identity, knownThrough: known, locations, store } = read;
+  if (identity?.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
+  if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);
   const knownThrough = Math.max(known, snapshot?.slot ?? 0);
-  const through = votes.countFrom(knownThrough);
-  const leftOut = votes.countBehind(through);
+  const through = votes.findLastContiguousSlot(knownThrough);
+  const leftOut = votes.countAfter(through);
   // Below a snapshot that the log does not reach nobody knows which of its votes were right.
   const firstSlot = knownThrough > known ? knownThrough + 1 : store.firstSlot;
-  const log = new FileDecidedLog(directory, { ...store, firstSlot }, places, through);
-  return Object.assign(log, { knownThrough, leftOut });
+  const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, through);
+  return Object.assign(log, { knownThrough, omittedSlots: leftOut });
 }

@@ -8,37 +8,37 @@ import { requires } from '@rsl/contracts';
 import type { Logger, RslError } from '@rsl/core';
 import { CorruptionError } from '@rsl/core';
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
-import type { Memory } from '@rsl/log-parts';
-import type { GroupSync } from '../group-sync.ts';
-import { ballotOf } from '../log-state.ts';
+import type { ByteView } from '@rsl/storage';
+import type { GroupSync } from '../write/group-sync.ts';
+import { ballotOf } from '../read/log-state.ts';
 import {
   ballotAt,
   blockBytes,
-  eachRecord,
+  forEachRecord,
   type FileRecord,
-  groupOf,
-  isOfSlot,
+  buildAppendGroup,
+  isSlotRecord,
   type StoredGroupHeader,
   type StoredRecord,
-} from '../record.ts';
-import type { Segment } from '../segment.ts';
-import { SegmentReader } from '../segment-reader.ts';
-import { bytesOf, type Owner } from './owner.ts';
-import { lostDecidedKind, lostVoteKind } from './shared-record.ts';
-import type { SharedState } from './shared-state.ts';
+} from '../format/record.ts';
+import type { Segment } from '../read/segment.ts';
+import { SegmentReader } from '../read/segment-reader.ts';
+import { recordBytesOf, type Owner } from './owner.ts';
+import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
+import type { SharedLogState } from './shared-log-state.ts';
 
 /** Closed segments of which nothing counts are not worth copying others for. */
 const voidSegmentsMax = 4;
 /** One append of copies is filled up to this, or an eighth of a segment. */
 export const copyBytesMax = 1024 * 1024;
 
-export interface CopyForwardParts {
-  readonly state: SharedState;
-  readonly sync: Pick<GroupSync, 'append' | 'truncated'>;
+export interface CopyForwardContext {
+  readonly state: SharedLogState;
+  readonly groupSync: Pick<GroupSync, 'append' | 'onTruncate'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** There may soon be no segment to go on with. */
-  isShort(this: void): boolean;
+  isLowOnSpace(this: void): boolean;
 }
 
 interface Copy {
@@ -56,7 +56,7 @@ interface From {
 }
 
 export class CopyForward {
-  readonly #parts: CopyForwardParts;
+  readonly #parts: CopyForwardContext;
   #copies: Copy[] = [];
   #bytes = 0;
   /** Something in the segment could not be copied yet. */
@@ -66,24 +66,24 @@ export class CopyForward {
   #asked = false;
   #stopped = false;
 
-  constructor(parts: CopyForwardParts) {
+  constructor(parts: CopyForwardContext) {
     this.#parts = parts;
   }
 
   /** Somebody has appended or truncated, or wants to know how much room there is. */
-  asked(): void {
+  noteActivity(): void {
     this.#asked = true;
   }
 
-  look(): void {
+  startIfDue(): void {
     const { state } = this.#parts;
     const [oldest] = state.segments;
     if (this.#stopped || this.#running !== undefined || !this.#asked) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
-    this.#asked = state.live.in(oldest.sequence) < oldest.size / 2;
+    this.#asked = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#copy(oldest).finally(() => {
       this.#running = undefined;
-      this.look();
+      this.startIfDue();
     });
   }
 
@@ -94,27 +94,28 @@ export class CopyForward {
   }
 
   #isDue(oldest: Segment): boolean {
-    const { state, segmentBytes, isShort } = this.#parts;
-    const { live, segments, current, carriedBytes } = state;
-    if (live.in(oldest.sequence) === 0) return state.withLost.has(oldest.sequence);
-    const headBytes = (segments.length - 1) * (blockBytes + carriedBytes);
+    const { state, segmentBytes, isLowOnSpace } = this.#parts;
+    const { live, segments, current, carryOverBytes } = state;
+    if (live.bytesIn(oldest.sequence) === 0)
+      return state.segmentsWithLostValues.has(oldest.sequence);
+    const headBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
     const closedBytes = state.bytesUsed - current.size - headBytes;
-    const liveBytes = live.bytes - live.in(current.sequence);
+    const liveBytes = live.totalBytes - live.bytesIn(current.sequence);
     const voidBytes = closedBytes - liveBytes;
-    if (voidBytes > Math.max(voidSegmentsMax * segmentBytes, live.bytes)) return true;
-    return voidBytes >= segmentBytes && isShort();
+    if (voidBytes > Math.max(voidSegmentsMax * segmentBytes, live.totalBytes)) return true;
+    return voidBytes >= segmentBytes && isLowOnSpace();
   }
 
   async #copy(segment: Segment): Promise<void> {
-    const { state, sync, logger } = this.#parts;
+    const { state, groupSync, logger } = this.#parts;
     this.#left = false;
     segment.readers += 1;
     try {
       await this.#read(segment);
       await this.#append();
-      if (!this.#left) state.withLost.delete(segment.sequence);
+      if (!this.#left) state.segmentsWithLostValues.delete(segment.sequence);
       // The next group says that the segment may go; see to it that there is one.
-      sync.truncated();
+      groupSync.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
       if (code === 'RSL_STORAGE_FULL') return;
@@ -133,12 +134,12 @@ export class CopyForward {
     const reader = await SegmentReader.open(segment);
     const bytesMax = Math.min(copyBytesMax, this.#parts.segmentBytes / 8);
     try {
-      const { firstNumber } = segment.header;
-      const { end, offset, problem } = await reader.groups(
+      const { firstGroupNumber } = segment.header;
+      const { end, offset, problem } = await reader.scanGroups(
         blockBytes,
-        firstNumber,
+        firstGroupNumber,
         (memory, at, header, lost) => {
-          eachRecord(memory, at, header, (record) => {
+          forEachRecord(memory, at, header, (record) => {
             this.#gather(segment, record, memory, at, header, lost.has(record.at));
             return true;
           });
@@ -155,7 +156,7 @@ export class CopyForward {
   #gather(
     { sequence, file }: Segment,
     stored: StoredRecord,
-    memory: Memory,
+    memory: ByteView,
     at: number,
     header: StoredGroupHeader,
     isLost: boolean,
@@ -166,24 +167,24 @@ export class CopyForward {
     const offset = header.offset + valueAt - at;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
-    if (isOfSlot(stored) && !isLost) {
+    if (isSlotRecord(stored) && !isLost) {
       if (!countsAt(owner, slot, from)) return;
       const value = { bytes: memory.bytes.slice(valueAt, valueAt + length), checksum };
       const record: Copy['record'] =
         ballot === undefined
           ? { kind: 'decided', slot, value }
           : { kind: 'vote', slot, vote: { ballot, value } };
-      this.#push({ owner, record, from }, bytesOf(stored));
-    } else if (isOfSlot(stored) && countsAt(owner, slot, from)) {
+      this.#push({ owner, record, from }, recordBytesOf(stored));
+    } else if (isSlotRecord(stored) && countsAt(owner, slot, from)) {
       // It was there when the log was opened. The next opening says that it is lost.
       throw new CorruptionError(file, offset, `the value of slot ${slot} cannot be read any more`);
-    } else if (isOfSlot(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
+    } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;
       const isVote = kind === lostVoteKind || ballot !== undefined;
       const record: Copy['record'] = isVote
         ? { kind: 'lost-vote', slot, ballot: ballotAt(memory.view, stored.at) }
         : { kind: 'lost-decided', slot };
-      this.#push({ owner, record, from: undefined }, bytesOf({ length: 0 }));
+      this.#push({ owner, record, from: undefined }, recordBytesOf({ length: 0 }));
     }
   }
 
@@ -203,13 +204,15 @@ export class CopyForward {
     const copies = gathered.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.number - b.owner.number || a.record.slot - b.record.slot);
-    const group = groupOf(
+    const group = buildAppendGroup(
       copies.map(({ record }) => record),
       copies.map(({ owner }) => owner.number),
       true,
     );
     await new Promise<void>((resolve, reject) => {
-      this.#parts.sync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+      this.#parts.groupSync.append(group, (error) =>
+        error === undefined ? resolve() : reject(error),
+      );
     });
     requires(
       () => copies.every(({ owner, record, from }) => !from || !countsAt(owner, record.slot, from)),
@@ -218,7 +221,7 @@ export class CopyForward {
   }
 
   #mayCopy({ owner, record: { slot }, from }: Copy): boolean {
-    if (owner.isPending(slot) || owner.renewing) {
+    if (owner.isPending(slot) || owner.isRenewing) {
       this.#left = true;
       return false;
     }

@@ -10,13 +10,13 @@ import type {
   StoredValue,
   StoreId,
 } from '@rsl/core/protocol';
-import { drawStoreId } from '@rsl/log-parts';
-import { type Found, piecesOf, readPiece } from '../read.ts';
-import { type EncodedGroup, groupOf } from '../record.ts';
+import { generateStoreId } from '@rsl/storage';
+import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
+import { type EncodedGroup, buildAppendGroup } from '../format/record.ts';
 import type { Owner } from './owner.ts';
-import type { SharedMedium } from './shared-medium.ts';
-import { reading } from '../segment.ts';
-import { visitOwner } from './visit-owner.ts';
+import type { SharedStorage } from './shared-storage.ts';
+import { withPinnedSegments } from '../read/segment.ts';
+import { replayOwnerRecords } from './replay-owner.ts';
 
 type Done = (error?: RslError) => void;
 
@@ -26,10 +26,10 @@ const modes = {
   none: 'shared file, not synced',
 } as const;
 
-const nothing = groupOf([]);
+const nothing = buildAppendGroup([]);
 
-export interface GroupLogParts {
-  readonly medium: SharedMedium;
+export interface GroupLogContext {
+  readonly storage: SharedStorage;
   readonly owner: Owner;
   readonly created: boolean;
   readonly context: PortContext;
@@ -38,8 +38,8 @@ export interface GroupLogParts {
 }
 
 export class GroupLog implements LogStore {
-  readonly #parts: GroupLogParts;
-  readonly #medium: SharedMedium;
+  readonly #parts: GroupLogContext;
+  readonly #medium: SharedStorage;
   readonly #owner: Owner;
   /** The position at the opening. */
   readonly #found: number;
@@ -49,15 +49,15 @@ export class GroupLog implements LogStore {
   #isCut = false;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: GroupLogParts) {
+  constructor(parts: GroupLogContext) {
     this.#parts = parts;
-    this.#medium = parts.medium;
+    this.#medium = parts.storage;
     this.#owner = parts.owner;
     this.#found = parts.owner.position;
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    await visitOwner(this.#medium.state, this.#owner, visit);
+    await replayOwnerRecords(this.#medium.state, this.#owner, visit);
     return { ...this.info(), position: this.#found };
   }
 
@@ -67,7 +67,7 @@ export class GroupLog implements LogStore {
       return;
     }
     const group = this.#groupOf(records);
-    if (records.length > 0) this.#refusal ??= this.#medium.refusal(group.bytes);
+    if (records.length > 0) this.#refusal ??= this.#medium.checkCapacity(group.bytes);
     const refusal = this.#refusal;
     if (refusal !== undefined) {
       // It waits for its turn to be refused.
@@ -89,9 +89,9 @@ export class GroupLog implements LogStore {
 
   /** What follows a cut brings it along: it may know slots to be decided that were cut (P11). */
   #groupOf(records: readonly LogRecord[]): EncodedGroup {
-    const { forgottenBefore: slot, number } = this.#owner;
-    if (!this.#isCut || records.length === 0) return groupOf(records, number);
-    return groupOf([{ kind: 'first-slot', slot }, ...records], number);
+    const { requestedFirstSlot: slot, number } = this.#owner;
+    if (!this.#isCut || records.length === 0) return buildAppendGroup(records, number);
+    return buildAppendGroup([{ kind: 'first-slot', slot }, ...records], number);
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
@@ -100,40 +100,40 @@ export class GroupLog implements LogStore {
       'file-14 a range of slots',
     );
     if (this.#closing !== undefined) throw closed();
-    const { forgottenBefore } = this.#owner;
-    if (from < forgottenBefore) throw new LogTruncatedError(from, forgottenBefore);
+    const { requestedFirstSlot } = this.#owner;
+    if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
     const found = this.#find(from, to, bytesMax);
     const segments = new Set(found.map(({ segment }) => segment));
-    return reading([...segments], async () => {
+    return withPinnedSegments([...segments], async () => {
       const values: StoredValue[] = [];
-      for (const piece of piecesOf(found)) values.push(...(await readPiece(piece)));
+      for (const piece of coalesceReads(found)) values.push(...(await readChunk(piece)));
       return values;
     });
   }
 
-  #find(from: Slot, to: Slot, bytesMax: number): Found[] {
+  #find(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
     const { state, directory } = this.#medium;
     const { index, lost } = this.#owner;
-    const found: Found[] = [];
+    const found: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
-      const at = index.find(slot);
+      const location = index.find(slot);
       // An older vote never stands in for a lost one (S3).
       if (lost.isDamaged(slot)) {
-        const file = at === undefined ? directory : state.segmentAt(at.segment).file;
-        throw new CorruptionError(file, at?.offset ?? 0, `the value of slot ${slot} is lost`);
+        const file = location === undefined ? directory : state.segmentAt(location.segment).file;
+        throw new CorruptionError(file, location?.offset ?? 0, `the value of slot ${slot} is lost`);
       }
-      if (at === undefined) break;
-      bytes += at.length;
+      if (location === undefined) break;
+      bytes += location.length;
       if (found.length > 0 && bytes > bytesMax) break;
-      found.push({ segment: state.segmentAt(at.segment), at });
+      found.push({ segment: state.segmentAt(location.segment), location });
     }
     return found;
   }
 
   truncate(before: Slot): void {
     requires(() => Number.isSafeInteger(before), 'file-15 truncation is before a slot');
-    if (before <= this.#owner.forgottenBefore) return;
+    if (before <= this.#owner.requestedFirstSlot) return;
     this.#isCut = true;
     this.#medium.truncate(this.#owner, before);
   }
@@ -145,29 +145,29 @@ export class GroupLog implements LogStore {
   async renew(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closed();
     const owner = this.#owner;
-    const store = drawStoreId(this.#parts.context.random);
+    const store = generateStoreId(this.#parts.context.random);
     const entry = { ...owner.entry, store, copied: false };
-    owner.renewing = true;
+    owner.isRenewing = true;
     try {
-      await this.#appended(groupOf([{ kind: 'owner', owner: entry }], owner.number));
+      await this.#appended(buildAppendGroup([{ kind: 'owner', owner: entry }], owner.number));
     } finally {
-      owner.renewing = false;
+      owner.isRenewing = false;
     }
     return owner.store;
   }
 
   info(): LogInfo {
     const { created } = this.#parts;
-    const { store, forgottenBefore, lastSlot, bytes, position, copied, lost } = this.#owner;
+    const { store, requestedFirstSlot, lastSlot, bytes, position, copied, lost } = this.#owner;
     const { bytesFree, options, isOnOtherDevice } = this.#medium;
     return {
       store,
       created,
-      firstSlot: forgottenBefore,
+      firstSlot: requestedFirstSlot,
       lastSlot,
       bytesUsed: bytes,
       bytesFree,
-      damaged: lost.damaged(forgottenBefore),
+      damaged: lost.damagedSlots(requestedFirstSlot),
       position,
       copied: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modes[options.sync],
@@ -184,18 +184,18 @@ export class GroupLog implements LogStore {
     const owner = this.#owner;
     try {
       await this.#appended(nothing);
-      const slot = owner.forgottenBefore;
+      const slot = owner.requestedFirstSlot;
       if (slot > owner.firstSlot) {
-        await this.#appended(groupOf([{ kind: 'first-slot', slot }], owner.number));
+        await this.#appended(buildAppendGroup([{ kind: 'first-slot', slot }], owner.number));
       }
     } catch {
       // A log that has failed or is full says so to whoever appends.
     }
-    this.#medium.give(owner);
+    this.#medium.releaseOwner(owner);
     await this.#parts.release();
   }
 
-  #appended(group: ReturnType<typeof groupOf>): Promise<void> {
+  #appended(group: ReturnType<typeof buildAppendGroup>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#medium.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });

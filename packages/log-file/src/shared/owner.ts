@@ -2,14 +2,14 @@
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
-import { type Indexed, Kept, LostValues, SlotIndex } from '@rsl/log-parts';
-import { recordHeaderBytes } from '../record.ts';
-import type { Live } from './live.ts';
-import { isBefore, type Place, Places } from './places.ts';
-import type { OwnerEntry } from './shared-record.ts';
+import { type SlotIndexEntry, RetainedRecords, LostValues, SlotIndex } from '@rsl/storage';
+import { recordHeaderBytes } from '../format/record.ts';
+import type { LiveBytes } from './live-bytes.ts';
+import { isBefore, type LogLocation, AppendLocations } from './append-locations.ts';
+import type { OwnerEntry } from '../format/shared-record.ts';
 
 /** What a value takes when it is copied forward, but for the head of its group. */
-export const bytesOf = ({ length }: { readonly length: number }): number =>
+export const recordBytesOf = ({ length }: { readonly length: number }): number =>
   recordHeaderBytes + length;
 
 export class Owner {
@@ -20,13 +20,13 @@ export class Owner {
   store: StoreId;
   copied: boolean;
   position: number;
-  /** Durably; `forgottenBefore` is what the caller has asked for. */
+  /** Durably; `requestedFirstSlot` is what the caller has asked for. */
   firstSlot: Slot;
-  forgottenBefore: Slot;
-  readonly kept = new Kept();
+  requestedFirstSlot: Slot;
+  readonly retained = new RetainedRecords();
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
-  readonly places = new Places();
+  readonly appendLocations = new AppendLocations();
   /** Up to here the votes of former lives are decided (P11); those above are nobody's any more. */
   formerThrough: Slot = 0;
   /** The segment of its first append; 0 if that had left when the log was opened. */
@@ -36,15 +36,15 @@ export class Owner {
   /** Appends that are not durable yet, in their order. */
   readonly pending: (readonly LogRecord[])[] = [];
   /** A renewal is not durable yet. */
-  renewing = false;
+  isRenewing = false;
 
-  readonly #live: Live;
+  readonly #live: LiveBytes;
   /** What is in front is of a former life (S2). */
-  #life: Place = { segment: 0, offset: 0 };
+  #life: LogLocation = { segment: 0, offset: 0 };
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
 
-  constructor(number: number, entry: OwnerEntry, live: Live) {
+  constructor(number: number, entry: OwnerEntry, live: LiveBytes) {
     this.number = number;
     this.group = entry.group;
     this.replica = entry.replica;
@@ -52,7 +52,7 @@ export class Owner {
     this.copied = entry.copied;
     this.position = entry.position;
     this.firstSlot = entry.firstSlot;
-    this.forgottenBefore = entry.firstSlot;
+    this.requestedFirstSlot = entry.firstSlot;
     this.#since = entry.position === 0 ? Number.POSITIVE_INFINITY : 0;
     this.#live = live;
   }
@@ -65,22 +65,22 @@ export class Owner {
 
   get lastSlot(): Slot {
     const max = Math.max(this.#voteMax, this.#decidedMax);
-    return max >= this.forgottenBefore ? max : 0;
+    return max >= this.requestedFirstSlot ? max : 0;
   }
 
   /** Some of its records were in segments that have left. */
-  isCut(oldest: number): boolean {
+  hasRecordsBefore(oldest: number): boolean {
     return this.#since < oldest;
   }
 
   /** An append of its own: all that copies and carries repeat. */
-  takeAppend({ segment, offset }: Place, number: number): void {
+  applyAppend({ segment, offset }: LogLocation, number: number): void {
     this.position = number;
     this.#since = Math.min(this.#since, segment);
-    this.places.push(segment, offset);
+    this.appendLocations.push(segment, offset);
   }
 
-  isFormer(place: Place): boolean {
+  isFormerIncarnation(place: LogLocation): boolean {
     return isBefore(place, this.#life);
   }
 
@@ -94,7 +94,7 @@ export class Owner {
   }
 
   /** Says anew who this is. Under another name of the store, another life begins (S2). */
-  takeEntry({ store, copied, position, firstSlot }: OwnerEntry, place: Place): void {
+  applyEntry({ store, copied, position, firstSlot }: OwnerEntry, place: LogLocation): void {
     if (store !== this.store) {
       this.store = store;
       this.#life = place;
@@ -102,12 +102,12 @@ export class Owner {
     }
     this.copied = copied;
     this.position = Math.max(this.position, position);
-    this.forget(firstSlot);
+    this.applyTruncation(firstSlot);
   }
 
-  takeValue(value: Indexed): void {
+  applyValue(value: SlotIndexEntry): void {
     const { slot, ballot, copied } = value;
-    this.lost.hold(slot, ballot);
+    this.lost.markPresent(slot, ballot);
     this.#noteSlot(slot, ballot, copied);
     // A truncation that came later in the log has forgotten it, or it never counted.
     if (slot < this.firstSlot) return;
@@ -119,37 +119,37 @@ export class Owner {
     if (before !== undefined && before.ballot === undefined && ballot !== undefined) return;
     if (before !== undefined) this.#left(before);
     this.index.put(value);
-    this.bytes += bytesOf(value);
-    this.#live.add(value.segment, bytesOf(value));
+    this.bytes += recordBytesOf(value);
+    this.#live.add(value.segment, recordBytesOf(value));
   }
 
   /** The record is there; its value is not, unless another one stands in for it (S3). */
-  takeLost(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
+  applyLostValue(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
     this.#noteSlot(slot, ballot, copied);
-    this.lost.lose(slot, ballot);
+    this.lost.markLost(slot, ballot);
     const held = this.index.find(slot);
-    if (held !== undefined) this.lost.hold(slot, held.ballot);
+    if (held !== undefined) this.lost.markPresent(slot, held.ballot);
   }
 
   /** It was there when the log was opened. */
-  loseNow(slot: Slot, ballot: Ballot | undefined, { segment, offset }: Place): void {
-    this.lost.lose(slot, ballot);
+  markLost(slot: Slot, ballot: Ballot | undefined, { segment, offset }: LogLocation): void {
+    this.lost.markLost(slot, ballot);
     const held = this.index.find(slot);
     if (held === undefined || (held.segment === segment && held.offset === offset)) return;
-    this.lost.hold(slot, held.ballot);
+    this.lost.markPresent(slot, held.ballot);
   }
 
   /** Slots below `before` are forgotten, durably. */
-  forget(before: Slot): void {
+  applyTruncation(before: Slot): void {
     if (before <= this.firstSlot) return;
     this.firstSlot = before;
-    this.forgottenBefore = Math.max(this.forgottenBefore, before);
-    this.index.forget(before, (value) => this.#left(value));
+    this.requestedFirstSlot = Math.max(this.requestedFirstSlot, before);
+    this.index.dropBefore(before, (value) => this.#left(value));
   }
 
-  #left(value: Indexed): void {
-    this.bytes -= bytesOf(value);
-    this.#live.drop(value.segment, bytesOf(value));
+  #left(value: SlotIndexEntry): void {
+    this.bytes -= recordBytesOf(value);
+    this.#live.subtract(value.segment, recordBytesOf(value));
   }
 
   /** What is copied forward has raised the promise when it was appended, or is of a former life. */
@@ -157,16 +157,16 @@ export class Owner {
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else {
       this.#voteMax = Math.max(this.#voteMax, slot);
-      if (!copied) this.kept.raisePromise(ballot);
+      if (!copied) this.retained.raisePromise(ballot);
     }
   }
 
   /** Of what was stored so far only what is decided counts (S2). */
   #endLife(): void {
-    this.formerThrough = this.kept.decidedThrough;
+    this.formerThrough = this.retained.decidedThrough;
     this.#voteMax = Math.min(this.#voteMax, this.formerThrough);
-    this.kept.forgetPromise();
-    this.lost.forgetVotesAbove(this.formerThrough);
+    this.retained.clearPromise();
+    this.lost.dropVotesAbove(this.formerThrough);
     this.index.dropVotesAbove(this.formerThrough, (value) => this.#left(value));
   }
 }

@@ -1,10 +1,10 @@
 /** One log for many groups: opened by the first of them, closed by the last. */
 import { InvalidOptionError } from '@rsl/core';
 import type { LogStore, Port, PortContext } from '@rsl/core/protocol';
-import type { Substitutes } from '../file-log-store.ts';
-import { type CompleteOptions, completeOptions, type FileLogOptions } from '../options.ts';
+import type { TestOverrides } from '../file-log-store.ts';
+import { type ResolvedOptions, resolveOptions, type FileLogOptions } from '../options.ts';
 import { GroupLog } from './group-log.ts';
-import { SharedMedium } from './shared-medium.ts';
+import { SharedStorage } from './shared-storage.ts';
 
 /** One more than a log of one group: copying forward must always have one to copy to. */
 const segmentsMin = 4;
@@ -20,8 +20,8 @@ export interface SharedFileLog {
 
 /** One opening of the directory, and how many logs hold it. */
 interface Hold {
-  readonly opening: Promise<SharedMedium>;
-  opened: SharedMedium | undefined;
+  readonly opening: Promise<SharedStorage>;
+  opened: SharedStorage | undefined;
   users: number;
 }
 
@@ -31,11 +31,11 @@ interface Hold {
  * every guarantee of a log of its own; a medium that fails, fails for all.
  */
 export function sharedFileLog(directory: string, options: FileLogOptions = {}): SharedFileLog {
-  return openable(directory, completeShared(directory, options));
+  return createSharedFileLog(directory, resolveSharedOptions(directory, options));
 }
 
-export function completeShared(directory: string, options: FileLogOptions): CompleteOptions {
-  const complete = completeOptions(directory, options);
+export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {
+  const complete = resolveOptions(directory, options);
   const bytesMin = segmentsMin * complete.segmentBytes;
   if (complete.storeBytesMax < bytesMin) {
     const wanted = `at least ${segmentsMin} segments, ${bytesMin} bytes, are needed`;
@@ -45,10 +45,10 @@ export function completeShared(directory: string, options: FileLogOptions): Comp
 }
 
 /** `substitutes` is for tests. */
-export function openable(
+export function createSharedFileLog(
   directory: string,
-  options: CompleteOptions,
-  substitutes: Substitutes = {},
+  options: ResolvedOptions,
+  substitutes: TestOverrides = {},
 ): SharedFileLog {
   let hold: Hold | undefined;
   /** Whoever comes while the last one leaves waits for that. */
@@ -56,7 +56,7 @@ export function openable(
 
   function take(context: PortContext): Hold {
     if (hold === undefined) {
-      const open = () => SharedMedium.open(directory, options, context, substitutes);
+      const open = () => SharedStorage.open(directory, options, context, substitutes);
       const fresh: Hold = { opening: closed.then(open), opened: undefined, users: 0 };
       fresh.opening.then(
         (medium) => {
@@ -88,8 +88,8 @@ export function openable(
     const held = take(context);
     try {
       const medium = await held.opening;
-      const parts = { medium, context, release: () => release(held) };
-      return new GroupLog({ ...parts, ...(await medium.take(context)) });
+      const parts = { storage: medium, context, release: () => release(held) };
+      return new GroupLog({ ...parts, ...(await medium.acquireOwner(context)) });
     } catch (error) {
       await release(held);
       throw error;

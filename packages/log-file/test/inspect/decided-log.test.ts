@@ -3,25 +3,32 @@ import type { LogRecord, Value } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decidedLog } from '../../src/inspect/index.ts';
-import { CrashFiles } from '../crash-files.ts';
-import { history, Player } from '../properties/history.ts';
-import { patienceMs, runs } from '../properties/runs.ts';
-import { openGroup, sharedOf } from '../shared/stage.ts';
-import { append, decided, openAndRecover, range, temporaryDirectory, vote } from '../stage.ts';
-import { change, closedLog, fingerprint, segment } from './stage.ts';
+import { CrashFileSystem } from '../crash-file-system.ts';
+import { historyArbitrary, HistoryRunner } from '../properties/history.ts';
+import { propertyTimeoutMs, runParameters } from '../properties/runs.ts';
+import { openGroup, createSharedLog } from '../shared/fixture.ts';
+import {
+  append,
+  decidedRecord,
+  openAndRecover,
+  range,
+  createTempDirectory,
+  vote,
+} from '../fixture.ts';
+import { modifyFile, createClosedLog, fingerprintDirectory, segmentPath } from './fixture.ts';
 
 const through = (slot: number): LogRecord => ({ kind: 'decided-through', slot });
 
 /** What it gives, as `slot: bytes`; nothing in the directory is touched. */
 async function given(directory: string, from = 1, to?: number): Promise<string[]> {
-  const before = fingerprint(directory);
+  const before = fingerprintDirectory(directory);
   const log = await decidedLog(directory);
   const all: string[] = [];
   await log.read(from, to ?? log.decidedThrough, async (slot, value) => {
     await Promise.resolve();
     all.push(line(slot, value));
   });
-  expect(fingerprint(directory)).toEqual(before);
+  expect(fingerprintDirectory(directory)).toEqual(before);
   return all;
 }
 
@@ -40,7 +47,7 @@ const told = (record: LogRecord): string =>
 describe('the decided log of a directory', () => {
   test('ends where the log knows no more to be decided', async () => {
     const votes = range(1, 6).map((slot) => vote(slot));
-    const directory = await closedLog(votes, [through(4)]);
+    const directory = await createClosedLog(votes, [through(4)]);
     expect(await given(directory)).toEqual(votes.slice(0, 4).map(told));
     const log = await decidedLog(directory);
     expect(log).toMatchObject({ name: 'test', replica: 1, firstSlot: 1, decidedThrough: 4 });
@@ -49,18 +56,18 @@ describe('the decided log of a directory', () => {
 
   test('has the newest vote of a slot, in the order of slots whatever came first', async () => {
     const late = vote(1, 9);
-    const directory = await closedLog([vote(2), vote(1)], [vote(3)], [late, through(3)]);
+    const directory = await createClosedLog([vote(2), vote(1)], [vote(3)], [late, through(3)]);
     expect(await given(directory)).toEqual([told(late), told(vote(2)), told(vote(3))]);
   });
 
   test('has what was learned, and goes as far as that goes by itself', async () => {
-    const learned = [decided(2), decided(3), decided(5)];
-    const directory = await closedLog([vote(1), through(1)], learned);
-    expect(await given(directory)).toEqual([vote(1), decided(2), decided(3)].map(told));
+    const learned = [decidedRecord(2), decidedRecord(3), decidedRecord(5)];
+    const directory = await createClosedLog([vote(1), through(1)], learned);
+    expect(await given(directory)).toEqual([vote(1), decidedRecord(2), decidedRecord(3)].map(told));
   });
 
   test('begins where the log begins', async () => {
-    const directory = await closedLog([...range(1, 5).map((slot) => vote(slot)), through(5)]);
+    const directory = await createClosedLog([...range(1, 5).map((slot) => vote(slot)), through(5)]);
     const { log } = await openAndRecover(directory);
     log.truncate(3);
     await append(log, [vote(6), through(6)]);
@@ -71,8 +78,8 @@ describe('the decided log of a directory', () => {
 
   test('says nothing of a log in which anything is damaged', async () => {
     const bad = vote(2);
-    const directory = await closedLog([vote(1), bad, vote(3), through(3)]);
-    change(segment(directory), (bytes) => {
+    const directory = await createClosedLog([vote(1), bad, vote(3), through(3)]);
+    modifyFile(segmentPath(directory), (bytes) => {
       const at = bytes.indexOf(valueOf(bad).bytes);
       bytes[at] = (bytes[at] as number) ^ 1;
     });
@@ -80,17 +87,17 @@ describe('the decided log of a directory', () => {
   });
 
   test('notices that the log was cut while it was read', async () => {
-    const directory = await closedLog([vote(1), vote(2), through(2)]);
+    const directory = await createClosedLog([vote(1), vote(2), through(2)]);
     const log = await decidedLog(directory);
-    const other = await closedLog([vote(3), through(2)]);
-    fs.copyFileSync(segment(other), segment(directory));
+    const other = await createClosedLog([vote(3), through(2)]);
+    fs.copyFileSync(segmentPath(other), segmentPath(directory));
     fs.copyFileSync(`${other}/identity`, `${directory}/identity`);
     await expect(log.read(1, 2, () => {})).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
   test('of a log of many groups needs to be told which one', async () => {
-    const shared = temporaryDirectory();
-    const opening = sharedOf(shared);
+    const shared = createTempDirectory();
+    const opening = createSharedLog(shared);
     for (const group of ['a', 'b']) {
       const log = await openGroup(opening, group);
       await log.recover(() => {});
@@ -110,9 +117,9 @@ test(
   async () => {
     let slots = 0;
     await fc.assert(
-      fc.asyncProperty(history(30), async (actions) => {
-        const directory = temporaryDirectory();
-        const player = new Player(directory, new CrashFiles(directory));
+      fc.asyncProperty(historyArbitrary(30), async (actions) => {
+        const directory = createTempDirectory();
+        const player = new HistoryRunner(directory, new CrashFileSystem(directory));
         await player.open();
         for (const action of actions) await player.run(action);
         await player.close();
@@ -138,9 +145,9 @@ test(
         await log.close();
         fs.rmSync(directory, { recursive: true });
       }),
-      runs(703, 100),
+      runParameters(703, 100),
     );
     expect(slots).toBeGreaterThan(20);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

@@ -1,30 +1,36 @@
 import fs from 'node:fs';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { Damages } from '../../src/inspect/damages.ts';
+import { DamageList } from '../../src/inspect/damage-list.ts';
 import { inspectLog } from '../../src/inspect/index.ts';
-import { readSegments } from '../../src/inspect/read-segments.ts';
+import { scanSegments } from '../../src/inspect/scan-segments.ts';
 import {
   append,
-  contextOf,
+  createContext,
   KiB,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
-import { change, closedLog, fingerprint, look, segment } from './stage.ts';
+} from '../fixture.ts';
+import {
+  modifyFile,
+  createClosedLog,
+  fingerprintDirectory,
+  inspectReadOnly,
+  segmentPath,
+} from './fixture.ts';
 
 describe('a log that is in use', () => {
   test('says by whom, and is as it is at that moment', async () => {
-    const directory = temporaryDirectory();
-    const { log } = await openAndRecover(directory, { ...smallOptions, markAfterMs: 60_000 });
+    const directory = createTempDirectory();
+    const { log } = await openAndRecover(directory, { ...smallOptions, syncMarkerDelayMs: 60_000 });
     await append(log, [vote(1)]);
-    const before = fingerprint(directory);
+    const before = fingerprintDirectory(directory);
     const report = await inspectLog(directory);
-    expect(fingerprint(directory)).toEqual(before);
+    expect(fingerprintDirectory(directory)).toEqual(before);
     expect(report).toMatchObject({ usedBy: `process ${process.pid}`, damage: [] });
     expect(report.stores).toMatchObject([{ votes: 1 }]);
     await append(log, [vote(2)]);
@@ -38,11 +44,11 @@ describe('a log that is in use', () => {
   test('may have been met half way: what does not verify is read once more', async () => {
     // One header and one value are written only when the beginning was read already.
     const all = range(1, 4).map((slot) => vote(slot, 1, 50));
-    const directory = await closedLog(...all.map((record): LogRecord[] => [record]));
-    const file = segment(directory);
+    const directory = await createClosedLog(...all.map((record): LogRecord[] => [record]));
+    const file = segmentPath(directory);
     const whole = fs.readFileSync(file);
-    const { found } = await look(directory);
-    change(file, (bytes) => {
+    const { records: found } = await inspectReadOnly(directory);
+    modifyFile(file, (bytes) => {
       const [, second, third] = found.map(({ offset }) => offset);
       bytes.fill(0, (second as number) + 32, (second as number) + 40);
       bytes.fill(0, (third as number) - 64, third);
@@ -62,28 +68,34 @@ describe('a log that is in use', () => {
 
   test('may give up segments meanwhile, which is no damage', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
-    const directory = await closedLog(...appends);
+    const directory = await createClosedLog(...appends);
     const report = await inspectLog(directory, {
       visit: ({ file }) => {
-        if (file !== segment(directory, 1)) return;
-        for (const n of [1, 2]) fs.rmSync(segment(directory, n), { force: true });
+        if (file !== segmentPath(directory, 1)) return;
+        for (const n of [1, 2]) fs.rmSync(segmentPath(directory, n), { force: true });
       },
     });
     expect(report.damage).toEqual([]);
-    expect(report.segments.slice(0, 3).map(({ left }) => left)).toEqual([true, true, false]);
+    expect(report.segments.slice(0, 3).map(({ wasRemoved }) => wasRemoved)).toEqual([
+      true,
+      true,
+      false,
+    ]);
     expect(report.stores).toMatchObject([{ lastSlot: 30 }]);
   });
 
   test('may have given up all that was listed: then the others are looked at', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
-    const directory = await closedLog(...appends);
-    const [first = 0, ...others] = (await look(directory)).report.segments.map((s) => s.sequence);
+    const directory = await createClosedLog(...appends);
+    const [first = 0, ...others] = (await inspectReadOnly(directory)).report.segments.map(
+      (s) => s.sequence,
+    );
     const lists = [[first - 1], others];
-    const list = () => lists.shift() ?? others;
+    const listSegments = () => lists.shift() ?? others;
     const identity = undefined;
-    const damages = new Damages();
-    const { segments } = await readSegments(
-      { directory, list, identity, visit: undefined },
+    const damages = new DamageList();
+    const { segments } = await scanSegments(
+      { directory, listSegments, identity, visit: undefined },
       damages,
     );
     expect(segments.map(({ sequence }) => sequence)).toEqual(others);
@@ -91,12 +103,12 @@ describe('a log that is in use', () => {
 
   test('is never called damaged while it is written to and cut', async () => {
     // A thread of its own writes while this one reads: halves of writes are met.
-    const directory = temporaryDirectory();
-    const log = await openFiles(
+    const directory = createTempDirectory();
+    const log = await openFileLog(
       directory,
       { segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB, sync: 'thread' },
       undefined,
-      contextOf(),
+      createContext(),
     );
     let slot = 0;
     let isOver = false;
@@ -113,7 +125,7 @@ describe('a log that is in use', () => {
       while (slot < 3_000) {
         const { damage, segments, stores } = await inspectLog(directory);
         expect(damage).toEqual([]);
-        if (segments.at(-1)?.left === false) seen.push(stores[0]?.lastSlot ?? 0);
+        if (segments.at(-1)?.wasRemoved === false) seen.push(stores[0]?.lastSlot ?? 0);
       }
     } finally {
       isOver = true;

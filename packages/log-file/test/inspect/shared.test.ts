@@ -4,10 +4,15 @@ import path from 'node:path';
 import { type LogStore, zeroBallot } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { patienceMs, runs } from '../properties/runs.ts';
-import { openGroup, type OpenedGroup, recoverGroup, sharedOf } from '../shared/stage.ts';
-import { append, decided, KiB, range, temporaryDirectory, vote } from '../stage.ts';
-import { change, expectSame, look, segment } from './stage.ts';
+import { propertyTimeoutMs, runParameters } from '../properties/runs.ts';
+import {
+  openGroup,
+  type RecoveredGroup,
+  recoverGroup,
+  createSharedLog,
+} from '../shared/fixture.ts';
+import { append, decidedRecord, KiB, range, createTempDirectory, vote } from '../fixture.ts';
+import { modifyFile, expectReportMatchesLog, inspectReadOnly, segmentPath } from './fixture.ts';
 
 const groups = ['a', 'b', 'c', 'busy'];
 
@@ -27,7 +32,7 @@ const step = fc.record<Step>({
 
 async function perform(log: LogStore, { kind, slot, length }: Step, round: number): Promise<void> {
   if (kind === 'vote') await append(log, [vote(slot, round, length)]);
-  if (kind === 'decided') await append(log, [decided(slot, length)]);
+  if (kind === 'decided') await append(log, [decidedRecord(slot, length)]);
   if (kind === 'through') await append(log, [{ kind: 'decided-through', slot }]);
   if (kind === 'truncate') log.truncate(log.info().firstSlot + (slot % 3));
   if (kind === 'renew') await log.renew();
@@ -42,8 +47,8 @@ async function fill(busy: LogStore): Promise<void> {
 }
 
 async function closedLog(steps: readonly Step[]): Promise<string> {
-  const directory = temporaryDirectory();
-  const shared = sharedOf(directory);
+  const directory = createTempDirectory();
+  const shared = createSharedLog(directory);
   const logs: LogStore[] = [];
   for (const group of groups) logs.push(await openGroup(shared, group));
   for (const [i, each] of steps.entries()) {
@@ -56,17 +61,17 @@ async function closedLog(steps: readonly Step[]): Promise<string> {
 
 /** Looks, then opens all groups: they say the same. */
 async function expectAgreement(directory: string, life: 'first' | 'later'): Promise<number> {
-  const { report } = await look(directory);
+  const { report } = await inspectReadOnly(directory);
   const others = report.damage.filter(
     ({ problem }) => !/^the value of slot \d+ fails/.test(problem),
   );
-  const shared = sharedOf(directory);
-  const opened: OpenedGroup[] = [];
+  const shared = createSharedLog(directory);
+  const opened: RecoveredGroup[] = [];
   try {
     for (const group of groups) opened.push(await recoverGroup(shared, group));
     for (const [i, { log, records }] of opened.entries()) {
       expect(log.info().created).toBe(false);
-      expectSame(report, groups[i] as string, log, records, log.info().position, life);
+      expectReportMatchesLog(report, groups[i] as string, log, records, log.info().position, life);
     }
     expect(others).toEqual([]);
   } catch (error) {
@@ -100,12 +105,12 @@ test(
         counts[damages === 0 ? 'sound' : 'damaged'] += 1;
         fs.rmSync(directory, { recursive: true });
       }),
-      runs(703, 60),
+      runParameters(703, 60),
     );
     expect(counts.sound).toBeGreaterThan(10);
     expect(counts.damaged).toBeGreaterThan(10);
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test('what was learned and is lost stays lost in the next life', async () => {
@@ -115,30 +120,30 @@ test('what was learned and is lost stays lost in the next life', async () => {
     { ...learned, kind: 'vote' },
     { ...learned, kind: 'renew' },
   ]);
-  const { found } = await look(directory);
-  const at = found.find(({ record }) => record.kind === 'decided')?.offset ?? 0;
-  change(segment(directory), (bytes) => {
+  const { records } = await inspectReadOnly(directory);
+  const at = records.find(({ record }) => record.kind === 'decided')?.offset ?? 0;
+  modifyFile(segmentPath(directory), (bytes) => {
     bytes[at + 4 * KiB] = (bytes[at + 4 * KiB] as number) ^ 16;
   });
   // The vote was of the former life, and is nobody's any more (S2).
-  const { report } = await look(directory);
+  const { report } = await inspectReadOnly(directory);
   expect(report.stores[1]?.lost).toEqual([{ slot: 1, ballot: zeroBallot }]);
   expect(await expectAgreement(directory, 'later')).toBe(1);
 });
 
 test('a shared log says so, and whose each record is', async () => {
-  const directory = temporaryDirectory();
-  const shared = sharedOf(directory);
+  const directory = createTempDirectory();
+  const shared = createSharedLog(directory);
   const a = await openGroup(shared, 'a');
   const b = await openGroup(shared, 'b', { self: 3 });
   await append(a, [vote(1)]);
-  await append(b, [decided(7), { kind: 'decided-through', slot: 7 }]);
+  await append(b, [decidedRecord(7), { kind: 'decided-through', slot: 7 }]);
   await b.renew();
   const { store } = b.info();
   for (const log of [a, b]) await log.close();
-  const { report, found } = await look(directory);
+  const { report, records } = await inspectReadOnly(directory);
   expect(report).toMatchObject({ isShared: true, damage: [], identity: { replica: 0 } });
-  expect(found.map(({ group, record }) => `${group} ${record.kind}`)).toEqual([
+  expect(records.map(({ group, record }) => `${group} ${record.kind}`)).toEqual([
     'a owner',
     'b owner',
     'a vote',

@@ -1,8 +1,8 @@
 import { type LogRecord, type Membership, type Slot, sealStop } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { survivingLog } from '../../src/inspect/index.ts';
-import { openAndRecover, append, decided, range, vote } from '../stage.ts';
-import { closedLog, fingerprint } from './stage.ts';
+import { openAndRecover, append, decidedRecord, range, vote } from '../fixture.ts';
+import { createClosedLog, fingerprintDirectory } from './fixture.ts';
 
 const through = (slot: Slot): LogRecord => ({ kind: 'decided-through', slot });
 
@@ -21,7 +21,7 @@ const configuration = (number: number, firstSlot: Slot): LogRecord => ({
   membership: membership(number, firstSlot),
 });
 
-const stop = sealStop({ members: [member], heir: 1, cookie: undefined });
+const stop = sealStop({ members: [member], nextLeader: 1, cookie: undefined });
 
 /** A vote in that configuration. */
 function voteIn(number: number, slot: Slot, value?: typeof stop): LogRecord {
@@ -38,25 +38,25 @@ async function countedIn(
   records: readonly LogRecord[],
   given?: Parameters<typeof survivingLog>[1],
 ): Promise<readonly number[]> {
-  const { decidedThrough, knownThrough, leftOut } = await survivingLog(
-    await closedLog(records),
+  const { decidedThrough, knownThrough, omittedSlots } = await survivingLog(
+    await createClosedLog(records),
     given,
   );
-  return [knownThrough, decidedThrough, leftOut];
+  return [knownThrough, decidedThrough, omittedSlots];
 }
 
 describe('the log of a survivor', () => {
   test('has its newest vote of each slot behind what is known to be decided', async () => {
     const late = vote(6, 9);
-    const directory = await closedLog([...votes(1, 6), through(4)], [late]);
-    const before = fingerprint(directory);
+    const directory = await createClosedLog([...votes(1, 6), through(4)], [late]);
+    const before = fingerprintDirectory(directory);
     const log = await survivingLog(directory);
-    expect(log).toMatchObject({ knownThrough: 4, decidedThrough: 6, leftOut: 0 });
+    expect(log).toMatchObject({ knownThrough: 4, decidedThrough: 6, omittedSlots: 0 });
     const sums: number[] = [];
     await log.read(5, 6, (_, { checksum }) => void sums.push(checksum));
     const given = [vote(5), late].map((each) => (each.kind === 'vote' ? each.vote.value : stop));
     expect(sums).toEqual(given.map(({ checksum }) => checksum));
-    expect(fingerprint(directory)).toEqual(before);
+    expect(fingerprintDirectory(directory)).toEqual(before);
   });
 
   test('ends before the first slot that has nothing: what follows may rest on it', async () => {
@@ -65,7 +65,9 @@ describe('the log of a survivor', () => {
   });
 
   test('goes over what was learned out of order', async () => {
-    expect(await countedIn([...votes(1, 3), through(2), decided(4), vote(5)])).toEqual([2, 5, 0]);
+    expect(await countedIn([...votes(1, 3), through(2), decidedRecord(4), vote(5)])).toEqual([
+      2, 5, 0,
+    ]);
   });
 
   test('ends with a stop: whatever was voted for behind it is void', async () => {
@@ -84,14 +86,14 @@ describe('the log of a survivor', () => {
 
   test('keeps to what was learned, whatever was voted for later', async () => {
     const begun = [vote(1), voteIn(1, 2, stop), configuration(2, 3)];
-    expect(await countedIn([...begun, decided(3), vote(3)])).toEqual([0, 3, 0]);
+    expect(await countedIn([...begun, decidedRecord(3), vote(3)])).toEqual([0, 3, 0]);
   });
 
   test('begins behind a snapshot that the log does not reach', async () => {
     const log = [...votes(1, 3), through(3), ...votes(8, 9)];
     const snapshot = { slot: 7, membership: membership(1, 1) };
     expect(await countedIn(log, { snapshot })).toEqual([7, 9, 0]);
-    const cut = await survivingLog(await closedLog(log), { snapshot });
+    const cut = await survivingLog(await createClosedLog(log), { snapshot });
     await expect(cut.read(3, 9, () => {})).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
     // It went on in a later configuration, of which the log has not heard.
     const later = { slot: 7, membership: membership(2, 6) };
@@ -99,7 +101,7 @@ describe('the log of a survivor', () => {
   });
 
   test('counts votes that it cast under a former name: others may have counted them', async () => {
-    const directory = await closedLog([...votes(1, 5), through(3)]);
+    const directory = await createClosedLog([...votes(1, 5), through(3)]);
     const { log } = await openAndRecover(directory);
     await log.renew();
     await append(log, [{ kind: 'start', count: 2, nonce: 7 }]);

@@ -2,22 +2,22 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrashFiles, type Survives } from '../crash-files.ts';
+import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
 import {
   append,
   KiB,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
   seededRandom,
-  shapesOf,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
+} from '../fixture.ts';
 
-const allLost: Survives = () => false;
-const allThere: Survives = () => true;
+const allLost: SurvivalPredicate = () => false;
+const allThere: SurvivalPredicate = () => true;
 
 /** Each append is one group: [start n, a vote of slot n], so that halves would show. */
 const groupOf = (n: number, length: number): LogRecord[] => [
@@ -31,7 +31,7 @@ const slotsOf = (records: readonly LogRecord[]): number[] =>
 describe('damage', () => {
   /** Three groups in one segment, closed in an orderly way; only what is used of the segment. */
   async function smallLog(): Promise<{ directory: string; records: string[] }> {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     await append(log, [{ kind: 'promise', ballot: { configuration: 1, round: 2, proposer: 3 } }]);
     await append(log, [vote(1), vote(2, 1, 300)]);
@@ -39,7 +39,7 @@ describe('damage', () => {
     await log.close();
     const { log: again, records } = await openAndRecover(directory);
     await again.close();
-    return { directory, records: shapesOf(records) };
+    return { directory, records: formatRecords(records) };
   }
 
   /** Every byte of what is close to a header; RSL_LONG=1 takes every byte that is used at all. */
@@ -63,7 +63,7 @@ describe('damage', () => {
       const { log, records } = await openAndRecover(directory);
       const lost = [...log.info().damaged].map(([slot, ballot]) => lostShape(slot, ballot));
       await log.close();
-      return [...shapesOf(records), ...lost];
+      return [...formatRecords(records), ...lost];
     } catch (error) {
       return String((error as { code?: unknown }).code);
     }
@@ -122,9 +122,9 @@ describe('damage', () => {
     const markAt = 5 * 4096;
     for (let round = 0; round < 200; round++) {
       const bytes = Buffer.from(before);
-      const from = random.below(30 * KiB);
-      const to = Math.min(bytes.length, from + 1 + random.below(8 * KiB));
-      for (let i = from; i < to; i++) bytes[i] = random.below(256);
+      const from = random.nextInt(30 * KiB);
+      const to = Math.min(bytes.length, from + 1 + random.nextInt(8 * KiB));
+      for (let i = from; i < to; i++) bytes[i] = random.nextInt(256);
       fs.writeFileSync(file, bytes);
       const result = await outcome(directory);
       if (typeof result === 'string') expect(result).toBe('RSL_LOG_CORRUPT');
@@ -141,7 +141,7 @@ describe('damage', () => {
     for (const length of [0, 1, 4095, 4096, 5000, 65_536, 70_000]) {
       fs.writeFileSync(
         file,
-        Uint8Array.from({ length }, () => random.below(256)),
+        Uint8Array.from({ length }, () => random.nextInt(256)),
       );
       expect(await outcome(directory)).toBe('RSL_LOG_CORRUPT');
     }
@@ -150,29 +150,29 @@ describe('damage', () => {
   test('a last write that no later one vouches for is dropped when it is bad', async () => {
     // The window: the power fails right after group 2, which was said to be durable, and its
     // block rots. That is the same picture as a write that was torn.
-    const directory = temporaryDirectory();
-    const files = new CrashFiles(directory);
+    const directory = createTempDirectory();
+    const files = new CrashFileSystem(directory);
     const { log } = await openAndRecover(directory, smallOptions, files);
     await append(log, groupOf(1, 10));
     await append(log, groupOf(2, 10));
     const at = files.steps.findLastIndex((step) => step.kind === 'write');
     await log.close();
-    const image = temporaryDirectory();
-    files.image(image, at, allLost, allThere);
+    const image = createTempDirectory();
+    files.writeCrashImage(image, at, allLost, allThere);
     const { log: again, records } = await openAndRecover(image);
     expect(slotsOf(records)).toEqual([1]);
     await again.close();
   });
 
   test('a group is damage as soon as a later one says that it was synced', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     await append(log, groupOf(1, 10));
     await append(log, groupOf(2, 10));
     await log.close();
     // Segment header, then one block for the carry and group 1, then group 2, then the mark.
     flipBit(path.join(directory, '0000000001.log'), 2 * 4096 + 70, 3);
-    await expect(openFiles(directory)).rejects.toMatchObject({
+    await expect(openFileLog(directory)).rejects.toMatchObject({
       code: 'RSL_LOG_CORRUPT',
       file: path.join(directory, '0000000001.log'),
     });
@@ -190,7 +190,7 @@ describe('damage', () => {
 
   test('never starts empty: what is missing is named (S6)', async () => {
     const full = async () => {
-      const directory = temporaryDirectory();
+      const directory = createTempDirectory();
       const { log } = await openAndRecover(directory);
       for (const n of range(1, 12)) await append(log, groupOf(n, 20_000));
       await log.close();
@@ -199,7 +199,7 @@ describe('damage', () => {
     for (const name of ['identity', '0000000001.log', '0000000002.log']) {
       const directory = await full();
       fs.rmSync(path.join(directory, name));
-      await expect(openFiles(directory), name).rejects.toMatchObject({
+      await expect(openFileLog(directory), name).rejects.toMatchObject({
         code: 'RSL_LOG_CORRUPT',
         file: path.join(directory, name),
       });
@@ -208,6 +208,6 @@ describe('damage', () => {
     for (const name of fs.readdirSync(directory)) {
       if (name.endsWith('.log')) fs.rmSync(path.join(directory, name));
     }
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   });
 });

@@ -3,23 +3,23 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '@rsl/core';
 import { logStoreCases } from '@rsl/core/conformance';
-import { directFlag } from '@rsl/direct-io';
+import { directFlag } from '@rsl/storage/direct-io';
 import { beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import { fileLog, type FileLogOptions } from '../../src/index.ts';
-import { type Files, systemFiles } from '../../src/files.ts';
-import { cannotMount, ramfs } from '../mounts.ts';
+import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
+import { mountSkipReason, mountRamfs } from '../mounts.ts';
 import {
   append,
-  contextOf,
-  directoryOnDisk,
+  createContext,
+  createDirectoryOnDisk,
   KiB,
   MiB,
   openAndRecover,
   range,
-  shapesOf,
+  formatRecords,
   vote,
-} from '../stage.ts';
-import { openGroup, sharedOf } from '../shared/stage.ts';
+} from '../fixture.ts';
+import { openGroup, createSharedLog } from '../shared/fixture.ts';
 
 const direct = { direct: true, segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB } as const;
 
@@ -28,7 +28,7 @@ function isPossible(): boolean {
   const { O_CREAT, O_WRONLY } = fs.constants;
   let fd: number | undefined;
   try {
-    fd = fs.openSync(path.join(directoryOnDisk(), 'a'), O_CREAT | O_WRONLY | directFlag);
+    fd = fs.openSync(path.join(createDirectoryOnDisk(), 'a'), O_CREAT | O_WRONLY | directFlag);
     fs.writeSync(fd, 'no block');
   } catch {
     // Where that is taken, these tests could not fail.
@@ -67,25 +67,25 @@ describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
   // A thread takes long to start for each of them, and writes from the same memory.
   for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
     test(name, () => {
-      const directory = directoryOnDisk();
-      return run(() => fileLog(directory, { ...direct, sync }).open(contextOf()));
+      const directory = createDirectoryOnDisk();
+      return run(() => fileLog(directory, { ...direct, sync }).open(createContext()));
     });
   }
 
   test('a value that is larger than a write, and than a segment', async () => {
-    const directory = directoryOnDisk();
+    const directory = createDirectoryOnDisk();
     const { log } = await openAndRecover(directory, { ...direct, sync });
     const votes = [vote(1, 1, 100 * KiB + 1), vote(2, 1, MiB + 1), vote(3)];
     for (const one of votes) await append(log, [one]);
     await log.close();
     const again = await openAndRecover(directory, { ...direct, sync: 'inline' });
-    expect(shapesOf(again.records)).toEqual(shapesOf(votes));
+    expect(formatRecords(again.records)).toEqual(formatRecords(votes));
     await again.log.close();
   });
 
   // No loss of power in a virtual machine notices: what reaches its disk counts as durable there.
   test.each([true, false])('every segment is synced all the same (S1); direct: %s', async (is) => {
-    const directory = directoryOnDisk();
+    const directory = createDirectoryOnDisk();
     const { log } = await openAndRecover(directory, { ...direct, sync, direct: is });
     for (const slot of range(1, 4)) {
       expect(flagsIn(directory)).toEqual({ isDirect: is, isSynced: true });
@@ -95,7 +95,7 @@ describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
   });
 
   test('a reader that has cached what lay ahead sees what is written there later', async () => {
-    const directory = directoryOnDisk();
+    const directory = createDirectoryOnDisk();
     const { log } = await openAndRecover(directory, { ...direct, sync, segmentBytes: 2 * MiB });
     const votes = range(1, 300).map((slot) => vote(slot, 1, 100 + 53 * slot));
     await append(log, votes.slice(0, 1));
@@ -106,7 +106,7 @@ describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
     }
     await log.close();
     const again = await openAndRecover(directory, { ...direct, sync: 'inline', direct: false });
-    expect(shapesOf(again.records)).toEqual(shapesOf(votes));
+    expect(formatRecords(again.records)).toEqual(formatRecords(votes));
     await again.log.close();
   });
 });
@@ -116,7 +116,7 @@ describe('one group of a shared log', () => {
 
   for (const { name, run } of logStoreCases) {
     test(name, () => {
-      const shared = sharedOf(directoryOnDisk(), { ...direct, sync: 'inline' });
+      const shared = createSharedLog(createDirectoryOnDisk(), { ...direct, sync: 'inline' });
       return run(() => openGroup(shared, 'test'));
     });
   }
@@ -124,10 +124,10 @@ describe('one group of a shared log', () => {
 
 test('the zeros of the next segment go past the cache as well', async (context) => {
   needsDirectWrites(context);
-  const real = systemFiles('durable');
-  const open = vi.fn<Files['open']>(real.open);
+  const real = createFileSystem('durable');
+  const open = vi.fn<FileSystem['open']>(real.open);
   const options = { ...direct, sync: 'inline' } as const;
-  const { log } = await openAndRecover(directoryOnDisk(), options, { ...real, open });
+  const { log } = await openAndRecover(createDirectoryOnDisk(), options, { ...real, open });
   open.mockClear();
   for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 200 * KiB)]);
   const created = open.mock.calls.filter(([, how]) => how === 'create');
@@ -138,9 +138,9 @@ test('the zeros of the next segment go past the cache as well', async (context) 
 test('a medium that takes no direct writes is written through the cache, and that is told', async ({
   skip,
 }) => {
-  const directory = ramfs() ?? skip(cannotMount);
+  const directory = mountRamfs() ?? skip(mountSkipReason);
   const warn = vi.fn();
-  const context = contextOf({ logger: { ...silentLogger, warn } });
+  const context = createContext({ logger: { ...silentLogger, warn } });
   const { log } = await openAndRecover(directory, direct, undefined, context);
   for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 200 * KiB)]);
   expect(flagsIn(directory)).toEqual({ isDirect: false, isSynced: true });

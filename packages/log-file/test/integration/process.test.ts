@@ -5,17 +5,17 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { fileLog } from '../../src/index.ts';
 import {
   append,
-  contextOf,
+  createContext,
   openAndRecover,
-  openFiles,
+  openFileLog,
   range,
-  recordsOf,
-  shapeOf,
-  shapesOf,
+  recoverRecords,
+  formatRecord,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
+} from '../fixture.ts';
 
 const children: ChildProcess[] = [];
 
@@ -60,12 +60,12 @@ const anything = () => true;
 
 describe('one process for each directory (S7)', () => {
   test('a second process is refused, and let in when the first was killed', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const first = start('rest', directory);
     await first.hear(is('open'));
     first.child.kill('SIGSTOP');
     expect(await start('rest', directory).hear(anything)).toBe('RSL_STORAGE_LOCKED');
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
 
     first.child.kill('SIGKILL');
     await first.gone();
@@ -74,24 +74,24 @@ describe('one process for each directory (S7)', () => {
   });
 
   test('the message names the process that has it, also if that is busy', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const first = start('block', directory);
     await first.hear(is('open'));
-    await expect(openFiles(directory)).rejects.toThrow(/is used by another process/);
-    const other = temporaryDirectory();
+    await expect(openFileLog(directory)).rejects.toThrow(/is used by another process/);
+    const other = createTempDirectory();
     const { log } = await openAndRecover(other);
-    await expect(openFiles(other)).rejects.toThrow(`is used by process ${process.pid}`);
+    await expect(openFileLog(other)).rejects.toThrow(`is used by process ${process.pid}`);
     await log.close();
   });
 
   test('of many that come at the same time after a crash exactly one gets in', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const first = start('block', directory);
     await first.hear(is('open'));
     first.child.kill('SIGKILL');
     await first.gone();
     for (let round = 0; round < 10; round++) {
-      const results = await Promise.allSettled(range(1, 12).map(() => openFiles(directory)));
+      const results = await Promise.allSettled(range(1, 12).map(() => openFileLog(directory)));
       const logs = results.flatMap((r) => (r.status === 'fulfilled' ? [r.value] : []));
       expect(logs).toHaveLength(1);
       for (const result of results) {
@@ -107,15 +107,15 @@ describe('one process for each directory (S7)', () => {
   });
 
   test('in a directory whose path is longer than the address of a socket', async () => {
-    const directory = path.join(temporaryDirectory(), 'd'.repeat(100), 'e'.repeat(100));
+    const directory = path.join(createTempDirectory(), 'd'.repeat(100), 'e'.repeat(100));
     const { log } = await openAndRecover(directory);
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
     await log.close();
     await (await openAndRecover(directory)).log.close();
   });
 
   test('names of earlier owners do not pile up', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     for (const _ of range(1, 5)) await (await openAndRecover(directory)).log.close();
     const locks = fs.readdirSync(directory).filter((name) => name.startsWith('lock.'));
     expect(locks).toEqual(['lock.5']);
@@ -123,7 +123,7 @@ describe('one process for each directory (S7)', () => {
 });
 
 test('kill -9 in the middle: everything that was said to be durable is there', async () => {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   let before = 0;
   for (const round of range(1, 4)) {
     const child = start('append', directory);
@@ -136,27 +136,27 @@ test('kill -9 in the middle: everything that was said to be durable is there', a
       segmentBytes: 256 * 1024,
     });
     expect(records.length).toBeGreaterThanOrEqual(durable);
-    const wanted = range(1, records.length).map((n) => shapeOf(vote(n, 1, (n * 97) % 9_000)));
-    expect(shapesOf(records)).toEqual(wanted);
+    const wanted = range(1, records.length).map((n) => formatRecord(vote(n, 1, (n * 97) % 9_000)));
+    expect(formatRecords(records)).toEqual(wanted);
     before = records.length;
     await log.close();
   }
 });
 
 test('an open log at rest does not keep its process alive', async () => {
-  const child = start('rest', temporaryDirectory());
+  const child = start('rest', createTempDirectory());
   await child.hear(is('open'));
   expect(await child.gone()).toBe(0);
 });
 
 test('the same again on another thread: module, name and options', async () => {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const { remote } = fileLog(directory, { segmentBytes: 65_536 });
   expect(structuredClone(remote)).toEqual(remote);
   const module = (await import(remote?.module as string)) as Record<string, unknown>;
   const make = module[remote?.name as string] as (options: unknown) => ReturnType<typeof fileLog>;
-  const log = await make(remote?.options).open(contextOf());
-  await recordsOf(log);
+  const log = await make(remote?.options).open(createContext());
+  await recoverRecords(log);
   await append(log, [vote(1)]);
   await log.close();
 });

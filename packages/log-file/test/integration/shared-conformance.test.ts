@@ -1,9 +1,15 @@
 import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
-import { type Files, systemFiles } from '../../src/files.ts';
+import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
 import { type FileLogOptions } from '../../src/options.ts';
-import { KiB, MiB, smallOptions, temporaryDirectory } from '../stage.ts';
-import { besides, Noise, openGroup, recoverGroup, sharedOf } from '../shared/stage.ts';
+import { KiB, MiB, smallOptions, createTempDirectory } from '../fixture.ts';
+import {
+  withBackgroundGroups,
+  BackgroundGroup,
+  openGroup,
+  recoverGroup,
+  createSharedLog,
+} from '../shared/fixture.ts';
 
 const kinds: Record<string, FileLogOptions> = {
   'written by a thread': { sync: 'thread', segmentBytes: 4 * MiB },
@@ -15,7 +21,7 @@ for (const [kind, options] of Object.entries(kinds)) {
   describe(`one group of a shared log, ${kind}`, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
-        const shared = sharedOf(temporaryDirectory(), options);
+        const shared = createSharedLog(createTempDirectory(), options);
         return run(() => openGroup(shared, 'test'));
       });
     }
@@ -24,10 +30,13 @@ for (const [kind, options] of Object.entries(kinds)) {
   describe(`beside groups that write as often, ${kind}`, () => {
     for (const { name, run } of logStoreCases) {
       test(name, async () => {
-        const shared = sharedOf(temporaryDirectory(), options);
-        const others = [await Noise.start(shared, 'a'), await Noise.start(shared, 'b')];
+        const shared = createSharedLog(createTempDirectory(), options);
+        const others = [
+          await BackgroundGroup.start(shared, 'a'),
+          await BackgroundGroup.start(shared, 'b'),
+        ];
         try {
-          await run(async () => besides(await openGroup(shared, 'test'), others));
+          await run(async () => withBackgroundGroups(await openGroup(shared, 'test'), others));
         } finally {
           for (const other of others) await other.close();
         }
@@ -40,12 +49,15 @@ describe('a shared log that is closed whenever one of its groups is', () => {
   // So that each restart reads the whole log from the medium.
   for (const { name, run } of logStoreCases) {
     test(name, () => {
-      const shared = sharedOf(temporaryDirectory(), { ...smallOptions, segmentBytes: 256 * KiB });
+      const shared = createSharedLog(createTempDirectory(), {
+        ...smallOptions,
+        segmentBytes: 256 * KiB,
+      });
       return run(async () => {
         const log = await openGroup(shared, 'test');
-        const noise = await Noise.start(shared);
+        const noise = await BackgroundGroup.start(shared);
         const closing = () => Promise.all([log.close(), noise.close()]).then(() => undefined);
-        return { ...besides(log, [noise]), close: closing };
+        return { ...withBackgroundGroups(log, [noise]), close: closing };
       });
     });
   }
@@ -55,9 +67,9 @@ describe('a medium that fails', () => {
   for (const { name, run } of failingLogStoreCases) {
     test(name, () =>
       run(async () => {
-        const files = systemFiles('durable');
+        const files = createFileSystem('durable');
         let failing = false;
-        const shared = sharedOf(temporaryDirectory(), smallOptions, {
+        const shared = createSharedLog(createTempDirectory(), smallOptions, {
           ...files,
           write(fd, bytes, position) {
             if (failing) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
@@ -76,7 +88,7 @@ describe('a medium that gets full', () => {
     test(name, () =>
       run(async () => {
         const medium = fillable();
-        const shared = sharedOf(temporaryDirectory(), smallOptions, medium.files);
+        const shared = createSharedLog(createTempDirectory(), smallOptions, medium.files);
         await recoverGroup(shared, 'other');
         const log = await openGroup(shared, 'test');
         return { log, fill: medium.fill, free: medium.free };
@@ -87,9 +99,9 @@ describe('a medium that gets full', () => {
 
 /** A file that is made when it is full is refused. */
 function fillable() {
-  const real = systemFiles('none');
+  const real = createFileSystem('none');
   let isFull = false;
-  const files: Files = {
+  const files: FileSystem = {
     ...real,
     open(file, how) {
       const grows = how === 'create' && file.includes('draft');

@@ -1,23 +1,23 @@
 import fs from 'node:fs';
 import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { CrashFiles, type Survives } from '../crash-files.ts';
+import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
 import {
   append,
   range,
   seededRandom,
-  shapeOf,
-  shapesOf,
+  formatRecord,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
-import { recoverGroup, sharedOf } from '../shared/stage.ts';
+} from '../fixture.ts';
+import { recoverGroup, createSharedLog } from '../shared/fixture.ts';
 
-const allLost: Survives = () => false;
-const allThere: Survives = () => true;
-const firstLost: Survives = (sector) => sector > 0;
-const lastLost: Survives = (sector, sectors) => sector < sectors - 1;
+const allLost: SurvivalPredicate = () => false;
+const allThere: SurvivalPredicate = () => true;
+const firstLost: SurvivalPredicate = (sector) => sector > 0;
+const lastLost: SurvivalPredicate = (sector, sectors) => sector < sectors - 1;
 
 /** `idle` votes three times and never again. */
 const groups = ['idle', 'slow', 'busy'] as const;
@@ -48,7 +48,7 @@ type Count = Record<Group, number>;
 
 interface Life {
   readonly directory: string;
-  readonly files: CrashFiles;
+  readonly files: CrashFileSystem;
   /** By group and slot. */
   readonly lengths: Record<Group, number[]>;
   /** What each group knew to be durable, by the number of the note. */
@@ -58,9 +58,9 @@ interface Life {
 /** Several groups append in each turn; the oldest segments leave by truncation and by copying. */
 async function live(seed: number, turns: number): Promise<Life> {
   const random = seededRandom(seed);
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
-  const shared = sharedOf(directory, smallOptions, files);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
+  const shared = createSharedLog(directory, smallOptions, files);
   const logs = new Map<Group, LogStore>();
   for (const group of groups) logs.set(group, (await recoverGroup(shared, group)).log);
   const lengths: Life['lengths'] = { idle: [0], slow: [0], busy: [0] };
@@ -71,11 +71,11 @@ async function live(seed: number, turns: number): Promise<Life> {
   for (let turn = 0; turn < turns; turn++) {
     const all: Promise<void>[] = [];
     const together: Group[] = ['busy', 'busy'];
-    if (random.below(6) === 0) together.push('slow');
+    if (random.nextInt(6) === 0) together.push('slow');
     if (turn < idleSlots) together.push('idle');
     for (const group of together) {
       const n = lengths[group].length;
-      const length = random.below(2) === 0 ? 9_000 + random.below(9_000) : random.below(900);
+      const length = random.nextInt(2) === 0 ? 9_000 + random.nextInt(9_000) : random.nextInt(900);
       lengths[group].push(length);
       const log = logs.get(group) as LogStore;
       all.push(
@@ -85,7 +85,7 @@ async function live(seed: number, turns: number): Promise<Life> {
         }),
       );
     }
-    if (random.below(3) === 0) logs.get('busy')?.truncate(lengths.busy.length - 2);
+    if (random.nextInt(3) === 0) logs.get('busy')?.truncate(lengths.busy.length - 2);
     await Promise.all(all);
   }
   for (const log of logs.values()) await log.close();
@@ -93,12 +93,17 @@ async function live(seed: number, turns: number): Promise<Life> {
 }
 
 /** Recovers an image, checks all groups, goes on with each of them, and recovers again. */
-async function checkImage(life: Life, at: number, survives: Survives, names: Survives) {
-  const directory = temporaryDirectory();
-  const noted = life.files.image(directory, at, survives, names) ?? 0;
+async function checkImage(
+  life: Life,
+  at: number,
+  survives: SurvivalPredicate,
+  names: SurvivalPredicate,
+) {
+  const directory = createTempDirectory();
+  const noted = life.files.writeCrashImage(directory, at, survives, names) ?? 0;
   const where = `crash at step ${at}`;
   const found: Partial<Count> = {};
-  const first = sharedOf(directory);
+  const first = createSharedLog(directory);
   const logs: LogStore[] = [];
   for (const group of groups) {
     const { log, records } = await recoverGroup(first, group);
@@ -115,11 +120,13 @@ async function checkImage(life: Life, at: number, survives: Survives, names: Sur
     await append(logs[i] as LogStore, appendOf((found[group] as number) + 1, 77));
   }
   for (const log of logs) await log.close();
-  const second = sharedOf(directory);
+  const second = createSharedLog(directory);
   for (const group of groups) {
     const { log, records } = await recoverGroup(second, group);
     const last = (found[group] as number) + 1;
-    expect(shapesOf(votesOf(records).slice(-1)), where).toEqual([shapeOf(vote(last, 1, 77))]);
+    expect(formatRecords(votesOf(records).slice(-1)), where).toEqual([
+      formatRecord(vote(last, 1, 77)),
+    ]);
     expect(votesOf(records), where).toHaveLength(last - log.info().firstSlot + 1);
     await log.close();
   }
@@ -135,8 +142,8 @@ function expectWhole(
   where: string,
 ): void {
   const wanted = found >= firstSlot ? range(firstSlot, found) : [];
-  const shapes = wanted.map((slot) => shapeOf(vote(slot, 1, lengths[group][slot])));
-  expect(shapesOf(votesOf(records)), where).toEqual(shapes);
+  const shapes = wanted.map((slot) => formatRecord(vote(slot, 1, lengths[group][slot])));
+  expect(formatRecords(votesOf(records)), where).toEqual(shapes);
   // An append is there as a whole: its start and its vote.
   expect(newestStart(records), where).toBe(found);
 }
@@ -152,12 +159,12 @@ describe('a crash at every step of a log that groups share', () => {
     // Segments with what the idle group needs have left: it was copied.
     expect(Math.min(...sequencesOf(life.directory))).toBeGreaterThan(3);
     const random = seededRandom(3);
-    const some: Survives = () => random.below(2) === 0;
+    const some: SurvivalPredicate = () => random.nextInt(2) === 0;
     // One manner for each step, in turn: there are hundreds of steps.
     const manners = [allLost, some, firstLost, lastLost];
     for (const [at, step] of life.files.steps.entries()) {
       if (step.kind === 'note') continue;
-      const manner = manners[at % manners.length] as Survives;
+      const manner = manners[at % manners.length] as SurvivalPredicate;
       if (step.kind === 'write') await checkImage(life, at, manner, some);
       else await checkImage(life, at, allThere, at % 5 === 0 ? allThere : manner);
     }
@@ -165,9 +172,9 @@ describe('a crash at every step of a log that groups share', () => {
 
   test('whatever was appended behind a cut is not there without it (P11)', async () => {
     // A decided-through may speak of slots of which this log has votes that nothing proves.
-    const directory = temporaryDirectory();
-    const files = new CrashFiles(directory);
-    const { log } = await recoverGroup(sharedOf(directory, smallOptions, files), 'one');
+    const directory = createTempDirectory();
+    const files = new CrashFileSystem(directory);
+    const { log } = await recoverGroup(createSharedLog(directory, smallOptions, files), 'one');
     await append(log, [vote(1), vote(2)]);
     // Of all lengths, so that in some case the write is torn right behind it.
     for (let cut = 1; cut <= 20; cut += 1) {
@@ -180,9 +187,9 @@ describe('a crash at every step of a log that groups share', () => {
     for (const [at, step] of files.steps.entries()) {
       if (step.kind !== 'write') continue;
       for (const manner of [firstLost, lastLost, allThere]) {
-        const image = temporaryDirectory();
-        files.image(image, at, manner, allThere);
-        const again = await recoverGroup(sharedOf(image), 'one');
+        const image = createTempDirectory();
+        files.writeCrashImage(image, at, manner, allThere);
+        const again = await recoverGroup(createSharedLog(image), 'one');
         const through = Math.max(0, ...again.records.map(decidedIn));
         expect(again.log.info().firstSlot, `step ${at}`).toBeGreaterThan(through);
         known += through > 0 ? 1 : 0;

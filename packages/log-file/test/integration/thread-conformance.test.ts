@@ -2,14 +2,14 @@
 import { logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { fileLog } from '../../src/index.ts';
-import { contextOf, KiB, temporaryDirectory } from '../stage.ts';
+import { createContext, KiB, createTempDirectory } from '../fixture.ts';
 
 describe('written by a thread', () => {
   for (const { name, run } of logStoreCases) {
     test(name, () => {
-      const directory = temporaryDirectory();
+      const directory = createTempDirectory();
       const options = { sync: 'thread', segmentBytes: 64 * KiB } as const;
-      return run(() => fileLog(directory, options).open(contextOf()));
+      return run(() => fileLog(directory, options).open(createContext()));
     });
   }
 });

@@ -4,28 +4,28 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { systemFiles } from '../../src/files.ts';
+import { createFileSystem } from '../../src/format/file-system.ts';
 import { sharedFileLog } from '../../src/index.ts';
 import { inspectLog } from '../../src/inspect/index.ts';
 import type { FileLogOptions } from '../../src/options.ts';
 import {
   append,
-  contextOf,
+  createContext,
   openAndRecover,
-  openFiles,
-  shapeOf,
-  shapesOf,
+  openFileLog,
+  formatRecord,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
+} from '../fixture.ts';
 
 const unsynced: FileLogOptions = { ...smallOptions, sync: 'none' };
 const markOf = (directory: string): string => path.join(directory, 'unsynced');
 
 /** With one vote in it, as a process leaves it that was killed. */
 async function abandoned(): Promise<string> {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const file = new URL('../child.ts', import.meta.url);
   const child = fork(file, ['abandon', directory], { execArgv: process.execArgv });
   let said = '';
@@ -45,7 +45,7 @@ describe('a log that is not synced', () => {
     async (sync) => {
       const directory = await abandoned();
       const { log, records } = await openAndRecover(directory, { ...smallOptions, sync });
-      expect(shapesOf(records)).toEqual([shapeOf(vote(1))]);
+      expect(formatRecords(records)).toEqual([formatRecord(vote(1))]);
       // Once it is synced, a machine may stop as it likes.
       expect(fs.existsSync(markOf(directory))).toBe(sync === 'none');
       await log.close();
@@ -56,31 +56,31 @@ describe('a log that is not synced', () => {
 
   test('is refused for good when the machine has started anew', async () => {
     // Votes may be gone that were counted, and nothing in the log says so (P1).
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory, unsynced)).log.close();
-    expect(await inspectLog(directory)).toMatchObject({ mayHaveForgotten: false });
+    expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: false });
     losePower(directory);
-    expect(await inspectLog(directory)).toMatchObject({ mayHaveForgotten: true, damage: [] });
+    expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: true, damage: [] });
     for (const sync of ['none', 'inline', 'thread'] as const) {
-      const opening = openFiles(directory, { ...smallOptions, sync });
+      const opening = openFileLog(directory, { ...smallOptions, sync });
       await expect(opening).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
     }
   });
 
   test('is like any other once it was closed', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, unsynced);
     await append(log, [vote(1)]);
     expect(fs.existsSync(markOf(directory))).toBe(true);
     await log.close();
     const again = await openAndRecover(directory);
-    expect(shapesOf(again.records)).toEqual([shapeOf(vote(1))]);
+    expect(formatRecords(again.records)).toEqual([formatRecord(vote(1))]);
     await again.log.close();
   });
 
   test('that has failed is not vouched for when it is closed (S4)', async () => {
-    const directory = temporaryDirectory();
-    const files = systemFiles('none');
+    const directory = createTempDirectory();
+    const files = createFileSystem('none');
     let isFailing = false;
     const { log } = await openAndRecover(directory, unsynced, {
       ...files,
@@ -96,25 +96,25 @@ describe('a log that is not synced', () => {
   });
 
   test('is refused once a sync has failed, for the next one would not say so (S4)', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, unsynced);
     const failure = Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' });
     vi.spyOn(fs.promises, 'open').mockRejectedValueOnce(failure);
     await expect(log.close()).rejects.toThrow(/fsync/);
-    await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
+    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
   });
 
   test('of another replica is left as it is', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
-    const other = openFiles(directory, unsynced, undefined, contextOf({ self: 2 }));
+    const other = openFileLog(directory, unsynced, undefined, createContext({ self: 2 }));
     await expect(other).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
     expect(fs.existsSync(markOf(directory))).toBe(false);
   });
 
   test('of many groups has the same guard', async () => {
-    const directory = temporaryDirectory();
-    const open = () => sharedFileLog(directory, unsynced).group().open(contextOf());
+    const directory = createTempDirectory();
+    const open = () => sharedFileLog(directory, unsynced).group().open(createContext());
     const log = await open();
     expect(fs.existsSync(markOf(directory))).toBe(true);
     await log.close();

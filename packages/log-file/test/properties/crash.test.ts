@@ -1,26 +1,32 @@
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { systemFiles } from '../../src/files.ts';
-import { CrashFiles, type Survives } from '../crash-files.ts';
-import { openAndRecover, seededRandom, temporaryDirectory } from '../stage.ts';
-import { type Action, history, Player } from './history.ts';
-import { changesAt, type Contents, imageAt, torn, written } from './images.ts';
-import { Model, roundOf } from './model.ts';
-import { patienceMs, runs } from './runs.ts';
+import { createFileSystem } from '../../src/format/file-system.ts';
+import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
+import { openAndRecover, seededRandom, createTempDirectory } from '../fixture.ts';
+import { type Action, historyArbitrary, HistoryRunner } from './history.ts';
+import {
+  writeDiffAt,
+  type DiskImage,
+  crashImageAt,
+  tearWrite,
+  writeDiskImage,
+} from './crash-images.ts';
+import { LogModel, highestRoundOf } from './model.ts';
+import { propertyTimeoutMs, runParameters } from './runs.ts';
 
-const allLost: Survives = () => false;
-const allThere: Survives = () => true;
+const allLost: SurvivalPredicate = () => false;
+const allThere: SurvivalPredicate = () => true;
 
 interface Life {
-  readonly files: CrashFiles;
-  readonly model: Model;
+  readonly files: CrashFileSystem;
+  readonly model: LogModel;
 }
 
 async function live(actions: readonly Action[]): Promise<Life> {
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
-  const player = new Player(directory, files);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
+  const player = new HistoryRunner(directory, files);
   await player.open();
   for (const action of actions) await player.run(action);
   await player.close();
@@ -32,10 +38,10 @@ async function live(actions: readonly Action[]): Promise<Life> {
  * Opens what a crash has left: all that was durable is there, nothing else than what was appended,
  * and the log works on. Gives the second life, which may crash in its turn.
  */
-async function reopen(contents: Contents, durable: number, model: Model): Promise<Life> {
-  const directory = written(contents);
-  const files = new CrashFiles(directory);
-  const probe = new Player(directory, files, new Recovered(model, durable));
+async function reopen(contents: DiskImage, durable: number, model: LogModel): Promise<Life> {
+  const directory = writeDiskImage(contents);
+  const files = new CrashFileSystem(directory);
+  const probe = new HistoryRunner(directory, files, new Recovered(model, durable));
   await probe.open();
   for (const slot of [0, 1, 2]) {
     await probe.run({ kind: 'read', ahead: slot, slots: 9 });
@@ -52,22 +58,22 @@ async function reopen(contents: Contents, durable: number, model: Model): Promis
 }
 
 /** What a log must give back of which at least `durable` groups were durable. */
-class Recovered extends Model {
+class Recovered extends LogModel {
   #durable: number | undefined;
-  constructor(of: Model, durable: number) {
+  constructor(of: LogModel, durable: number) {
     super();
-    this.take(of);
+    this.copyFrom(of);
     this.#durable = durable;
   }
 
-  override expectRecovered(...[records, firstSlot, all]: Parameters<Model['expectRecovered']>) {
+  override expectRecovered(...[records, firstSlot, all]: Parameters<LogModel['expectRecovered']>) {
     if (this.#durable === undefined) return super.expectRecovered(records, firstSlot, all);
-    const kept = Model.keptOf(records);
+    const kept = LogModel.countRecoveredGroups(records);
     expect(kept, 'groups that are there').toBeGreaterThanOrEqual(this.#durable);
     this.expectFirstSlot(firstSlot, this.#durable);
     this.#durable = undefined;
     super.expectRecovered(records, firstSlot, kept);
-    this.forget(kept, firstSlot);
+    this.rollBackTo(kept, firstSlot);
   }
 }
 
@@ -84,29 +90,34 @@ test(
   async () => {
     const seeds = fc.nat({ max: 2 ** 31 });
     await fc.assert(
-      fc.asyncProperty(history(25), seeds, async (actions, seed) => {
+      fc.asyncProperty(historyArbitrary(25), seeds, async (actions, seed) => {
         const { files, model } = await live(actions);
         const random = seededRandom(seed);
-        const some: Survives = () => random.below(2) === 0;
+        const some: SurvivalPredicate = () => random.nextInt(2) === 0;
         for (const [at, step] of files.steps.entries()) {
           if (step.kind === 'note') continue;
-          const survives = [allLost, some, allThere][random.below(3)] ?? some;
+          const survives = [allLost, some, allThere][random.nextInt(3)] ?? some;
           await checked(`crash at step ${at}, ${step.kind}`, async () => {
-            const { contents, durable } = imageAt(files, at, survives, some);
+            const { contents, durable } = crashImageAt(files, at, survives, some);
             const second = await reopen(contents, durable, model);
-            await crashAgain(second, durable, random.below(second.files.steps.length), some);
+            await crashAgain(second, durable, random.nextInt(second.files.steps.length), some);
           });
         }
       }),
-      runs(401, 6),
+      runParameters(401, 6),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 /** A second crash, in the middle of recovering from the first or soon after. */
-async function crashAgain(life: Life, durable: number, at: number, some: Survives): Promise<void> {
-  const { contents, durable: then } = imageAt(life.files, at, some, some);
+async function crashAgain(
+  life: Life,
+  durable: number,
+  at: number,
+  some: SurvivalPredicate,
+): Promise<void> {
+  const { contents, durable: then } = crashImageAt(life.files, at, some, some);
   await reopen(contents, Math.max(durable, then), life.model);
 }
 
@@ -115,30 +126,30 @@ test(
   async () => {
     const parts = fc.nat({ max: 100 }).map((n) => n / 100);
     await fc.assert(
-      fc.asyncProperty(history(20), parts, async (actions, part) => {
+      fc.asyncProperty(historyArbitrary(20), parts, async (actions, part) => {
         const { files, model } = await live(actions);
         for (const [at, step] of files.steps.entries()) {
           if (step.kind !== 'write') continue;
-          const changes = changesAt(files, at);
+          const changes = writeDiffAt(files, at);
           if (changes === undefined) continue;
-          const { durable } = imageAt(files, at, allLost, allThere);
+          const { durable } = crashImageAt(files, at, allLost, allThere);
           await checked(`torn at step ${at}, part ${part}`, () =>
-            reopen(torn(changes, part), durable, model),
+            reopen(tearWrite(changes, part), durable, model),
           );
         }
       }),
-      runs(402, 8),
+      runParameters(402, 8),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 test('a promise that a vote raised outlives the slot of that vote', async () => {
   // The slot is forgotten while its segment is still there.
-  const model = new Model();
-  const player = new Player(
-    temporaryDirectory(),
-    Object.assign(systemFiles('none'), { note() {} }),
+  const model = new LogModel();
+  const player = new HistoryRunner(
+    createTempDirectory(),
+    Object.assign(createFileSystem('none'), { note() {} }),
     model,
   );
   await player.open();
@@ -148,5 +159,5 @@ test('a promise that a vote raised outlives the slot of that vote', async () => 
   await player.close();
   const { records, log } = await openAndRecover(player.directory);
   await log.close();
-  expect(roundOf(records)).toBe(1);
+  expect(highestRoundOf(records)).toBe(1);
 });

@@ -3,12 +3,18 @@ import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FileLogStore } from '../../src/file-log-store.ts';
-import { CrashFiles } from '../crash-files.ts';
-import { openFiles, recordsOf, shapesOf, temporaryDirectory } from '../stage.ts';
-import { type Action, history, Player } from './history.ts';
-import { changesAt, type Contents, contentsOf, imageAt, written } from './images.ts';
-import { isOfSlot, Model, roundOf, shownValue } from './model.ts';
-import { patienceMs, runs } from './runs.ts';
+import { CrashFileSystem } from '../crash-file-system.ts';
+import { openFileLog, recoverRecords, formatRecords, createTempDirectory } from '../fixture.ts';
+import { type Action, historyArbitrary, HistoryRunner } from './history.ts';
+import {
+  writeDiffAt,
+  type DiskImage,
+  readDiskImage,
+  crashImageAt,
+  writeDiskImage,
+} from './crash-images.ts';
+import { isSlotRecord, LogModel, highestRoundOf, formatValue } from './model.ts';
+import { propertyTimeoutMs, runParameters } from './runs.ts';
 
 const sectorBytes = 512;
 const blockBytes = 4_096;
@@ -30,14 +36,14 @@ const rot = fc.record<Rot>({
 });
 
 async function live(actions: readonly Action[]) {
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
-  const player = new Player(directory, files);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
+  const player = new HistoryRunner(directory, files);
   await player.open();
   const { store } = player.log.info();
   for (const action of actions) await player.run(action);
   await player.close();
-  const contents = contentsOf(directory);
+  const contents = readDiskImage(directory);
   fs.rmSync(directory, { recursive: true });
   return { files, model: player.model, contents, store };
 }
@@ -47,7 +53,7 @@ function flip(bytes: Buffer, offset: number, bit: number): void {
 }
 
 /** Changes one sector at most of what is used of one file. */
-function spoil(contents: Contents, { kind, file, at, bit }: Rot): string {
+function spoil(contents: DiskImage, { kind, file, at, bit }: Rot): string {
   const names = [...contents.keys()].filter((name) => /\.log$|^identity$/.test(name)).toSorted();
   const name = names[file % names.length] as string;
   const bytes = contents.get(name) as Buffer;
@@ -68,19 +74,19 @@ function spoil(contents: Contents, { kind, file, at, bit }: Rot): string {
 }
 
 /** Drafts that were not finished may be gone; whatever may hold data is as it was. */
-const isSame = (now: Contents, before: Contents): boolean =>
+const isSame = (now: DiskImage, before: DiskImage): boolean =>
   [...before].every(([name, bytes]) => {
     return !/\.log$|^identity$/.test(name) || now.get(name)?.equals(bytes) === true;
   });
 
 /** Opens and gives everything back, or says that something is damaged, and changes nothing. */
-async function opened(contents: Contents): Promise<FileLogStore | undefined> {
-  const directory = written(contents);
+async function opened(contents: DiskImage): Promise<FileLogStore | undefined> {
+  const directory = writeDiskImage(contents);
   try {
-    return await openFiles(directory);
+    return await openFileLog(directory);
   } catch (error) {
     expect((error as { code?: string }).code).toMatch(/^RSL_(LOG_CORRUPT|WRONG_STORE)$/);
-    expect(isSame(contentsOf(directory), contents), 'nothing is changed').toBe(true);
+    expect(isSame(readDiskImage(directory), contents), 'nothing is changed').toBe(true);
     fs.rmSync(directory, { recursive: true });
     return undefined;
   }
@@ -90,18 +96,18 @@ async function opened(contents: Contents): Promise<FileLogStore | undefined> {
  * Everything but what it says to be damaged is as it was. A record that another one of the same
  * slot has replaced may be gone: its value was of no use any more.
  */
-async function expectHonest(log: FileLogStore, records: readonly LogRecord[], model: Model) {
+async function expectHonest(log: FileLogStore, records: readonly LogRecord[], model: LogModel) {
   const { damaged, firstSlot } = log.info();
   const given = model.groups.flat();
-  const isSound = (r: LogRecord) => !isOfSlot(r) || !damaged.has(r.slot);
+  const isSound = (r: LogRecord) => !isSlotRecord(r) || !damaged.has(r.slot);
   const [found, wanted] = [records, given].map((all) => newestOf(all.filter(isSound)));
-  model.expectRest(found ?? [], firstSlot, wanted ?? []);
-  expect(isPartOf(shapesOf(records.filter(isOfSlot)), shapesOf(given))).toBe(true);
-  expect(roundOf(records), 'the promise').toBe(roundOf(given));
+  model.expectRecoveredExceptPromise(found ?? [], firstSlot, wanted ?? []);
+  expect(isPartOf(formatRecords(records.filter(isSlotRecord)), formatRecords(given))).toBe(true);
+  expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(given));
   // The closing mark may be what rots: then its firstSlot is that of the group before it.
   model.expectFirstSlot(firstSlot, model.groups.length);
-  const values = new Model();
-  values.take(model);
+  const values = new LogModel();
+  values.copyFrom(model);
   values.firstSlot = firstSlot;
   for (let slot = firstSlot; slot <= firstSlot + 15; slot += 1) {
     await expectValue(log, slot, damaged.has(slot), values);
@@ -112,12 +118,12 @@ async function expectHonest(log: FileLogStore, records: readonly LogRecord[], mo
 function newestOf(records: readonly LogRecord[]): readonly LogRecord[] {
   const newest = new Map<number, LogRecord>();
   for (const record of records) {
-    if (!isOfSlot(record)) continue;
+    if (!isSlotRecord(record)) continue;
     const isVoid = record.kind === 'vote' && newest.get(record.slot)?.kind === 'decided';
     if (!isVoid) newest.set(record.slot, record);
   }
   const slots = [...newest.keys()].toSorted((a, b) => a - b);
-  const others = records.filter((r) => !isOfSlot(r));
+  const others = records.filter((r) => !isSlotRecord(r));
   return [...others, ...slots.map((slot) => newest.get(slot) as LogRecord)];
 }
 
@@ -130,12 +136,12 @@ function isPartOf(part: readonly string[], whole: readonly string[]): boolean {
   });
 }
 
-async function expectValue(log: LogStore, slot: number, isDamaged: boolean, model: Model) {
+async function expectValue(log: LogStore, slot: number, isDamaged: boolean, model: LogModel) {
   const reading = log.read(slot, slot, 1e9);
   if (isDamaged) {
     await expect(reading).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   } else {
-    expect((await reading).map(shownValue)).toEqual(model.values(slot, slot));
+    expect((await reading).map(formatValue)).toEqual(model.values(slot, slot));
   }
 }
 
@@ -144,15 +150,15 @@ test(
   async () => {
     const rots = fc.array(rot, { minLength: 1, maxLength: 60, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(history(25), rots, async (actions, all) => {
+      fc.asyncProperty(historyArbitrary(25), rots, async (actions, all) => {
         const { contents, model, store } = await live(actions);
         for (const one of all) {
-          const spoilt: Contents = new Map([...contents].map(([n, b]) => [n, Buffer.from(b)]));
+          const spoilt: DiskImage = new Map([...contents].map(([n, b]) => [n, Buffer.from(b)]));
           const what = spoil(spoilt, one);
           const log = await opened(spoilt);
           if (log === undefined) continue;
           try {
-            const records = await recordsOf(log);
+            const records = await recoverRecords(log);
             expect(log.info()).toMatchObject({ store, created: false });
             await expectHonest(log, records, model);
           } catch (error) {
@@ -162,17 +168,17 @@ test(
           }
         }
       }),
-      runs(501, 30),
+      runParameters(501, 30),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 const groupMagic = Buffer.from('RSLg');
 const isGroups = (bytes: Uint8Array) => groupMagic.equals(bytes.subarray(0, groupMagic.length));
 
 /** Writes of groups that a later one vouches for, before step `at`. */
-function vouchedFor(files: CrashFiles, at: number): readonly number[] {
+function vouchedFor(files: CrashFileSystem, at: number): readonly number[] {
   const writes = [...files.steps.entries()].filter(
     ([i, step]) => i < at && step.kind === 'write' && isGroups(step.bytes),
   );
@@ -187,16 +193,16 @@ test(
       maxLength: 25,
     });
     await fc.assert(
-      fc.asyncProperty(history(20), places, async (actions, all) => {
+      fc.asyncProperty(historyArbitrary(20), places, async (actions, all) => {
         const { files, model } = await live(actions);
         for (const [crash, which, where, bit] of all) {
           const at = Math.floor(crash * files.steps.length);
           const vouched = vouchedFor(files, at);
           const step = vouched[Math.floor(which * vouched.length)];
-          const changes = step === undefined ? undefined : changesAt(files, step);
+          const changes = step === undefined ? undefined : writeDiffAt(files, step);
           if (step === undefined || changes === undefined) continue;
           const offset = changes.offsets[Math.floor(where * changes.offsets.length)] ?? 0;
-          const { contents, durable } = imageAt(
+          const { contents, durable } = crashImageAt(
             files,
             at,
             () => false,
@@ -214,28 +220,28 @@ test(
           );
         }
       }),
-      runs(502, 40),
+      runParameters(502, 40),
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );
 
 const isUnchanged = (
-  { after, name, offsets }: NonNullable<ReturnType<typeof changesAt>>,
+  { after, name, offsets }: NonNullable<ReturnType<typeof writeDiffAt>>,
   now: Buffer,
 ) => offsets.every((offset) => now[offset] === after.get(name)?.[offset]);
 
 /** Refuses to open, or has all that was durable. */
-async function expectKept(contents: Contents, durable: number, model: Model, what: string) {
+async function expectKept(contents: DiskImage, durable: number, model: LogModel, what: string) {
   const log = await opened(contents);
   if (log === undefined) return;
   try {
-    const records = await recordsOf(log);
-    const kept = new Model();
-    kept.take(model);
-    const groups = Model.keptOf(records);
+    const records = await recoverRecords(log);
+    const kept = new LogModel();
+    kept.copyFrom(model);
+    const groups = LogModel.countRecoveredGroups(records);
     expect(groups).toBeGreaterThanOrEqual(durable);
-    kept.forget(groups, log.info().firstSlot);
+    kept.rollBackTo(groups, log.info().firstSlot);
     await expectHonest(log, records, kept);
   } catch (error) {
     throw new Error(`${what}: ${String(error)}`, { cause: error });
@@ -258,7 +264,7 @@ test('an opening that refuses changes nothing, also when the carry rots', async 
   expect([...contents.keys()]).not.toContain('0000000001.log');
   const bytes = contents.get('0000000002.log') as Buffer;
   flip(bytes, blockBytes, 0);
-  const directory = written(contents);
-  await expect(openFiles(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
-  expect(isSame(contentsOf(directory), contents)).toBe(true);
+  const directory = writeDiskImage(contents);
+  await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  expect(isSame(readDiskImage(directory), contents)).toBe(true);
 });

@@ -2,9 +2,9 @@ import { crc32 } from 'node:zlib';
 import type { LogRecord, LogStore, Value } from '@rsl/core/protocol';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect } from 'vitest';
-import type { Files } from '../../src/files.ts';
-import { contextOf, openAndRecover, seededRandom, smallOptions } from '../stage.ts';
-import { Model, shownValue } from './model.ts';
+import type { FileSystem } from '../../src/format/file-system.ts';
+import { createContext, openAndRecover, seededRandom, smallOptions } from '../fixture.ts';
+import { LogModel, formatValue } from './model.ts';
 
 type RecordSpec =
   | {
@@ -47,7 +47,7 @@ const record = fc.oneof<Weighted[]>(
 );
 const records = fc.array(record, { maxLength: 4 });
 
-export const history = (actions: number): Arbitrary<Action[]> =>
+export const historyArbitrary = (actions: number): Arbitrary<Action[]> =>
   fc.array(
     fc.oneof(
       { weight: 10, arbitrary: fc.record({ kind: one('append'), records }) },
@@ -60,16 +60,20 @@ export const history = (actions: number): Arbitrary<Action[]> =>
   );
 
 /** A log, what it was given, and what it has said to be durable. */
-export class Player {
-  readonly model = new Model();
+export class HistoryRunner {
+  readonly model = new LogModel();
   readonly directory: string;
-  readonly #files: Files & { note(durable: number): void };
+  readonly #files: FileSystem & { note(durable: number): void };
   #log: LogStore | undefined;
   #waiting: Promise<void>[] = [];
   readonly #rounds = new Map<number, number>();
   #promised = 0;
 
-  constructor(directory: string, files: Files & { note(durable: number): void }, model?: Model) {
+  constructor(
+    directory: string,
+    files: FileSystem & { note(durable: number): void },
+    model?: LogModel,
+  ) {
     this.directory = directory;
     this.#files = files;
     if (model !== undefined) this.model = model;
@@ -77,7 +81,7 @@ export class Player {
 
   async open(): Promise<void> {
     // The store's name and salts are the same each time, so that a failure is the same again.
-    const context = contextOf({ random: seededRandom(7) });
+    const context = createContext({ random: seededRandom(7) });
     const opened = await openAndRecover(this.directory, smallOptions, this.#files, context);
     this.#log = opened.log;
     const { firstSlot } = this.#log.info();
@@ -105,7 +109,7 @@ export class Player {
       await this.settle();
       const from = Math.max(this.model.firstSlot, this.model.firstSlot + action.ahead);
       const read = await this.log.read(from, from + action.slots, 1e9);
-      expect(read.map(shownValue)).toEqual(this.model.values(from, from + action.slots));
+      expect(read.map(formatValue)).toEqual(this.model.values(from, from + action.slots));
     }
   }
 
@@ -172,6 +176,6 @@ export class Player {
 
 function valueOf(length: number, salt: number): Value {
   const random = seededRandom(salt);
-  const bytes = Uint8Array.from({ length }, () => random.below(256));
+  const bytes = Uint8Array.from({ length }, () => random.nextInt(256));
   return { bytes, checksum: crc32(bytes) };
 }

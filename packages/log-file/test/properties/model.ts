@@ -1,21 +1,21 @@
 import { crc32 } from 'node:zlib';
 import type { Ballot, LogRecord, StoredValue, Value } from '@rsl/core/protocol';
 import { expect } from 'vitest';
-import { shapesOf } from '../stage.ts';
+import { formatRecords } from '../fixture.ts';
 
 type OfSlot = Extract<LogRecord, { kind: 'vote' | 'decided' }>;
 
-export const isOfSlot = (record: LogRecord): record is OfSlot =>
+export const isSlotRecord = (record: LogRecord): record is OfSlot =>
   record.kind === 'vote' || record.kind === 'decided';
 
 const shown = (slot: number, ballot: Ballot | undefined, { bytes, checksum }: Value): string =>
   `${slot} ${ballot?.round ?? 'decided'} ${bytes.length} ${checksum} ${crc32(bytes)}`;
 
-export const shownValue = ({ slot, ballot, value }: StoredValue): string =>
+export const formatValue = ({ slot, ballot, value }: StoredValue): string =>
   shown(slot, ballot, value);
 
 /** Every append of a log since it was made, and what follows from that list alone. */
-export class Model {
+export class LogModel {
   readonly groups: (readonly LogRecord[])[] = [];
   /** So many groups were said to be durable. */
   durable = 0;
@@ -33,7 +33,7 @@ export class Model {
   }
 
   /** As if the groups behind the first `kept` had never been: a crash has lost them. */
-  forget(kept: number, firstSlot: number): void {
+  rollBackTo(kept: number, firstSlot: number): void {
     this.groups.length = kept;
     this.#firstSlots.length = kept;
     this.durable = kept;
@@ -41,7 +41,7 @@ export class Model {
   }
 
   /** Begins as that one is. */
-  take(of: Model): void {
+  copyFrom(of: LogModel): void {
     this.groups.push(...of.groups);
     this.#firstSlots.push(...of.#firstSlots);
     this.durable = of.durable;
@@ -49,12 +49,12 @@ export class Model {
   }
 
   get promisedRound(): number {
-    return roundOf(this.groups.flat());
+    return highestRoundOf(this.groups.flat());
   }
 
   /** The newest vote, or the newest decided value if there is one (P11). */
   value(slot: number): string | undefined {
-    const all = this.groups.flat().filter((r): r is OfSlot => isOfSlot(r) && r.slot === slot);
+    const all = this.groups.flat().filter((r): r is OfSlot => isSlotRecord(r) && r.slot === slot);
     const record = all.findLast((r) => r.kind === 'decided') ?? all.at(-1);
     if (record === undefined || slot < this.firstSlot) return undefined;
     return record.kind === 'decided'
@@ -74,7 +74,7 @@ export class Model {
   }
 
   /** How many groups a log has that gives back these records. */
-  static keptOf(records: readonly LogRecord[]): number {
+  static countRecoveredGroups(records: readonly LogRecord[]): number {
     return Math.max(0, ...records.map((r) => (r.kind === 'start' ? r.count : 0)));
   }
 
@@ -87,16 +87,20 @@ export class Model {
   /** These are the records of the first `kept` groups, from firstSlot on, and nothing else. */
   expectRecovered(records: readonly LogRecord[], firstSlot: number, kept: number): void {
     const given = this.groups.slice(0, kept).flat();
-    expect(roundOf(records), 'the promise').toBe(roundOf(given));
-    this.expectRest(records, firstSlot, given);
+    expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(given));
+    this.expectRecoveredExceptPromise(records, firstSlot, given);
   }
 
   /** The same but for the promise, which a vote that cannot be read raises as well. */
-  expectRest(records: readonly LogRecord[], firstSlot: number, given: readonly LogRecord[]): void {
+  expectRecoveredExceptPromise(
+    records: readonly LogRecord[],
+    firstSlot: number,
+    given: readonly LogRecord[],
+  ): void {
     const ofSlots = (all: readonly LogRecord[]) =>
-      shapesOf(all.filter((r) => isOfSlot(r) && r.slot >= firstSlot));
+      formatRecords(all.filter((r) => isSlotRecord(r) && r.slot >= firstSlot));
     expect(ofSlots(records)).toEqual(ofSlots(given));
-    expect(records.filter((r) => isOfSlot(r) && r.slot < firstSlot)).toEqual([]);
+    expect(records.filter((r) => isSlotRecord(r) && r.slot < firstSlot)).toEqual([]);
     for (const kind of ['start', 'configuration', 'bootstrap'] as const) {
       const newest = (all: readonly LogRecord[]) => all.findLast((r) => r.kind === kind);
       expect(newest(records), `the newest ${kind}`).toEqual(newest(given));
@@ -105,14 +109,14 @@ export class Model {
     // Nothing that was never appended. A promise may say the ballot of a vote that is gone.
     const known = new Set(given.map((r) => JSON.stringify(r)));
     for (const record of records) {
-      if (isOfSlot(record) || record.kind === 'promise') continue;
+      if (isSlotRecord(record) || record.kind === 'promise') continue;
       expect(known).toContain(JSON.stringify(record));
     }
   }
 }
 
 /** A vote raises the promise: the highest round of either. */
-export const roundOf = (records: readonly LogRecord[]): number =>
+export const highestRoundOf = (records: readonly LogRecord[]): number =>
   Math.max(
     0,
     ...records.map((r) =>

@@ -1,75 +1,75 @@
 import type { LogRecord } from '@rsl/core/protocol';
 import { silentLogger } from '@rsl/core';
 import { expect, test } from 'vitest';
-import { prepareDirectory } from '../../src/directory.ts';
-import { systemFiles } from '../../src/files.ts';
-import { lockDirectory } from '@rsl/directory-lock';
-import { openParts } from '../../src/open-parts.ts';
-import { completeOptions } from '../../src/options.ts';
-import { type EncodedGroup, type FileRecord, groupOf } from '../../src/record.ts';
+import { prepareDirectory } from '../../src/format/directory.ts';
+import { createFileSystem } from '../../src/format/file-system.ts';
+import { lockDirectory } from '@rsl/storage/directory-lock';
+import { openLogComponents } from '../../src/write/log-components.ts';
+import { resolveOptions } from '../../src/options.ts';
+import { type EncodedGroup, type FileRecord, buildAppendGroup } from '../../src/format/record.ts';
 import { CopyForward } from '../../src/shared/copy-forward.ts';
 import type { Owner } from '../../src/shared/owner.ts';
-import { SharedState } from '../../src/shared/shared-state.ts';
+import { SharedLogState } from '../../src/shared/shared-log-state.ts';
 import {
-  contextOf,
-  decided,
+  createContext,
+  decidedRecord,
   KiB,
   range,
-  shapesOf,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
+} from '../fixture.ts';
 
 /** A log with these records of one group in its oldest segment, and what is copied out of it. */
 async function logOf(records: readonly LogRecord[]) {
-  const directory = temporaryDirectory();
-  const files = systemFiles('none');
+  const directory = createTempDirectory();
+  const files = createFileSystem('none');
   prepareDirectory(directory, files);
-  const parts = await openParts({
+  const parts = await openLogComponents({
     directory,
-    options: completeOptions(directory, smallOptions),
-    context: contextOf(),
+    options: resolveOptions(directory, smallOptions),
+    context: createContext(),
     files,
     lock: await lockDirectory(directory),
-    stateOf: (store) => new SharedState(store),
+    createState: (store) => new SharedLogState(store),
   });
-  const { sync, state } = parts;
+  const { groupSync, state } = parts;
   const append = (group: EncodedGroup) =>
     new Promise<void>((resolve, reject) => {
-      sync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+      groupSync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });
   const entry = { group: 'a', replica: 1, store: '00000000000000a1', position: 0, copied: false };
-  await append(groupOf([{ kind: 'owner', owner: { ...entry, firstSlot: 1 } }], 1));
-  await append(groupOf(records, 1));
-  for (const slot of range(100, 112)) await append(groupOf([vote(slot, 1, 9 * KiB)], 1));
+  await append(buildAppendGroup([{ kind: 'owner', owner: { ...entry, firstSlot: 1 } }], 1));
+  await append(buildAppendGroup(records, 1));
+  for (const slot of range(100, 112)) await append(buildAppendGroup([vote(slot, 1, 9 * KiB)], 1));
   const owner = state.owners.get(1) as Owner;
   const copied: FileRecord[] = [];
   const copying = new CopyForward({
     state,
-    sync: {
+    groupSync: {
       append(group, done) {
         copied.push(...group.records.filter((r) => !('slot' in r) || r.slot < 100));
-        sync.append(group, done);
+        groupSync.append(group, done);
       },
-      truncated: () => sync.truncated(),
+      onTruncate: () => groupSync.onTruncate(),
     },
     logger: silentLogger,
     segmentBytes: 64,
-    isShort: () => true,
+    isLowOnSpace: () => true,
   });
   async function copy(): Promise<string[]> {
-    copying.asked();
-    copying.look();
+    copying.noteActivity();
+    copying.startIfDue();
     await copying.stop();
-    return shapesOf(copied as LogRecord[]);
+    return formatRecords(copied as LogRecord[]);
   }
   const close = async () => {
     owner.pending.length = 0;
-    await sync.drain();
-    parts.medium.close();
+    await groupSync.drain();
+    parts.diskMonitor.close();
     await parts.writer.close();
-    sync.close();
+    groupSync.close();
     await parts.lock.release();
   };
   return { owner, copy, close };
@@ -82,24 +82,24 @@ test('what counts is copied, and nothing else', async () => {
     vote(2, 1, 0),
     vote(2, 2, 40),
     vote(3, 1, 0),
-    decided(3, 50),
+    decidedRecord(3, 50),
     vote(3, 4, 0),
     vote(1, 3),
   ]);
-  expect(await copy()).toEqual(shapesOf([vote(1, 3), vote(2, 2, 40), decided(3, 50)]));
+  expect(await copy()).toEqual(formatRecords([vote(1, 3), vote(2, 2, 40), decidedRecord(3, 50)]));
   await close();
 });
 
 test('a slot that is voted for meanwhile is not copied: the copy would be newer', async () => {
   const { owner, copy, close } = await logOf([vote(1, 1), vote(2, 1)]);
   owner.pending.push([{ kind: 'start', count: 1, nonce: 1 }, vote(1, 5)]);
-  expect(await copy()).toEqual(shapesOf([vote(2, 1)]));
+  expect(await copy()).toEqual(formatRecords([vote(2, 1)]));
   await close();
 });
 
 test('a group that is renewed meanwhile is not copied into its next life (S2)', async () => {
   const { owner, copy, close } = await logOf([vote(1, 1), vote(2, 1)]);
-  owner.renewing = true;
+  owner.isRenewing = true;
   expect(await copy()).toEqual([]);
   await close();
 });

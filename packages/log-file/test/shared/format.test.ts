@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
-import { memoryOf } from '@rsl/log-parts';
-import { encodeGroup, groupHeaderBytes, groupOf, recordHeaderBytes } from '../../src/record.ts';
-import { decodeOwner, encodeOwner, type OwnerEntry } from '../../src/shared/shared-record.ts';
-import { vote } from '../stage.ts';
+import { byteViewOf } from '@rsl/storage';
+import {
+  encodeGroup,
+  groupHeaderBytes,
+  buildAppendGroup,
+  recordHeaderBytes,
+} from '../../src/format/record.ts';
+import { decodeOwner, encodeOwner, type OwnerEntry } from '../../src/format/shared-record.ts';
+import { vote } from '../fixture.ts';
 
 const entry: OwnerEntry = {
   group: 'wörk',
@@ -15,7 +20,7 @@ const entry: OwnerEntry = {
 const ballot = { configuration: 1, round: 5, proposer: 2 };
 
 test('what a shared log stores is stored in these bytes', () => {
-  const group = groupOf(
+  const group = buildAppendGroup(
     [
       vote(4, 3, 2),
       { kind: 'owner', owner: entry },
@@ -26,9 +31,15 @@ test('what a shared log stores is stored in these bytes', () => {
     [1, 2, 3, 0x01020304, 5],
     true,
   );
-  const memory = memoryOf(new Uint8Array(group.bytes));
-  const head = { number: 1, markSegment: 1, markOffset: 0, firstSlot: 1, keepFrom: 1 };
-  encodeGroup(memory, 0, group, { ...head, carry: false, offset: 0 });
+  const memory = byteViewOf(new Uint8Array(group.bytes));
+  const head = {
+    number: 1,
+    syncedSegment: 1,
+    syncedOffset: 0,
+    firstSlot: 1,
+    oldestNeededSegment: 1,
+  };
+  encodeGroup(memory, 0, group, { ...head, isCarryOver: false, offset: 0 });
   const headers = Array.from({ length: 5 }, (_, i) => {
     const at = groupHeaderBytes + i * recordHeaderBytes;
     return Buffer.from(memory.bytes.subarray(at, at + recordHeaderBytes)).toString('hex');

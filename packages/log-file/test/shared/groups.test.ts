@@ -1,29 +1,29 @@
 import fs from 'node:fs';
 import type { LogStore } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { type Files, systemFiles } from '../../src/files.ts';
+import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
 import { fileLog, sharedFileLog } from '../../src/index.ts';
 import {
   append,
-  contextOf,
+  createContext,
   eventually,
   KiB,
   openAndRecover,
   range,
-  shapesOf,
+  formatRecords,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
-import { openGroup, recoverGroup, sharedOf } from './stage.ts';
+} from '../fixture.ts';
+import { openGroup, recoverGroup, createSharedLog } from './fixture.ts';
 
-const options = { ...smallOptions, segmentBytes: 1024 * KiB, markAfterMs: 60_000 };
+const options = { ...smallOptions, segmentBytes: 1024 * KiB, syncMarkerDelayMs: 60_000 };
 
 /** Counts what is written to segments; `fail` makes it fail from then on. */
 function counted() {
-  const real = systemFiles('none');
+  const real = createFileSystem('none');
   const seen = { writes: 0, failing: false };
-  const files: Files = {
+  const files: FileSystem = {
     ...real,
     write(fd, bytes, position) {
       if (seen.failing) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
@@ -39,7 +39,7 @@ const names = (count: number): string[] => range(1, count).map((n) => `group ${n
 describe('many groups in one log', () => {
   test('what all of them append in one turn is one write and one sync', async () => {
     const { files, seen } = counted();
-    const shared = sharedOf(temporaryDirectory(), options, files);
+    const shared = createSharedLog(createTempDirectory(), options, files);
     const logs = await Promise.all(names(100).map((group) => openGroup(shared, group)));
     await append(logs[0] as LogStore, [vote(1)]);
     const before = seen.writes;
@@ -50,7 +50,7 @@ describe('many groups in one log', () => {
 
   test('their stores are made in one write, too', async () => {
     const { files, seen } = counted();
-    const shared = sharedOf(temporaryDirectory(), options, files);
+    const shared = createSharedLog(createTempDirectory(), options, files);
     const first = await openGroup(shared, 'first');
     await append(first, [vote(1)]);
     const before = seen.writes;
@@ -61,8 +61,8 @@ describe('many groups in one log', () => {
   });
 
   test('each finds its own records, its own store and its own position', async () => {
-    const directory = temporaryDirectory();
-    const shared = sharedOf(directory, options);
+    const directory = createTempDirectory();
+    const shared = createSharedLog(directory, options);
     const found = new Map<string, ReturnType<LogStore['info']>>();
     for (const [i, group] of names(9).entries()) {
       const { log } = await recoverGroup(shared, group);
@@ -70,11 +70,13 @@ describe('many groups in one log', () => {
       found.set(group, log.info());
       await log.close();
     }
-    const again = sharedOf(directory, options);
+    const again = createSharedLog(directory, options);
     const held = await openGroup(again, 'another');
     for (const [i, group] of names(9).entries()) {
       const { log, records } = await recoverGroup(again, group);
-      expect(shapesOf(records)).toEqual(shapesOf(range(1, i).map((slot) => vote(slot, i, 50))));
+      expect(formatRecords(records)).toEqual(
+        formatRecords(range(1, i).map((slot) => vote(slot, i, 50))),
+      );
       const { store, position, lastSlot } = found.get(group) as ReturnType<LogStore['info']>;
       expect(log.info()).toMatchObject({ store, position, lastSlot, created: false });
       await log.close();
@@ -84,7 +86,7 @@ describe('many groups in one log', () => {
 
   test('a position counts a group’s own appends only (S2a)', async () => {
     // If it counted those of others, an older copy would look newer as soon as they append.
-    const shared = sharedOf(temporaryDirectory(), options);
+    const shared = createSharedLog(createTempDirectory(), options);
     const [a, b] = [await openGroup(shared, 'a'), await openGroup(shared, 'b')];
     await append(a, [vote(1)]);
     const { position } = a.info();
@@ -96,7 +98,7 @@ describe('many groups in one log', () => {
 
   test('a medium that fails, fails for all, with one error (S4)', async () => {
     const { files, seen } = counted();
-    const shared = sharedOf(temporaryDirectory(), options, files);
+    const shared = createSharedLog(createTempDirectory(), options, files);
     const logs = await Promise.all(names(3).map((group) => openGroup(shared, group)));
     for (const log of logs) await append(log, [vote(1)]);
     seen.failing = true;
@@ -110,12 +112,15 @@ describe('many groups in one log', () => {
     // When all have closed it, it can be opened anew.
     seen.failing = false;
     const { log, records } = await recoverGroup(shared, 'group 2');
-    expect(shapesOf(records)).toEqual(shapesOf([vote(1)]));
+    expect(formatRecords(records)).toEqual(formatRecords([vote(1)]));
     await log.close();
   });
 
   test('one that lets too much wait is refused, and stops nobody else', async () => {
-    const shared = sharedOf(temporaryDirectory(), { ...options, waitingBytesMax: 1024 * KiB });
+    const shared = createSharedLog(createTempDirectory(), {
+      ...options,
+      waitingBytesMax: 1024 * KiB,
+    });
     const [hasty, calm] = [await openGroup(shared, 'hasty'), await openGroup(shared, 'calm')];
     const told = range(1, 20).map((slot) =>
       append(hasty, [vote(slot, 1, 90_000)]).then(
@@ -142,7 +147,10 @@ describe('many groups in one log', () => {
 
 test('groups that let too much wait together hear that there is no room', async () => {
   // None of them has a queue that is too long; a disk that stands still must not stop them all.
-  const shared = sharedOf(temporaryDirectory(), { ...options, waitingBytesMax: 1024 * KiB });
+  const shared = createSharedLog(createTempDirectory(), {
+    ...options,
+    waitingBytesMax: 1024 * KiB,
+  });
   const logs = await Promise.all(names(8).map((group) => openGroup(shared, group)));
   const calm = await openGroup(shared, 'calm');
   expect(calm.info().bytesFree).toBeGreaterThan(1024 * KiB);
@@ -155,7 +163,7 @@ test('groups that let too much wait together hear that there is no room', async 
 
 describe('a shared log is opened', () => {
   test('by the first of its groups, and closed by the last', async () => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     const shared = sharedFileLog(directory, options);
     expect(fs.readdirSync(directory)).toEqual([]);
     const [a, b] = await Promise.all([openGroup(shared, 'a'), openGroup(shared, 'b')]);
@@ -168,7 +176,7 @@ describe('a shared log is opened', () => {
   });
 
   test('again while the last one leaves, and a third time', async () => {
-    const shared = sharedOf(temporaryDirectory(), options);
+    const shared = createSharedLog(createTempDirectory(), options);
     let log = await openGroup(shared, 'a');
     for (const slot of range(1, 3)) {
       await append(log, [vote(slot)]);
@@ -183,9 +191,9 @@ describe('a shared log is opened', () => {
   });
 
   test('in vain for all who wait, and then once more', async () => {
-    const directory = temporaryDirectory();
-    const shared = sharedOf(directory, options);
-    const holder = await openGroup(sharedOf(directory, options), 'a');
+    const directory = createTempDirectory();
+    const shared = createSharedLog(directory, options);
+    const holder = await openGroup(createSharedLog(directory, options), 'a');
     const opens = names(3).map((group) => openGroup(shared, group));
     for (const outcome of await Promise.allSettled(opens)) {
       expect(outcome).toMatchObject({ reason: { code: 'RSL_STORAGE_LOCKED' } });
@@ -196,7 +204,7 @@ describe('a shared log is opened', () => {
   });
 
   test('by one replica of a group at a time, and by none with another id (S7, S8)', async () => {
-    const shared = sharedOf(temporaryDirectory(), options);
+    const shared = createSharedLog(createTempDirectory(), options);
     const log = await openGroup(shared, 'a');
     await expect(openGroup(shared, 'a')).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
     const other = await openGroup(shared, 'b');
@@ -209,14 +217,14 @@ describe('a shared log is opened', () => {
   });
 
   test('and is none of one group, nor the other way round (S8)', async () => {
-    const directory = temporaryDirectory();
-    await (await openGroup(sharedOf(directory, options), 'test')).close();
-    await expect(fileLog(directory, options).open(contextOf())).rejects.toMatchObject({
+    const directory = createTempDirectory();
+    await (await openGroup(createSharedLog(directory, options), 'test')).close();
+    await expect(fileLog(directory, options).open(createContext())).rejects.toMatchObject({
       code: 'RSL_WRONG_STORE',
     });
-    const single = temporaryDirectory();
+    const single = createTempDirectory();
     await (await openAndRecover(single, options)).log.close();
-    await expect(openGroup(sharedOf(single, options), 'test')).rejects.toMatchObject({
+    await expect(openGroup(createSharedLog(single, options), 'test')).rejects.toMatchObject({
       code: 'RSL_WRONG_STORE',
     });
   });
@@ -230,17 +238,17 @@ describe('a shared log is opened', () => {
 });
 
 test('a truncation is durable when the group is closed, though the log stays open', async () => {
-  const directory = temporaryDirectory();
-  const shared = sharedOf(directory, options);
+  const directory = createTempDirectory();
+  const shared = createSharedLog(directory, options);
   const [a, b] = [await openGroup(shared, 'a'), await openGroup(shared, 'b')];
   await append(a, [vote(1), vote(2), vote(3)]);
   a.truncate(3);
   await a.close();
-  const copy = temporaryDirectory();
+  const copy = createTempDirectory();
   for (const name of fs.readdirSync(directory)) {
     if (!name.startsWith('lock')) fs.copyFileSync(`${directory}/${name}`, `${copy}/${name}`);
   }
-  const { log } = await recoverGroup(sharedOf(copy, options), 'a');
+  const { log } = await recoverGroup(createSharedLog(copy, options), 'a');
   expect(log.info()).toMatchObject({ firstSlot: 3, lastSlot: 3 });
   await log.close();
   await b.close();
@@ -248,14 +256,14 @@ test('a truncation is durable when the group is closed, though the log stays ope
 
 describe('copied files (S2a)', () => {
   test('are so for each group until it is renewed, however often they are opened', async () => {
-    const directory = temporaryDirectory();
-    const shared = sharedOf(directory, options);
+    const directory = createTempDirectory();
+    const shared = createSharedLog(directory, options);
     for (const group of names(3)) {
       const { log } = await recoverGroup(shared, group);
       await append(log, [vote(1), { kind: 'decided-through', slot: 1 }]);
       await log.close();
     }
-    const copy = sharedOf(copyOf(directory), options);
+    const copy = createSharedLog(copyOf(directory), options);
     const verdicts = async () => {
       const all: string[] = [];
       for (const group of names(3)) {
@@ -274,22 +282,22 @@ describe('copied files (S2a)', () => {
   });
 
   test('are not when the operator says that they were moved', async () => {
-    const directory = temporaryDirectory();
-    const { log } = await recoverGroup(sharedOf(directory, options), 'a');
+    const directory = createTempDirectory();
+    const { log } = await recoverGroup(createSharedLog(directory, options), 'a');
     const { store } = log.info();
     await log.close();
     const copy = copyOf(directory);
-    const moved = await openGroup(sharedOf(copy, { ...options, moved: true }), 'a');
+    const moved = await openGroup(createSharedLog(copy, { ...options, moved: true }), 'a');
     expect(moved.info()).toMatchObject({ copied: 'no', store });
     await moved.close();
-    const again = await openGroup(sharedOf(copy, options), 'a');
+    const again = await openGroup(createSharedLog(copy, options), 'a');
     expect(again.info()).toMatchObject({ copied: 'no', store });
     await again.close();
   });
 });
 
 function copyOf(directory: string): string {
-  const copy = temporaryDirectory();
+  const copy = createTempDirectory();
   for (const name of fs.readdirSync(directory)) {
     if (!name.startsWith('lock')) fs.copyFileSync(`${directory}/${name}`, `${copy}/${name}`);
   }
@@ -297,7 +305,7 @@ function copyOf(directory: string): string {
 }
 
 test('a shared log of a thread serves many groups at once', async () => {
-  const directory = temporaryDirectory();
+  const directory = createTempDirectory();
   const shared = sharedFileLog(directory, { segmentBytes: 1024 * KiB });
   const logs = await Promise.all(names(20).map((group) => openGroup(shared, group)));
   let done = 0;
@@ -307,6 +315,6 @@ test('a shared log of a thread serves many groups at once', async () => {
   await eventually(() => done === 1000);
   for (const log of logs) await log.close();
   const { log, records } = await recoverGroup(sharedFileLog(directory), 'group 7');
-  expect(shapesOf(records)).toEqual(shapesOf(range(1, 50).map((slot) => vote(slot))));
+  expect(formatRecords(records)).toEqual(formatRecords(range(1, 50).map((slot) => vote(slot))));
   await log.close();
 });

@@ -2,20 +2,20 @@ import fs from 'node:fs';
 import type { LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CrashFiles, type Survives } from '../crash-files.ts';
-import { patienceMs, runs } from '../properties/runs.ts';
+import { CrashFileSystem, type SurvivalPredicate } from '../crash-file-system.ts';
+import { propertyTimeoutMs, runParameters } from '../properties/runs.ts';
 import {
   append,
-  decided,
+  decidedRecord,
   KiB,
   range,
   seededRandom,
-  shapeOf,
+  formatRecord,
   smallOptions,
-  temporaryDirectory,
+  createTempDirectory,
   vote,
-} from '../stage.ts';
-import { openGroup, recoverGroup, sharedOf } from './stage.ts';
+} from '../fixture.ts';
+import { openGroup, recoverGroup, createSharedLog } from './fixture.ts';
 
 const groups = ['a', 'b', 'c'] as const;
 type Group = (typeof groups)[number];
@@ -103,7 +103,7 @@ class Told {
       if (record.kind !== 'vote' && record.kind !== 'decided') continue;
       const isDecided = record.kind === 'decided';
       if (isDecided || all.get(record.slot)?.isDecided !== true) {
-        all.set(record.slot, { isDecided, shape: shapeOf(record) });
+        all.set(record.slot, { isDecided, shape: formatRecord(record) });
       }
     }
     return new Told(this.store, count, decidedThrough, all);
@@ -119,7 +119,7 @@ class Told {
 }
 
 const shapeOfStored = ({ slot, ballot, value }: StoredValue): string =>
-  shapeOf(
+  formatRecord(
     ballot === undefined
       ? { kind: 'decided', slot, value }
       : { kind: 'vote', slot, vote: { ballot, value } },
@@ -145,7 +145,7 @@ class Player {
   async append({ values: given, decidedThrough }: Extract<Action, { kind: 'append' }>) {
     const records: LogRecord[] = [{ kind: 'start', count: this.last.count + 1, nonce: 1 }];
     for (const [slot, round, length] of given) {
-      records.push(round === 0 ? decided(slot, length) : vote(slot, round, length));
+      records.push(round === 0 ? decidedRecord(slot, length) : vote(slot, round, length));
     }
     if (decidedThrough > 0) records.push({ kind: 'decided-through', slot: decidedThrough });
     this.told.push(this.last.after(records));
@@ -161,16 +161,16 @@ class Player {
 }
 
 interface Life {
-  readonly files: CrashFiles;
+  readonly files: CrashFileSystem;
   readonly players: ReadonlyMap<Group, Player>;
   /** Of each note: how much of each group was durable. */
   readonly notes: readonly ReadonlyMap<Group, number>[];
 }
 
 async function live(actions: readonly Action[]): Promise<Life> {
-  const directory = temporaryDirectory();
-  const files = new CrashFiles(directory);
-  let shared = sharedOf(directory, smallOptions, files);
+  const directory = createTempDirectory();
+  const files = new CrashFileSystem(directory);
+  let shared = createSharedLog(directory, smallOptions, files);
   const players = new Map<Group, Player>();
   for (const name of groups) players.set(name, new Player((await recoverGroup(shared, name)).log));
   let filler = await openGroup(shared, 'filler');
@@ -193,7 +193,7 @@ async function live(actions: readonly Action[]): Promise<Life> {
     } else if (each.kind === 'restart') {
       for (const { log } of players.values()) await log.close();
       await filler.close();
-      shared = sharedOf(directory, smallOptions, files);
+      shared = createSharedLog(directory, smallOptions, files);
       for (const [name, player] of players) await reopen(name, player);
       filler = await openGroup(shared, 'filler');
     } else {
@@ -239,18 +239,18 @@ async function expectTold(
     const visited = records.filter((r) => 'slot' in r && r.slot === slot && 'kind' in r);
     const ofSlot = visited.filter((r) => r.kind === 'vote' || r.kind === 'decided');
     const newest = ofSlot.findLast((r) => r.kind === 'decided') ?? ofSlot.at(-1);
-    expect(newest && shapeOf(newest), `visited of slot ${slot}`).toBe(shape);
+    expect(newest && formatRecord(newest), `visited of slot ${slot}`).toBe(shape);
   }
   const through = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
   expect(Math.max(0, ...through)).toBe(decidedThrough);
 }
 
-async function expectImage({ files, players, notes }: Life, at: number, some: Survives) {
-  const directory = temporaryDirectory();
-  const noted = files.image(directory, at, some, some) ?? 0;
+async function expectImage({ files, players, notes }: Life, at: number, some: SurvivalPredicate) {
+  const directory = createTempDirectory();
+  const noted = files.writeCrashImage(directory, at, some, some) ?? 0;
   for (const _ of range(1, 2)) {
     // Those that were not made yet are made now, and find nothing.
-    const shared = sharedOf(directory, smallOptions);
+    const shared = createSharedLog(directory, smallOptions);
     const logs: LogStore[] = [];
     for (const [name, player] of players) {
       const { log, records } = await recoverGroup(shared, name);
@@ -277,14 +277,14 @@ test(
           const life = await live(actions);
 
           const random = seededRandom(seed);
-          const some: Survives = () => random.below(2) === 0;
+          const some: SurvivalPredicate = () => random.nextInt(2) === 0;
           for (let i = 0; i < 12; i++) {
-            await expectImage(life, random.below(life.files.steps.length), some);
+            await expectImage(life, random.nextInt(life.files.steps.length), some);
           }
         },
       ),
-      { ...runs(403, 10), endOnFailure: true },
+      { ...runParameters(403, 10), endOnFailure: true },
     );
   },
-  patienceMs,
+  propertyTimeoutMs,
 );

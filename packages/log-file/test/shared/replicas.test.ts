@@ -2,7 +2,7 @@ import { type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { sharedFileLog } from '../../src/index.ts';
-import { KiB, temporaryDirectory } from '../stage.ts';
+import { KiB, createTempDirectory } from '../fixture.ts';
 
 /** A group of one member, whose state is the sum of its commands. */
 async function start(
@@ -26,7 +26,7 @@ async function start(
 }
 
 test('replicas of many groups share a log, and find their own states in it again', async () => {
-  const shared = sharedFileLog(temporaryDirectory(), { segmentBytes: 1024 * KiB });
+  const shared = sharedFileLog(createTempDirectory(), { segmentBytes: 1024 * KiB });
   const groups = ['red', 'green', 'blue'];
   const addresses = { memory: 'memory:1' };
   for (const round of [1, 2, 3]) {

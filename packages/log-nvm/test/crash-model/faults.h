@@ -30,7 +30,7 @@ struct Memory {
 class Faults {
  public:
   Faults(std::uint64_t seed, Verdicts& verdicts) : random_(seed), verdicts_(verdicts) {
-    medium_.content.resize(rsl::layout::keptAt + 2 * keptBytes + ringBytes);
+    medium_.content.resize(rsl::layout::retainedAt + 2 * keptBytes + ringBytes);
     rsl::Log<Memory> log(medium_);
     if (log.create(random_(), ringBytes, keptBytes) != rsl::Outcome::ok) throw Violation("create");
     // A few laps, so that everything has an older life.
@@ -100,7 +100,7 @@ class Faults {
 
   /** Pages have one line in use each, in front of what is kept. */
   static bool isUsed(std::uint64_t at) {
-    return at >= rsl::layout::keptAt || at % rsl::layout::blockBytes == 0;
+    return at >= rsl::layout::retainedAt || at % rsl::layout::blockBytes == 0;
   }
 
   void put(std::uint64_t at, const std::string& line) {

@@ -24,11 +24,11 @@ void sealAll(std::string& content) {
     seal<rsl::Header>(content, at, superblock.id);
     std::memcpy(&header, content.data() + at, sizeof header);
     const std::uint64_t word = header.word(superblock.id);
-    for (const std::uint64_t wordAt : {wordAAt, wordBAt}) {
+    for (const std::uint64_t wordAt : {commitWordAAt, commitWordBAt}) {
       std::memcpy(content.data() + wordAt, &word, sizeof word);
     }
   }
-  for (std::uint64_t at = keptAt; at < content.size(); at += lineBytes) {
+  for (std::uint64_t at = retainedAt; at < content.size(); at += lineBytes) {
     seal<rsl::Record>(content, at, superblock.id);
   }
 }

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { compile } from '@rsl/addon/build';
-import { layoutHeader } from '../../src/layout.ts';
+import { generateLayoutHeader } from '../../src/layout.ts';
 import { type Edit, mutants } from './mutants.ts';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -40,7 +40,7 @@ interface Verdict {
   readonly said: string;
 }
 
-if (options.layout) writeFileSync(join(root, core, 'layout.h'), layoutHeader());
+if (options.layout) writeFileSync(join(root, core, 'layout.h'), generateLayoutHeader());
 else {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
   try {

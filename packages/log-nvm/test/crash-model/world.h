@@ -22,7 +22,7 @@ class World {
       : random_(seed),
         counts_(counts),
         ringBytes_(batchUnit * (isDisk ? 4 : 8 + below(40))),
-        medium_(rsl::layout::keptAt + 2 * keptBytes + ringBytes_) {
+        medium_(rsl::layout::retainedAt + 2 * keptBytes + ringBytes_) {
     log_.emplace_back(medium_);
     if (log_.back().create(random_(), ringBytes_, keptBytes) != rsl::Outcome::ok)
       throw Violation("create");

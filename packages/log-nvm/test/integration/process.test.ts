@@ -1,13 +1,13 @@
 import { fork } from 'node:child_process';
 import { expect, test, vi } from 'vitest';
-import { openLog, recordsOf, temporaryFile, vote } from '../stage.ts';
+import { openLog, recoverRecords, createTempFilePath, vote } from '../fixture.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
 test.each([true, false])(
   'kill -9 in the middle: all that was acknowledged is there (assumePmem: %s)',
   async (assumePmem) => {
-    const file = temporaryFile();
+    const file = createTempFilePath();
     let acknowledged = 0;
     for (let round = 1; round <= 6; round += 1) {
       const script = new URL('../child.ts', import.meta.url);
@@ -22,7 +22,7 @@ test.each([true, false])(
       expect(acknowledged).toBeGreaterThanOrEqual(goal);
 
       const log = await openLog(file, { bytes: 1024 * 1024, assumePmem });
-      const votes = (await recordsOf(log)).filter(({ kind }) => kind === 'vote');
+      const votes = (await recoverRecords(log)).filter(({ kind }) => kind === 'vote');
       const { firstSlot, lastSlot } = log.info();
       expect(lastSlot).toBeGreaterThanOrEqual(acknowledged);
       const slots = Array.from({ length: lastSlot - firstSlot + 1 }, (_, i) => firstSlot + i);

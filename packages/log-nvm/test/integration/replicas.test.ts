@@ -2,13 +2,20 @@ import { defaultLimits, type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { nvmLog, type NvmLogOptions } from '../../src/index.ts';
-import { contextOf, flip, MiB, openLog, placeOfValue, temporaryFile } from '../stage.ts';
+import {
+  createContext,
+  flipBit,
+  MiB,
+  openLog,
+  findValueOffset,
+  createTempFilePath,
+} from '../fixture.ts';
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
 /** Three replicas whose state is the sum of their commands, each with a log of its own. */
 class Sums {
-  readonly files = members.map(() => temporaryFile());
+  readonly files = members.map(() => createTempFilePath());
   readonly #options: NvmLogOptions;
   readonly #network = new MemoryNetwork();
 
@@ -69,8 +76,9 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
     await stop(before);
 
     const [file] = sums.files as [string];
-    const store = () => openLog(file, options, contextOf({ group: 'sums', limits: defaultLimits }));
-    flip(file, placeOfValue(file, 10));
+    const store = () =>
+      openLog(file, options, createContext({ group: 'sums', limits: defaultLimits }));
+    flipBit(file, findValueOffset(file, 10));
     const damaged = await store();
     expect([...damaged.info().damaged.keys()]).toEqual([10]);
     await damaged.close();

@@ -4,25 +4,25 @@
  */
 import path from 'node:path';
 import { InvalidOptionError, StorageError } from '@rsl/core';
-import { holderOf } from '@rsl/directory-lock';
-import { type OpenFile, systemFiles } from '../files.ts';
-import { isFound, look, lookAtHeader } from '../look.ts';
+import { findLockHolder } from '@rsl/storage/directory-lock';
+import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';
+import { isReadable, readMetadata, readHeader } from '../store/read-metadata.ts';
 import {
-  committedFile,
-  condemnedFile,
-  isCommitted,
-  isCopy,
-  isDraft,
-  nameOfCopy,
-} from '../names.ts';
-import { Places } from '../snapshot-file.ts';
+  committedPath,
+  quarantinePath,
+  isCommittedFileName,
+  isCopyFileName,
+  isDraftFileName,
+  parseCopyFileName,
+} from '../store/file-names.ts';
+import { ChunkOffsets } from '../store/file-format.ts';
 import type {
   InspectedCopy,
   InspectedSnapshot,
   InspectSnapshotsOptions,
   SnapshotsReport,
 } from './report.ts';
-import { Damages, goodBytes, verified } from './verify.ts';
+import { DamageList, countValidBytes, verifyContent } from './verify.ts';
 
 /**
  * What is in a directory of snapshots: those that are committed, what was left of copies, and
@@ -38,31 +38,43 @@ export async function inspectSnapshots(
   { verify = false }: InspectSnapshotsOptions = {},
 ): Promise<SnapshotsReport> {
   return readingFrom(directory, async () => {
-    const usedBy = await holderOf(directory);
-    const names = [...(await systemFiles.list(directory))].sort();
+    const usedBy = await findLockHolder(directory);
+    const names = [...(await nodeFileSystem.list(directory))].sort();
     if (!names.some(isOurs) && !names.every(isLock)) {
       const what = `there are no snapshots in ${directory}; give the directory that has them`;
       throw new InvalidOptionError('directory', what);
     }
     const looking = new Looking(directory, verify);
-    const snapshots = await looking.each(names.filter(isCommitted).reverse(), looking.snapshot);
+    const snapshots = await looking.each(
+      names.filter(isCommittedFileName).reverse(),
+      looking.snapshot,
+    );
     looking.noteOtherGroups(snapshots);
-    const copies = await looking.each(names.filter(isCopy), looking.copy);
-    const drafts = await looking.each(names.filter(isDraft), looking.draft);
+    const copies = await looking.each(names.filter(isCopyFileName), looking.copy);
+    const drafts = await looking.each(names.filter(isDraftFileName), looking.draft);
     const { count: damageCount, list: damage } = looking.damages;
     const setAside = names.filter(isCondemned);
     const [condemned] = await new Looking(directory, verify).each(setAside, looking.condemned);
-    return { directory, usedBy, snapshots, copies, drafts, condemned, damage, damageCount };
+    return {
+      directory,
+      usedBy,
+      snapshots,
+      copies,
+      drafts,
+      quarantined: condemned,
+      damage,
+      damageCount,
+    };
   });
 }
 
 const isOurs = (name: string): boolean =>
-  [isCommitted, isCopy, isDraft, isCondemned].some((is) => is(name));
+  [isCommittedFileName, isCopyFileName, isDraftFileName, isCondemned].some((is) => is(name));
 
 /** All that is in a store without snapshots. */
 const isLock = (name: string): boolean => name.startsWith('lock.');
 
-const isCondemned = (name: string): boolean => condemnedFile('') === name;
+const isCondemned = (name: string): boolean => quarantinePath('') === name;
 
 async function readingFrom<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {
@@ -79,7 +91,7 @@ async function readingFrom<T>(directory: string, run: () => Promise<T>): Promise
 }
 
 class Looking {
-  readonly damages = new Damages();
+  readonly damages = new DamageList();
   readonly #directory: string;
   readonly #verify: boolean;
 
@@ -97,7 +109,7 @@ class Looking {
     for (const name of names) {
       const file = path.join(this.#directory, name);
       try {
-        const opened = await systemFiles.open(file, 'read');
+        const opened = await nodeFileSystem.open(file, 'read');
         try {
           all.push(await run(file, opened));
         } finally {
@@ -113,7 +125,7 @@ class Looking {
   readonly snapshot = async (file: string, opened: OpenFile): Promise<InspectedSnapshot> => {
     const looked = await this.#look(file, opened, this.damages);
     const { meta } = looked;
-    if (meta !== undefined && committedFile(this.#directory, meta.slot) !== file) {
+    if (meta !== undefined && committedPath(this.#directory, meta.slot) !== file) {
       this.damages.add(file, 0, `this is the snapshot of slot ${meta.slot}, under another name`);
     }
     return looked;
@@ -121,30 +133,30 @@ class Looking {
 
   /** What is wrong with it is known: it was set aside for that. */
   readonly condemned = (file: string, opened: OpenFile): Promise<InspectedSnapshot> =>
-    this.#look(file, opened, new Damages());
+    this.#look(file, opened, new DamageList());
 
-  async #look(file: string, opened: OpenFile, damages: Damages): Promise<InspectedSnapshot> {
+  async #look(file: string, opened: OpenFile, damages: DamageList): Promise<InspectedSnapshot> {
     const fileBytes = await opened.length();
-    const looked = await look(opened);
+    const looked = await readMetadata(opened);
     const { header } = looked;
     const told = { file, fileBytes, group: header?.group, chunkBytes: header?.chunkBytes };
-    if (!isFound(looked)) {
+    if (!isReadable(looked)) {
       damages.add(file, looked.offset, looked.problem);
       return { ...told, meta: undefined, verified: this.#verify ? false : undefined };
     }
     const { meta } = looked;
     if (!this.#verify) return { ...told, meta, verified: undefined };
-    return { ...told, meta, verified: await verified(file, opened, looked, damages) };
+    return { ...told, meta, verified: await verifyContent(file, opened, looked, damages) };
   }
 
   readonly copy = async (file: string, opened: OpenFile): Promise<InspectedCopy> => {
     const fileBytes = await opened.length();
-    const told = { file, fileBytes, ...nameOfCopy(path.basename(file)) };
+    const told = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
     if (!this.#verify) return { ...told, bytes: undefined };
-    const headed = await lookAtHeader(opened);
+    const headed = await readHeader(opened);
     if (headed === undefined) return { ...told, bytes: 0 };
-    const places = new Places(headed.bytes.length, headed.header);
-    return { ...told, bytes: await goodBytes(opened, places) };
+    const places = new ChunkOffsets(headed.bytes.length, headed.header);
+    return { ...told, bytes: await countValidBytes(opened, places) };
   };
 
   readonly draft = async (file: string, opened: OpenFile) => {

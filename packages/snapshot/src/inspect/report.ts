@@ -44,7 +44,7 @@ export interface SnapshotsReport {
   /** Being written, or left by a crash: removed at the next start. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];
   /** The last one that could not be verified, kept to be looked at. It counts as no damage. */
-  readonly condemned: InspectedSnapshot | undefined;
+  readonly quarantined: InspectedSnapshot | undefined;
   /** The first thousand, in the order they were found. */
   readonly damage: readonly Damage[];
   /** How many there are altogether. */

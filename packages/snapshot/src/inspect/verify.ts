@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
-import { readChunk } from '../chunks.ts';
-import type { OpenFile } from '../files.ts';
-import type { Found } from '../look.ts';
-import type { Places } from '../snapshot-file.ts';
+import { readChunk } from '../store/chunks.ts';
+import type { OpenFile } from '../store/file-system.ts';
+import type { SnapshotFileInfo } from '../store/read-metadata.ts';
+import type { ChunkOffsets } from '../store/file-format.ts';
 import type { Damage } from './report.ts';
 
 /** So many are told; the others are counted. */
 const damageMax = 1_000;
 
 /** What was found to be damaged, bounded. */
-export class Damages {
+export class DamageList {
   readonly list: Damage[] = [];
   count = 0;
 
@@ -20,18 +20,18 @@ export class Damages {
 }
 
 /** Reads all content, also behind a chunk that is damaged. */
-export async function verified(
+export async function verifyContent(
   name: string,
   file: OpenFile,
-  { meta, places }: Found,
-  damages: Damages,
+  { meta, offsets }: SnapshotFileInfo,
+  damages: DamageList,
 ): Promise<boolean> {
   const hash = createHash('sha256');
   let isWhole = true;
-  for (let number = 0; number * places.chunkBytes < meta.bytes; number += 1) {
-    const content = await readChunk(file, places, { number, bytes: meta.bytes });
+  for (let number = 0; number * offsets.chunkBytes < meta.bytes; number += 1) {
+    const content = await readChunk(file, offsets, { number, bytes: meta.bytes });
     if (content === undefined) {
-      damages.add(name, places.startOf(number), `chunk ${number} fails its checksum`);
+      damages.add(name, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
       isWhole = false;
     } else hash.update(content);
   }
@@ -42,7 +42,7 @@ export async function verified(
 }
 
 /** Content in whole chunks from the first one on. */
-export async function goodBytes(file: OpenFile, places: Places): Promise<number> {
+export async function countValidBytes(file: OpenFile, places: ChunkOffsets): Promise<number> {
   for (let number = 0; ; number += 1) {
     const content = await readChunk(file, places, { number, bytes: Infinity });
     if (content === undefined) return number * places.chunkBytes;

@@ -12,6 +12,6 @@
  *
  * @module @rsl/snapshot/offline
  */
-export { replay, type Replayed, type ReplayOptions } from './replay.ts';
-export type { NewMember, RestoredBackup } from './found-group.ts';
-export { type RestoreBackup, restoreBackup } from './restore-backup.ts';
+export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';
+export type { RestoreTarget, RestoredBackup } from './write-initial-state.ts';
+export { type RestoreBackupOptions, restoreBackup } from './restore-backup.ts';

@@ -3,19 +3,23 @@ import {
   type DecidedLog,
   type Logger,
   type Membership,
-  nowhere,
+  emptyMembership,
   OfflineState,
-  sameFounding,
+  sameInitialState,
   type Slot,
   type SnapshotMeta,
   type StateMachine,
 } from '@rsl/core/protocol';
-import { asError } from '../failures.ts';
+import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { imageLayout } from '../image-layout.ts';
-import { piecesOf } from '../pieces.ts';
-import { foundGroup, type NewMember, type RestoredBackup } from './found-group.ts';
-import { snapshotAt } from './snapshot-file-at.ts';
+import { streamContent } from '../stream-content.ts';
+import {
+  writeInitialState,
+  type RestoreTarget,
+  type RestoredBackup,
+} from './write-initial-state.ts';
+import { openSnapshotFile } from './open-snapshot-file.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
 /** What is replayed, and how far. */
@@ -37,20 +41,20 @@ export interface ReplayOptions {
 }
 
 /** What came of it. */
-export interface Replayed {
+export interface ReplayResult {
   /** The state machine is as it was right after this slot. */
   readonly slot: Slot;
   /** Group time then, in milliseconds. */
   readonly timeMs: number;
   /** What was gone on from. */
-  readonly from: SnapshotMeta | undefined;
+  readonly baseSnapshot: SnapshotMeta | undefined;
   /** The snapshot that was written, and its file. */
-  readonly saved: { readonly meta: SnapshotMeta; readonly where: string } | undefined;
+  readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
    * Makes this state what a new replica, and its group, begins with, as `restoreBackup` does. The
    * state machine must not have been changed since.
    */
-  found(this: void, member: NewMember): Promise<RestoredBackup>;
+  writeInitialState(this: void, member: RestoreTarget): Promise<RestoredBackup>;
 }
 
 /**
@@ -60,20 +64,26 @@ export interface Replayed {
  * log begins later and no snapshot is good (S6), RSL_WRONG_STORE if the snapshots are another
  * group's, and the errors of log, snapshots and state machine.
  */
-export async function replay(options: ReplayOptions): Promise<Replayed> {
+export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const { log, skip = [], stateMachine, to } = options;
   const metas = await snapshotsOf(options);
   const through = options.through ?? Math.max(log.decidedThrough, metas[0]?.meta.slot ?? 0);
   check(through, log, metas);
   const offline = await OfflineState.open(stateMachine, new Set(skip));
-  const from = await loadNewest(offline, metas, through, options);
+  const baseSnapshot = await loadNewest(offline, metas, through, options);
   const next = offline.state.executedThrough + 1;
   if (next < log.firstSlot && next <= through) throw new LogTruncatedError(next, log.firstSlot);
   if (next <= through) await log.read(next, through, (slot, value) => offline.execute(slot, value));
   const { executedThrough: slot, timeMs } = offline.state;
-  const saved = to === undefined ? undefined : await save(offline, to, from, log);
+  const saved = to === undefined ? undefined : await save(offline, to, baseSnapshot, log);
   const state = { from: log.group, slot, image: () => offline.state.save() };
-  return { slot, timeMs, from, saved, found: (member) => foundGroup(member, state) };
+  return {
+    slot,
+    timeMs,
+    baseSnapshot,
+    saved,
+    writeInitialState: (member) => writeInitialState(member, state),
+  };
 }
 
 interface Found {
@@ -90,7 +100,7 @@ async function snapshotsOf({ log, snapshots }: ReplayOptions): Promise<readonly 
   );
   for (const { file, group, meta } of found) {
     if (group === log.name && isOf(log, meta)) continue;
-    const what = `${file} is a snapshot of another group than the log of ${log.where}`;
+    const what = `${file} is a snapshot of another group than the log of ${log.location}`;
     throw new StorageError('RSL_WRONG_STORE', `${what}; give the directories of one replica`);
   }
   return found;
@@ -98,8 +108,8 @@ async function snapshotsOf({ log, snapshots }: ReplayOptions): Promise<readonly 
 
 /** What a group was formed on says of no group that it is its state. */
 const isOf = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
-  meta.membership.number === nowhere.number
-    ? sameFounding(membership?.founding, meta)
+  meta.membership.number === emptyMembership.number
+    ? sameInitialState(membership?.initialState, meta)
     : meta.membership.group === group;
 
 function check(through: Slot, log: DecidedLog, metas: readonly Found[]): void {
@@ -108,7 +118,7 @@ function check(through: Slot, log: DecidedLog, metas: readonly Found[]): void {
   }
   const known = Math.max(log.decidedThrough, ...metas.map(({ meta }) => meta.slot));
   if (through <= known) return;
-  const what = `${log.where} knows what is decided through slot ${known} only`;
+  const what = `${log.location} knows what is decided through slot ${known} only`;
   throw new InvalidOptionError('through', `${what}; other members may know more`);
 }
 
@@ -125,13 +135,13 @@ async function loadNewest(
       logger?.warn({ file, layout: meta.layout }, 'a snapshot of a layout that is not known here');
       continue;
     }
-    const { reader } = await snapshotAt(file);
+    const { reader } = await openSnapshotFile(file);
     try {
       await reader.verify();
-      await state.load(meta.slot, piecesOf(reader));
+      await state.load(meta.slot, streamContent(reader));
       return meta;
     } catch (cause) {
-      const error = asError(cause) as Error & { readonly code?: string };
+      const error = toError(cause) as Error & { readonly code?: string };
       if (error.code !== 'RSL_SNAPSHOT_CORRUPT') throw error;
       logger?.warn({ err: error, file }, 'a snapshot cannot be verified; an older one is tried');
     } finally {
@@ -146,12 +156,12 @@ async function save(
   directory: string,
   from: SnapshotMeta | undefined,
   log: DecidedLog,
-): Promise<Replayed['saved']> {
+): Promise<ReplayResult['saved']> {
   const slot = state.executedThrough;
   const membership = governing(slot, from, log);
   const { name: group, replica: self } = log;
-  const about = { slot, membership, layout: imageLayout };
-  return writeSnapshot({ directory, group, self, about, image: () => state.save() });
+  const descriptor = { slot, membership, layout: imageLayout };
+  return writeSnapshot({ directory, group, self, descriptor, image: () => state.save() });
 }
 
 /** Of the slot after it (R8). */
@@ -160,5 +170,5 @@ function governing(slot: Slot, from: SnapshotMeta | undefined, log: DecidedLog):
     (one) => one !== undefined && one.firstSlot <= slot + 1,
   );
   if (known !== undefined) return known;
-  throw new InvalidOptionError('to', `${log.where} does not say who governs slot ${slot + 1}`);
+  throw new InvalidOptionError('to', `${log.location} does not say who governs slot ${slot + 1}`);
 }

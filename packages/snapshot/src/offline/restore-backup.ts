@@ -3,12 +3,16 @@ import { InvalidOptionError } from '@rsl/core';
 import type { SnapshotReader } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
-import { piecesOf } from '../pieces.ts';
-import { foundGroup, type NewMember, type RestoredBackup } from './found-group.ts';
-import { snapshotAt } from './snapshot-file-at.ts';
+import { streamContent } from '../stream-content.ts';
+import {
+  writeInitialState,
+  type RestoreTarget,
+  type RestoredBackup,
+} from './write-initial-state.ts';
+import { openSnapshotFile } from './open-snapshot-file.ts';
 
 /** From where, and for whom. */
-export interface RestoreBackup extends NewMember {
+export interface RestoreBackupOptions extends RestoreTarget {
   /** A snapshot's file, or a directory with snapshots: the newest one. */
   readonly backup: string;
 }
@@ -21,12 +25,16 @@ export interface RestoreBackup extends NewMember {
  * RSL_INVALID_OPTION if there is none, or something else is in the directory;
  * RSL_SNAPSHOT_CORRUPT: it is damaged; and the errors of writing a snapshot.
  */
-export async function restoreBackup(given: RestoreBackup): Promise<RestoredBackup> {
-  const { reader } = await snapshotAt(await newestIn(given.backup));
+export async function restoreBackup(given: RestoreBackupOptions): Promise<RestoredBackup> {
+  const { reader } = await openSnapshotFile(await newestIn(given.backup));
   try {
     await check(reader);
     const { membership, slot } = reader.meta;
-    return await foundGroup(given, { from: membership.group, slot, image: () => piecesOf(reader) });
+    return await writeInitialState(given, {
+      from: membership.group,
+      slot,
+      image: () => streamContent(reader),
+    });
   } finally {
     await reader.close();
   }

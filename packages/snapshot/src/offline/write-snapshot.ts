@@ -1,49 +1,49 @@
 import { defaultLimits, InvalidOptionError, silentLogger } from '@rsl/core';
-import type { PortContext, ReplicaId, SnapshotAbout, SnapshotMeta } from '@rsl/core/protocol';
-import { FileSnapshotStore } from '../file-snapshot-store.ts';
-import { systemFiles } from '../files.ts';
-import { saveImage } from '../keeper/save-image.ts';
-import { completeOptions } from '../options.ts';
+import type { PortContext, ReplicaId, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
+import { nodeFileSystem } from '../store/file-system.ts';
+import { saveImage } from '../service/save-image.ts';
+import { resolveStoreOptions } from '../store/store-options.ts';
 
-export interface WriteSnapshot {
+export interface WriteSnapshotOptions {
   /** Empty, or made. */
   readonly directory: string;
   /** The group's name. */
   readonly group: string;
   readonly self: ReplicaId;
-  readonly about: SnapshotAbout;
+  readonly descriptor: SnapshotDescriptor;
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;
 }
 
 /** One snapshot into a directory that has nothing in it; durable when it resolves. */
 export async function writeSnapshot({
-  about,
+  descriptor,
   directory,
   group,
   image,
   self,
-}: WriteSnapshot): Promise<{ readonly meta: SnapshotMeta; readonly where: string }> {
+}: WriteSnapshotOptions): Promise<{ readonly meta: SnapshotMeta; readonly location: string }> {
   await expectEmpty(directory);
   const store = await FileSnapshotStore.open(
     directory,
-    completeOptions(directory, {}),
+    resolveStoreOptions(directory, {}),
     offline(group, self),
-    systemFiles,
+    nodeFileSystem,
   );
   try {
-    const meta = await saveImage(store, about, image(), {
-      isAbandoned: () => false,
-      wrote: () => {},
-      rest: () => new Promise((resolve) => setImmediate(resolve)),
+    const meta = await saveImage(store, descriptor, image(), {
+      isAborted: () => false,
+      onWritten: () => {},
+      throttle: () => new Promise((resolve) => setImmediate(resolve)),
     });
-    return { meta, where: store.where(meta) };
+    return { meta, location: store.locationOf(meta) };
   } finally {
     await store.close();
   }
 }
 
 async function expectEmpty(directory: string): Promise<void> {
-  const names = await systemFiles.list(directory).catch((error: NodeJS.ErrnoException) => {
+  const names = await nodeFileSystem.list(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw error;
   });
@@ -60,7 +60,7 @@ const offline = (group: string, self: ReplicaId): PortContext => ({
     nowMs: () => performance.now(),
     wallMs: () => Date.now(),
     everyMs: () => () => {},
-    soon: (run) => void setImmediate(run),
+    defer: (run) => void setImmediate(run),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
 });

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { systemFiles } from '../../src/files.ts';
+import { nodeFileSystem } from '../../src/store/file-system.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';
-import { aboutOf, bytesOf, metaFor } from '../content.ts';
-import { openOn, temporaryDirectory } from '../stage.ts';
+import { descriptorOf, sampleBytes, sampleMeta } from '../sample-content.ts';
+import { openStore, createTempDirectory } from '../store-fixture.ts';
 
 const options = { chunkBytes: 512 };
 
@@ -37,19 +37,19 @@ afterEach(() => {
 
 /** Two snapshots and what was left of a copy. */
 async function someSnapshots(): Promise<string> {
-  const directory = temporaryDirectory();
-  const store = await openOn(systemFiles, directory, options);
+  const directory = createTempDirectory();
+  const store = await openStore(nodeFileSystem, directory, options);
   for (const [slot, length] of [
     [3, 700],
     [8, 5_000],
   ] as const) {
-    const writer = await store.create(aboutOf(slot));
-    await writer.write(bytesOf(length));
+    const writer = await store.create(descriptorOf(slot));
+    await writer.write(sampleBytes(length));
     await writer.commit();
   }
-  const copy = await store.copy(metaFor(12, 4_000));
-  await copy.write(bytesOf(4_000).slice(0, 2_222));
-  await copy.leave();
+  const copy = await store.copy(sampleMeta(12, 4_000));
+  await copy.write(sampleBytes(4_000).slice(0, 2_222));
+  await copy.suspend();
   await store.close();
   return directory;
 }
@@ -67,11 +67,14 @@ describe('what is sound', () => {
   test('is told with slot, membership, layout, bytes and digest, the newest first', async () => {
     const directory = untouched(await someSnapshots());
     const report = await inspectSnapshots(directory);
-    expect(report).toMatchObject({ directory, damage: [], damageCount: 0, condemned: undefined });
-    expect(report.snapshots.map(({ meta }) => meta)).toEqual([metaFor(8, 5_000), metaFor(3, 700)]);
+    expect(report).toMatchObject({ directory, damage: [], damageCount: 0, quarantined: undefined });
+    expect(report.snapshots.map(({ meta }) => meta)).toEqual([
+      sampleMeta(8, 5_000),
+      sampleMeta(3, 700),
+    ]);
     expect(report.snapshots[0]).toMatchObject({ group: 'kit', chunkBytes: 512 });
     expect(report.snapshots[0]?.verified).toBeUndefined();
-    const { digest } = metaFor(12, 4_000);
+    const { digest } = sampleMeta(12, 4_000);
     expect(report.copies).toMatchObject([{ slot: 12, digest, bytes: undefined }]);
   });
 
@@ -82,13 +85,13 @@ describe('what is sound', () => {
   });
 
   test('may be nothing at all', async () => {
-    const report = await inspectSnapshots(untouched(temporaryDirectory()));
+    const report = await inspectSnapshots(untouched(createTempDirectory()));
     expect(report).toMatchObject({ snapshots: [], copies: [], drafts: [], damage: [] });
   });
 
   test('may be a store that is open and has nothing yet', async () => {
-    const directory = temporaryDirectory();
-    const store = await openOn(systemFiles, directory, options);
+    const directory = createTempDirectory();
+    const store = await openStore(nodeFileSystem, directory, options);
     const usedBy = `process ${process.pid}`;
     expect(await inspectSnapshots(directory)).toMatchObject({ usedBy, snapshots: [], damage: [] });
     await store.close();
@@ -97,9 +100,9 @@ describe('what is sound', () => {
 
   test('is told while a replica writes another', async () => {
     const directory = await someSnapshots();
-    const store = await openOn(systemFiles, directory, options);
-    const writer = await store.create(aboutOf(20));
-    await writer.write(bytesOf(3_000));
+    const store = await openStore(nodeFileSystem, directory, options);
+    const writer = await store.create(descriptorOf(20));
+    await writer.write(sampleBytes(3_000));
     // Four whole chunks are written together, while the writer takes more.
     const draft = path.join(directory, 'draft-1');
     await expect.poll(() => fs.statSync(draft).size).toBe(4_096 + 4 * 520);
@@ -152,9 +155,9 @@ describe('damage', () => {
     const directory = await someSnapshots();
     fs.copyFileSync(fileOf(directory, 8), fileOf(directory, 9));
     fs.truncateSync(fileOf(directory, 8), 5_000);
-    const other = temporaryDirectory();
-    const store = await openOn(systemFiles, other, options, 'another');
-    await (await store.create(aboutOf(2))).commit();
+    const other = createTempDirectory();
+    const store = await openStore(nodeFileSystem, other, options, 'another');
+    await (await store.create(descriptorOf(2))).commit();
     await store.close();
     fs.copyFileSync(fileOf(other, 2), fileOf(directory, 2));
     const { damage } = await inspectSnapshots(untouched(directory));
@@ -170,18 +173,21 @@ describe('damage', () => {
   test('that was set aside is told, and is no news', async () => {
     const directory = await someSnapshots();
     flip(fileOf(directory, 8), 4_200);
-    const store = await openOn(systemFiles, directory, options);
-    await store.condemn(metaFor(8, 5_000));
+    const store = await openStore(nodeFileSystem, directory, options);
+    await store.quarantine(sampleMeta(8, 5_000));
     await store.close();
     const report = await inspectSnapshots(untouched(directory), { verify: true });
-    expect(report).toMatchObject({ damage: [], condemned: { verified: false, meta: { slot: 8 } } });
+    expect(report).toMatchObject({
+      damage: [],
+      quarantined: { verified: false, meta: { slot: 8 } },
+    });
     expect(report.snapshots).toHaveLength(1);
   });
 });
 
 describe('what has no snapshots', () => {
   test.each(['', 'nowhere', 'a file'])('is refused: %s', async (name) => {
-    const directory = temporaryDirectory();
+    const directory = createTempDirectory();
     fs.writeFileSync(path.join(directory, 'a file'), '');
     await expect(inspectSnapshots(path.join(untouched(directory), name))).rejects.toMatchObject({
       code: 'RSL_INVALID_OPTION',

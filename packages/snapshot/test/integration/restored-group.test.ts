@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileSnapshots } from '../../src/index.ts';
 import { restoreBackup } from '../../src/offline/index.ts';
 import { Group } from '../group.ts';
-import { KeyValues } from '../key-values.ts';
-import { temporaryDirectory } from '../stage.ts';
+import { KeyValueMachine } from '../key-value-machine.ts';
+import { createTempDirectory } from '../store-fixture.ts';
 
 const often = { everySlots: 1_000, everyBytes: 0, retainSlots: 0, spareSnapshots: 0, keep: 1 };
 
@@ -18,11 +18,11 @@ const directoryOf = (id: number, of = 'new'): string => path.join(directory, of,
 const groupIn = (of: string): Group =>
   new Group({
     snapshots: often,
-    machine: () => new KeyValues(),
+    machine: () => new KeyValueMachine(),
     store: (id) => fileSnapshots(directoryOf(id, of)),
   });
 
-const entriesOf = (id: number): string[] => (group.machines.get(id) as KeyValues).entries;
+const entriesOf = (id: number): string[] => (group.machines.get(id) as KeyValueMachine).entries;
 
 /**
  * Writes through the leader, and waits until every replica has the write. These replicas retain no
@@ -44,11 +44,11 @@ const settled = (): Promise<void> =>
 
 /** Of a group of its own, which has ended; returns the file of a backup. */
 async function backedUp(): Promise<string> {
-  group = await groupIn('old').formed();
+  group = await groupIn('old').bootstrap();
   for (const pair of ['a=1', 'b=2', 'a=3']) await put(pair);
-  const { where } = await group.layer(1).saveNow();
+  const { location } = await group.layer(1).saveNow();
   await group.close();
-  return where;
+  return location;
 }
 
 const restore = (id: number, backup: string) =>
@@ -57,7 +57,7 @@ const restore = (id: number, backup: string) =>
 const members = () => group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
 beforeEach(() => {
-  directory = temporaryDirectory();
+  directory = createTempDirectory();
 });
 
 afterEach(async () => {
@@ -67,17 +67,17 @@ afterEach(async () => {
 test('all members of a new group begin with the backup, and go on behind it', async () => {
   const backup = await backedUp();
   group = groupIn('new');
-  const { founding } = await restore(1, backup);
-  for (const id of [2, 3]) expect(await restore(id, backup)).toMatchObject({ founding });
+  const { initialState } = await restore(1, backup);
+  for (const id of [2, 3]) expect(await restore(id, backup)).toMatchObject({ initialState });
   for (const id of group.ids) await group.start(id);
-  expect(await group.at(1).bootstrap(members())).toBe('formed');
+  expect(await group.replica(1).bootstrap(members())).toBe('bootstrapped');
   await group.leader();
   expect(entriesOf(2)).toEqual(['a=3', 'b=2']);
   await put('c=4');
   expect(entriesOf(3)).toEqual(['a=3', 'b=2', 'c=4']);
-  const first = { number: 1, firstSlot: founding.slot + 1, founding };
+  const first = { number: 1, firstSlot: initialState.slot + 1, initialState };
   for (const id of group.ids) {
-    expect(group.at(id).executedThrough).toBeGreaterThan(founding.slot);
+    expect(group.replica(id).executedThrough).toBeGreaterThan(initialState.slot);
     // From its first slot on each has a snapshot that says whose it is.
     await group.until('it has saved', () => group.layer(id).list[0]?.membership.number === 1);
     expect(group.layer(id).list[0]?.membership).toMatchObject(first);
@@ -89,8 +89,8 @@ test('it starts from the backup until it has saved something, and later from tha
   group = groupIn('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  for (const id of group.ids) group.layer(id).stopSaving();
-  await group.at(1).bootstrap(members());
+  for (const id of group.ids) group.layer(id).pauseSaving();
+  await group.replica(1).bootstrap(members());
   await group.leader();
   await put('c=4');
   for (const round of ['from the backup', 'from a snapshot of its own']) {
@@ -113,7 +113,7 @@ test('whoever loses the backup and has saved nothing yet takes a peer’s state'
   group = groupIn('new');
   for (const id of group.ids) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  await group.at(1).bootstrap(members());
+  await group.replica(1).bootstrap(members());
   await group.leader();
   await put('c=4');
   const { id } = await group.follower();
@@ -129,14 +129,14 @@ test('members that begin differently form no group', async () => {
   group = groupIn('new');
   for (const id of [1, 2]) await restore(id, backup);
   for (const id of group.ids) await group.start(id);
-  const formed = group.at(1).bootstrap(members());
-  await expect(formed).rejects.toMatchObject({ code: 'RSL_ALREADY_FORMED' });
+  const formed = group.replica(1).bootstrap(members());
+  await expect(formed).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
   await expect(formed).rejects.toThrow(/replica 3 has an empty state/);
 });
 
 test('a backup is not put beside a log that is of a group without it', async () => {
   const backup = await backedUp();
-  group = await groupIn('new').formed();
+  group = await groupIn('new').bootstrap();
   await put('x=1');
   await group.stop(3);
   await expect(restore(3, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
@@ -150,13 +150,13 @@ test('a backup is not put beside a log that is of a group without it', async () 
 test('a replica whose backup is damaged does not begin empty, nor later', async () => {
   const backup = await backedUp();
   group = groupIn('new');
-  const { where } = await restore(1, backup);
-  const bytes = fs.readFileSync(where);
+  const { location } = await restore(1, backup);
+  const bytes = fs.readFileSync(location);
   const at = bytes.indexOf('a=3');
   bytes.write('a=4', at);
-  fs.writeFileSync(where, bytes);
+  fs.writeFileSync(location, bytes);
   for (const _ of [1, 2]) {
     await expect(group.start(1)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_CORRUPT' });
   }
-  expect(fs.readFileSync(where)).toEqual(bytes);
+  expect(fs.readFileSync(location)).toEqual(bytes);
 });

@@ -1,23 +1,23 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import { LoneLog, LoneMachine } from '@rsl/core/testing';
+import { StandaloneLog, StandaloneMachine } from '@rsl/core/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';
 import { replay, restoreBackup } from '../../src/offline/index.ts';
 import { writeSnapshot } from '../../src/offline/write-snapshot.ts';
-import { KeyValues } from '../key-values.ts';
-import { temporaryDirectory } from '../stage.ts';
-import { decidedOf, membershipOf } from './decided.ts';
+import { KeyValueMachine } from '../key-value-machine.ts';
+import { createTempDirectory } from '../store-fixture.ts';
+import { toDecidedLog, membershipOf } from './decided-log.ts';
 
 const commands = ['a=1', 'b=2', 'a=3', 'c=4', 'b=5', 'a=6', 'd=7', 'a=8'];
 
-let lone: LoneMachine;
-let machine: KeyValues;
+let lone: StandaloneMachine;
+let machine: KeyValueMachine;
 
 beforeEach(async () => {
-  machine = new KeyValues();
-  lone = new LoneMachine(machine);
+  machine = new KeyValueMachine();
+  lone = new StandaloneMachine(machine);
   await lone.start();
 });
 
@@ -30,20 +30,20 @@ function execute(some = commands): string[][] {
 }
 
 /** A snapshot of what the lone machine has executed, in a directory of its own or in this one. */
-async function saved(directory = temporaryDirectory(), group = 'feedfacefeedface') {
+async function saved(directory = createTempDirectory(), group = 'feedfacefeedface') {
   const slot = lone.state.executedThrough;
-  const about = { slot, membership: membershipOf(group), layout: imageLayout };
-  const own = temporaryDirectory();
+  const descriptor = { slot, membership: membershipOf(group), layout: imageLayout };
+  const own = createTempDirectory();
   const image = () => lone.state.save();
-  const { meta, where } = await writeSnapshot({
+  const { meta, location } = await writeSnapshot({
     directory: own,
     group: 'tested',
     self: 1,
-    about,
+    descriptor,
     image,
   });
-  fs.copyFileSync(where, path.join(directory, path.basename(where)));
-  return { directory, meta, file: path.join(directory, path.basename(where)) };
+  fs.copyFileSync(location, path.join(directory, path.basename(location)));
+  return { directory, meta, file: path.join(directory, path.basename(location)) };
 }
 
 const spoil = (file: string): void => {
@@ -54,8 +54,8 @@ const spoil = (file: string): void => {
 };
 
 async function replayed(given: Partial<Parameters<typeof replay>[0]> = {}) {
-  const stateMachine = new KeyValues();
-  const log = decidedOf(lone.log);
+  const stateMachine = new KeyValueMachine();
+  const log = toDecidedLog(lone.log);
   const came = await replay({ log, stateMachine, ...given });
   return { ...came, entries: stateMachine.entries, executed: stateMachine.executed };
 }
@@ -80,11 +80,23 @@ describe('a replay', () => {
     expect(await at(8)).toMatchObject({
       entries: states[7],
       executed: [6, 7, 8],
-      from: { slot: 5 },
+      baseSnapshot: { slot: 5 },
     });
-    expect(await at(5)).toMatchObject({ entries: states[4], executed: [], from: { slot: 5 } });
-    expect(await at(4)).toMatchObject({ entries: states[3], executed: [4], from: { slot: 3 } });
-    expect(await at(2)).toMatchObject({ entries: states[1], executed: [1, 2], from: undefined });
+    expect(await at(5)).toMatchObject({
+      entries: states[4],
+      executed: [],
+      baseSnapshot: { slot: 5 },
+    });
+    expect(await at(4)).toMatchObject({
+      entries: states[3],
+      executed: [4],
+      baseSnapshot: { slot: 3 },
+    });
+    expect(await at(2)).toMatchObject({
+      entries: states[1],
+      executed: [1, 2],
+      baseSnapshot: undefined,
+    });
   });
 
   test('passes over a snapshot that cannot be verified', async () => {
@@ -97,7 +109,7 @@ describe('a replay', () => {
     expect(came).toMatchObject({
       entries: states[2],
       executed: [4, 5, 6, 7, 8],
-      from: { slot: 3 },
+      baseSnapshot: { slot: 3 },
     });
   });
 
@@ -105,7 +117,7 @@ describe('a replay', () => {
     execute(commands.slice(0, 5));
     const { directory, file } = await saved();
     execute(commands.slice(5));
-    lone.log.cut(6);
+    lone.log.truncate(6);
     expect(await replayed({ snapshots: directory })).toMatchObject({
       slot: 8,
       executed: [6, 7, 8],
@@ -120,7 +132,7 @@ describe('a replay', () => {
     execute();
     await expect(replayed({ through: 9 })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
     const { directory } = await saved();
-    const known = decidedOf(new LoneLog());
+    const known = toDecidedLog(new StandaloneLog());
     const came = await replayed({ log: known, snapshots: directory });
     expect(came).toMatchObject({ slot: 8, executed: [], entries: machine.entries });
   });
@@ -144,7 +156,7 @@ describe('a replay', () => {
     execute(commands.slice(0, 5));
     const { meta } = await saved();
     execute(commands.slice(5));
-    const to = path.join(temporaryDirectory(), 'elsewhere');
+    const to = path.join(createTempDirectory(), 'elsewhere');
     const came = await replayed({ through: 5, to });
     expect(came.saved?.meta).toEqual(meta);
     const { damage, snapshots } = await inspectSnapshots(to, { verify: true });
@@ -159,27 +171,31 @@ describe('a replay', () => {
   test('founds a group on what it came to, just as a backup of that would', async () => {
     execute();
     const { directory } = await saved();
-    const member = () => ({ to: temporaryDirectory(), group: 'new', self: 2 });
-    const { found } = await replayed();
-    const { founding, where } = await found(member());
-    expect(founding).toMatchObject({ slot: 8, from: 'feedfacefeedface' });
-    expect(await restoreBackup({ backup: directory, ...member() })).toMatchObject({ founding });
+    const member = () => ({ to: createTempDirectory(), group: 'new', self: 2 });
+    const { writeInitialState } = await replayed();
+    const { initialState, location } = await writeInitialState(member());
+    expect(initialState).toMatchObject({ slot: 8, from: 'feedfacefeedface' });
+    expect(await restoreBackup({ backup: directory, ...member() })).toMatchObject({ initialState });
 
     // The group that was formed on it is replayed from there.
-    const log = decidedOf(new LoneLog());
-    const membership = { ...membershipOf('0000111122223333'), firstSlot: 9, founding };
+    const log = toDecidedLog(new StandaloneLog());
+    const membership = {
+      ...membershipOf('0000111122223333'),
+      firstSlot: 9,
+      initialState,
+    };
     const own = { ...log, name: 'new', group: membership.group, firstSlot: 9, decidedThrough: 8 };
-    const snapshots = path.dirname(where);
+    const snapshots = path.dirname(location);
     const came = await replayed({ log: { ...own, membership }, snapshots });
     expect(came).toMatchObject({ slot: 8, entries: machine.entries });
-    const other = { ...membership, founding: { ...founding, slot: 7 } };
+    const other = { ...membership, initialState: { ...initialState, slot: 7 } };
     const wrong = replayed({ log: { ...own, membership: other }, snapshots });
     await expect(wrong).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
   });
 
   test('overwrites nothing', async () => {
     execute();
-    const to = temporaryDirectory();
+    const to = createTempDirectory();
     fs.writeFileSync(path.join(to, 'mine'), 'mine');
     await expect(replayed({ to })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
     expect(fs.readdirSync(to)).toEqual(['mine']);

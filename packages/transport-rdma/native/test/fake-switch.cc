@@ -23,6 +23,6 @@ void add(napi_env env, napi_value exports, const char *name, napi_callback funct
 
 NAPI_MODULE_INIT() {
   add(env, exports, "remove", call<fake_remove_device>);
-  add(env, exports, "giveBack", call<fake_return_device>);
+  add(env, exports, "restore", call<fake_return_device>);
   return exports;
 }

@@ -28,7 +28,7 @@ export class Device {
   }
 
   /** Messages that found their receiver without a slot: credits are there so that it stays 0. */
-  get receiversNotReady(): number {
+  get rnrErrors(): number {
     return this.#count('rcvd_rnr_err') + this.#count('send_rnr_err');
   }
 
@@ -40,7 +40,7 @@ export class Device {
   }
 
   /** The system takes back what a process had a moment after the process has ended. */
-  async hasAgain(resources: string): Promise<void> {
+  async waitForResources(resources: string): Promise<void> {
     const isBack = (): boolean => this.resources === resources;
     await until('all is given back', isBack).catch(() => assert.equal(this.resources, resources));
   }

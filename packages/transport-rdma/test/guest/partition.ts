@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { RdmaOptions } from '../../src/index.ts';
-import { Member, sharedKey } from '../member.ts';
+import { TestPeer, sharedKey } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
@@ -49,14 +49,14 @@ const cuts: readonly Cut[] = [
 ];
 
 /** Played on two machines at once: each notices that the other is gone, and both find back. */
-export async function playPartition({ host }: Device): Promise<string> {
+export async function testPartition({ host }: Device): Promise<string> {
   const isFirst = addresses[0].startsWith(`${host}:`);
   const seen: string[] = [];
   for (const cut of cuts) {
     const [listen, other] = isFirst ? addresses : [addresses[1], addresses[0]];
     const id = isFirst ? 1 : 2;
-    const member = await Member.open(id, { listen, ...settings, ...cut.options });
-    member.knows(3 - id, other);
+    const member = await TestPeer.open(id, { listen, ...settings, ...cut.options });
+    member.addPeer(3 - id, other);
     const why = await (isFirst ? cutOff(member, cut) : answer(member, cut));
     seen.push(`${cut.name}: ${why}`);
     await member.close();
@@ -65,13 +65,13 @@ export async function playPartition({ host }: Device): Promise<string> {
 }
 
 /** Gives why the other one was down, as both do. */
-async function cutOff(member: Member, { cut, heal, why, words }: Cut): Promise<string> {
+async function cutOff(member: TestPeer, { cut, heal, why, words }: Cut): Promise<string> {
   await converse(member, words[0]);
   await run(cut);
   const beganMs = performance.now();
   await until('the other machine is down', () => !member.up.has(2));
   const noticedMs = performance.now() - beganMs;
-  const seen = member.whyDown(2);
+  const seen = member.lastDownReason(2);
   assert.match(seen, why);
   if (noticedMs >= noticedWithinMs) {
     console.log(`slow partition: noticed after ${noticedMs} ms, target ${noticedWithinMs} ms`);
@@ -84,29 +84,29 @@ async function cutOff(member: Member, { cut, heal, why, words }: Cut): Promise<s
 }
 
 /** A word goes there and comes back; once more for each time that a connection was lost with it. */
-async function converse(member: Member, number: number): Promise<void> {
+async function converse(member: TestPeer, number: number): Promise<void> {
   let heard = 0;
   let saidAt = 0;
-  member.hear = ([word = 0]) => void (heard = word);
+  member.onFrame = ([word = 0]) => void (heard = word);
   await until('a word has come back', () => {
-    if (member.up.has(2) && saidAt !== member.cameUp.length) {
-      saidAt = member.cameUp.length;
-      member.say(2, wordOf(number));
+    if (member.up.has(2) && saidAt !== member.upEvents.length) {
+      saidAt = member.upEvents.length;
+      member.sendFrame(2, wordOf(number));
     }
     return heard === number;
   });
 }
 
 /** Says every word back, until the first machine has heard the last one and gone. */
-async function answer(member: Member, { words }: Cut): Promise<string> {
+async function answer(member: TestPeer, { words }: Cut): Promise<string> {
   let heard = 0;
-  member.hear = ([word = 0]) => {
+  member.onFrame = ([word = 0]) => {
     heard = word;
-    member.say(1, wordOf(word));
+    member.sendFrame(1, wordOf(word));
   };
   await until('the last word is here', () => heard === words[1]);
-  assert.ok(member.cameUp.length > 1, 'it was down meanwhile');
-  const seen = member.whyDown(1);
+  assert.ok(member.upEvents.length > 1, 'it was down meanwhile');
+  const seen = member.lastDownReason(1);
   await until('the first machine has gone', () => !member.up.has(1));
   return seen;
 }

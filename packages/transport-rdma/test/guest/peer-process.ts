@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { RslError } from '@rsl/core';
 import type { RdmaOptions } from '../../src/index.ts';
-import { Member } from '../member.ts';
+import { TestPeer } from '../test-peer.ts';
 import { until } from '../until.ts';
 
 /** The first argument of this program when it is a peer. */
@@ -18,9 +18,9 @@ type Order =
 export interface PeerReport {
   readonly address: string;
   readonly frames: number;
-  readonly timesUp: number;
+  readonly upCount: number;
   readonly isUp: boolean;
-  readonly whyDown: string;
+  readonly lastDownReason: string;
 }
 
 /** Replica 2 in a process of its own, which can be stopped and killed. */
@@ -45,14 +45,14 @@ export class PeerProcess {
     return new PeerProcess(child, report);
   }
 
-  async order(order: Order): Promise<PeerReport> {
+  async request(order: Order): Promise<PeerReport> {
     const report = reportOf(this.#child);
     this.#child.send(order);
     return (await report) as PeerReport;
   }
 
   report(): Promise<PeerReport> {
-    return this.order({ kind: 'report' });
+    return this.request({ kind: 'report' });
   }
 
   /** From now on it does nothing at all; its device goes on. */
@@ -62,7 +62,7 @@ export class PeerProcess {
     await until('it has stopped', () => readFileSync(stat, 'utf8').includes(') T '));
   }
 
-  goOn(): void {
+  resume(): void {
     this.#child.kill('SIGCONT');
   }
 
@@ -89,22 +89,22 @@ async function reportOf(child: ChildProcess): Promise<PeerReport | string> {
 }
 
 /** The process itself: does what it is told, until it is killed or its parent has ended. */
-export async function bePeer(options: RdmaOptions): Promise<void> {
+export async function runPeerProcess(options: RdmaOptions): Promise<void> {
   const say = (report: PeerReport | string): Promise<unknown> =>
     new Promise((resolve) => process.send?.(report, resolve));
-  const member = await Member.open(2, options).catch(async (error: unknown) => {
+  const member = await TestPeer.open(2, options).catch(async (error: unknown) => {
     await say(`${(error as RslError).code}: ${(error as RslError).message}`);
     process.exit();
   });
   const report = async (): Promise<void> => {
-    const { frames, cameUp, up, transport } = member;
-    const whyDown = member.whyDown(1);
+    const { frames, upEvents, up, transport } = member;
+    const lastDownReason = member.lastDownReason(1);
     const seen: PeerReport = {
       address: transport.address,
       frames,
-      timesUp: cameUp.length,
+      upCount: upEvents.length,
       isUp: up.has(1),
-      whyDown,
+      lastDownReason,
     };
     await say(seen);
   };

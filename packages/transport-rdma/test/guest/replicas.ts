@@ -1,10 +1,10 @@
-import { playThreeReplicas, ThreeReplicas } from '../three-replicas.ts';
+import { runFailoverScenario, ThreeReplicas } from '../three-replicas.ts';
 import type { Device } from './device.ts';
 
 /** Three whole replicas, each with a port on the device. */
-export async function playReplicas({ host }: Device): Promise<string> {
+export async function testReplicas({ host }: Device): Promise<string> {
   const steps: string[] = [];
   const replicas = new ThreeReplicas(host, 7_100, { sharedKey: 'known to all members' });
-  await playThreeReplicas(replicas, (step) => void steps.push(step));
+  await runFailoverScenario(replicas, (step) => void steps.push(step));
   return steps.join('; ');
 }

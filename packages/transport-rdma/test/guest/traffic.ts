@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { RdmaOptions } from '../../src/index.ts';
-import { Member, sharedKey } from '../member.ts';
+import { TestPeer, sharedKey } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
@@ -11,15 +11,15 @@ const extremes: readonly Partial<RdmaOptions>[] = [
 ];
 
 /** Both sides send as fast as they can: no completion is lost, and no message without a slot. */
-export async function playFlood(device: Device): Promise<string> {
+export async function testFlood(device: Device): Promise<string> {
   const frames = 1_000;
   const seen: string[] = [];
   for (const options of extremes) {
     const [one, two] = await connected(device, options);
     await Promise.all([one.flood(2, frames, 600), two.flood(1, frames, 600)]);
     await until('all have arrived', () => one.frames === frames && two.frames === frames);
-    assert.deepEqual([one.cameUp, two.cameUp], [[2], [1]], 'no connection has broken');
-    const messages = one.count('messagesIn') + two.count('messagesIn');
+    assert.deepEqual([one.upEvents, two.upEvents], [[2], [1]], 'no connection has broken');
+    const messages = one.counter('messagesIn') + two.counter('messagesIn');
     seen.push(`${messages} messages with ${options.credits} credits`);
     await Promise.all([one.close(), two.close()]);
   }
@@ -27,7 +27,7 @@ export async function playFlood(device: Device): Promise<string> {
 }
 
 /** Whoever closes in the middle of traffic is gone for the other one, who serves on. */
-export async function playClose(device: Device): Promise<string> {
+export async function testClose(device: Device): Promise<string> {
   const rounds = 10;
   const [one, first] = await connected(device, {});
   let two = first;
@@ -41,7 +41,7 @@ export async function playClose(device: Device): Promise<string> {
     await two.close();
     await until('the other one has noticed', () => !one.up.has(2));
     two = await memberAt(device, 2, {});
-    one.knows(2, two.transport.address);
+    one.addPeer(2, two.transport.address);
     await until('its successor is up', () => one.up.has(2) && two.up.has(1));
   }
   await Promise.all([one.close(), two.close()]);
@@ -51,14 +51,14 @@ export async function playClose(device: Device): Promise<string> {
 async function connected(
   device: Device,
   options: Partial<RdmaOptions>,
-): Promise<readonly [Member, Member]> {
+): Promise<readonly [TestPeer, TestPeer]> {
   const one = await memberAt(device, 1, options);
   const two = await memberAt(device, 2, options);
-  one.knows(2, two.transport.address);
+  one.addPeer(2, two.transport.address);
   await until('both are up', () => one.up.has(2) && two.up.has(1));
   return [one, two];
 }
 
-function memberAt({ host }: Device, id: number, options: Partial<RdmaOptions>): Promise<Member> {
-  return Member.open(id, { listen: `${host}:0`, sharedKey, ...options });
+function memberAt({ host }: Device, id: number, options: Partial<RdmaOptions>): Promise<TestPeer> {
+  return TestPeer.open(id, { listen: `${host}:0`, sharedKey, ...options });
 }

@@ -8,7 +8,7 @@ export default defineConfig({
     servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
     // Where the log looks for it.
-    'writer-thread': '../log-file/src/writer-thread.ts',
+    'writer-thread': '../log-file/src/write/writer-thread.ts',
   },
   splitting: false,
   outDir: 'prebuilds',

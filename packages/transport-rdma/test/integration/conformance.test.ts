@@ -1,8 +1,8 @@
 import { transportCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { rdma } from '../../src/index.ts';
-import { context } from '../context.ts';
-import { fakeVerbs } from '../fake-verbs.ts';
+import { createPortContext } from '../context.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
 
 const sharedKey = 'known to all members';
 
@@ -15,8 +15,8 @@ for (const [how, security] of [
     for (const scene of transportCases) {
       test(scene.name, () =>
         scene.run(async (limits = {}) => {
-          const options = { listen: '127.0.0.1:0', ...security, libraryFolder: fakeVerbs() };
-          const transport = await rdma(options).open(context({ limits }));
+          const options = { listen: '127.0.0.1:0', ...security, libraryFolder: buildFakeVerbs() };
+          const transport = await rdma(options).open(createPortContext({ limits }));
           return { transport, addresses: { rdma: transport.address } };
         }),
       );

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compile } from '@rsl/addon/build';
 import { afterAll, expect, test } from 'vitest';
-import { fakeVerbs } from '../fake-verbs.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
 
 const sanitized = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
 const folder = mkdtempSync(join(tmpdir(), 'rsl-rdma-'));
@@ -22,7 +22,7 @@ function output(name: string, ...args: readonly string[]): string {
     output: program,
     flags: [...sanitized, '-ldl', '-pthread'],
   });
-  return execFileSync(program, [fakeVerbs(sanitized), ...args], { encoding: 'utf8' });
+  return execFileSync(program, [buildFakeVerbs(sanitized), ...args], { encoding: 'utf8' });
 }
 
 test('whatever call of verbs fails, nothing hangs, leaks or is touched', {

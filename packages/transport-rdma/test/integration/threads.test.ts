@@ -3,9 +3,9 @@ import { Worker } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../until.ts';
 import { rdma } from '../../src/index.ts';
-import { context } from '../context.ts';
-import { fakeVerbs } from '../fake-verbs.ts';
-import type { Order, Report } from '../fixtures/peer-thread.ts';
+import { createPortContext } from '../context.ts';
+import { buildFakeVerbs } from '../fake-verbs.ts';
+import type { PeerThreadRequest, PeerThreadResponse } from '../fixtures/peer-thread.ts';
 
 const credits = 16;
 const opened: { close(): Promise<unknown> }[] = [];
@@ -20,23 +20,23 @@ async function stage() {
   const options = {
     listen: '127.0.0.1:0',
     sharedKey: 'known to all members',
-    libraryFolder: fakeVerbs(),
+    libraryFolder: buildFakeVerbs(),
     credits,
   };
   const thread = new Worker(new URL('../fixtures/peer-thread.ts', import.meta.url), {
     workerData: options,
   });
   opened.push({ close: () => thread.terminate() });
-  const told = async (): Promise<Report> => {
-    const [report] = (await once(thread, 'message')) as [Report];
+  const told = async (): Promise<PeerThreadResponse> => {
+    const [report] = (await once(thread, 'message')) as [PeerThreadResponse];
     return report;
   };
-  const order = (what: Order): Promise<Report> => {
+  const order = (what: PeerThreadRequest): Promise<PeerThreadResponse> => {
     thread.postMessage(what);
     return told();
   };
   const started = await told();
-  const transport = await rdma(options).open(context());
+  const transport = await rdma(options).open(createPortContext());
   opened.push(transport);
   let isUp = false;
   const local = { group: 'stage', id: 1, store: '0000000000000001', instance: 1 };
@@ -48,7 +48,7 @@ async function stage() {
     drain: () => {},
   });
   const address = typeof started === 'object' && 'address' in started ? started.address : '';
-  endpoint.peers([{ id: 2, addresses: { rdma: address } }]);
+  endpoint.setPeers([{ id: 2, addresses: { rdma: address } }]);
   await until('it is up', () => isUp);
   const count = (name: string): number => transport.counters()[name] ?? 0;
   const close = (): Promise<void> => transport.close();
@@ -57,7 +57,7 @@ async function stage() {
 
 test('a peer that stands still stops its sender at its credits, and loses nothing', async () => {
   const { endpoint, order, count } = await stage();
-  expect(await order({ standStillMs: 300 })).toBe('stands still');
+  expect(await order({ stallMs: 300 })).toBe('stalled');
   const before = count('messagesOut');
   const frames = 200;
   const frame = new Uint8Array(4_000);
@@ -90,7 +90,7 @@ test('a thread that ends while it is told of a message ends nothing else', async
   await order('never return from a frame');
   const stuck = told();
   endpoint.send(2, 'votes', [new Uint8Array(1)]);
-  expect(await stuck).toBe('stands still');
+  expect(await stuck).toBe('stalled');
   await thread.terminate();
   await until('it is down', () => !isUp());
 });

@@ -2,17 +2,17 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from 'vitest';
-import { type Actor, actor, clear, until } from '../actors.ts';
+import { type TestPeer, openTestPeer, closeAll, until } from '../peer-helpers.ts';
 
 const children: ChildProcess[] = [];
 
 afterEach(async () => {
   for (const child of children.splice(0)) child.kill('SIGKILL');
-  await clear();
+  await closeAll();
 });
 
 /** Replica 2 in a process of its own; it sends every frame back. */
-async function echoProcess(listen: string, knows: Actor): Promise<[ChildProcess, string]> {
+async function echoProcess(listen: string, knows: TestPeer): Promise<[ChildProcess, string]> {
   const file = fileURLToPath(new URL('../fixtures/echo-process.ts', import.meta.url));
   const child = fork(file, [listen, knows.address], {
     execArgv: [
@@ -27,9 +27,9 @@ async function echoProcess(listen: string, knows: Actor): Promise<[ChildProcess,
 }
 
 test('a process that is killed and started again is connected again, each time', async () => {
-  const one = await actor(1, { reconnectDelayMsMax: 100 });
+  const one = await openTestPeer(1, { reconnectDelayMsMax: 100 });
   let [child, address] = await echoProcess('127.0.0.1:0', one);
-  one.knows({ id: 2, address });
+  one.setPeers({ id: 2, address });
   for (let life = 1; life <= 3; life++) {
     await until(() => one.up.has(2), 'it is up');
     expect(one.send(2, `life ${life}`)).toBe(true);
@@ -41,13 +41,17 @@ test('a process that is killed and started again is connected again, each time',
     [child, address] = await echoProcess(address, one);
   }
   await until(() => one.up.has(2), 'it is up');
-  expect(one.changes).toEqual(Array.from({ length: 7 }, (_, i) => (i % 2 ? 'down 2' : 'up 2')));
+  expect(one.peerEvents).toEqual(Array.from({ length: 7 }, (_, i) => (i % 2 ? 'down 2' : 'up 2')));
 });
 
 test('a process that is stopped is down in time, and up again when it goes on', async () => {
-  const one = await actor(1, { pingIntervalMs: 100, deadAfterMs: 400, reconnectDelayMsMax: 100 });
+  const one = await openTestPeer(1, {
+    pingIntervalMs: 100,
+    deadAfterMs: 400,
+    reconnectDelayMsMax: 100,
+  });
   const [child, address] = await echoProcess('127.0.0.1:0', one);
-  one.knows({ id: 2, address });
+  one.setPeers({ id: 2, address });
   await until(() => one.up.has(2), 'it is up');
   child.kill('SIGSTOP');
   await until(() => !one.up.has(2), 'it is down');

@@ -1,6 +1,6 @@
 /** Callers of one replica: a few that wait for each command, and as many as get through. */
 import type { Replica } from '@rsl/core';
-import type { Loaded, Observed } from './types.ts';
+import type { ThroughputResult, ProbeStats } from './types.ts';
 
 /** Commands that wait at a time. */
 const outstanding = 8;
@@ -9,23 +9,23 @@ const timeoutMs = 60_000;
 const commandsPerCall = 1_000;
 const callsAtATime = 20;
 
-export type Command =
+export type BlockCommand =
   | { readonly kind: 'add' }
   | { readonly kind: 'block'; readonly id: number; readonly ms: number };
 
 /** Keeps so many commands waiting, and counts how long each was. */
-export class Client {
-  readonly #replica: Replica<Command, number>;
+export class LatencyProbe {
+  readonly #replica: Replica<BlockCommand, number>;
   readonly #tookMs: number[] = [];
   #errors = 0;
   #isRunning = true;
 
-  constructor(replica: Replica<Command, number>) {
+  constructor(replica: Replica<BlockCommand, number>) {
     this.#replica = replica;
     for (let i = 0; i < outstanding; i += 1) void this.#run();
   }
 
-  stop(): Observed {
+  stop(): ProbeStats {
     this.#isRunning = false;
     const sorted = this.#tookMs.toSorted((a, b) => a - b);
     const at = (part: number): number =>
@@ -49,11 +49,11 @@ export class Client {
 }
 
 /** Small commands, many to a call, as many as get through. */
-export async function load(
-  replica: Replica<Command, number>,
+export async function measureThroughput(
+  replica: Replica<BlockCommand, number>,
   encoded: Uint8Array,
   ms: number,
-): Promise<Loaded> {
+): Promise<ThroughputResult> {
   const commands = Array.from({ length: commandsPerCall }, () => encoded);
   let done = 0;
   let isRunning = true;

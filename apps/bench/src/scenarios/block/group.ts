@@ -1,32 +1,32 @@
 /** A group that has one replica in each of the child processes. */
 import { join } from 'node:path';
-import type { Child } from '../../child.ts';
+import type { ChildRpc } from '../../child.ts';
 import { freeAddresses } from '../../free-ports.ts';
 import { waitFor } from '../../wait-for.ts';
-import type { Replicas } from './replicas.ts';
-import type { Moment } from './types.ts';
+import type { BlockingReplicas } from './blocking-replicas.ts';
+import type { BlockingReplicaStatus } from './types.ts';
 
 const electingMsMax = 60_000;
 
 /** By replica id. */
-export type Processes = ReadonlyMap<number, Child<Replicas>>;
+export type ProcessesById = ReadonlyMap<number, ChildRpc<BlockingReplicas>>;
 
-export class Group {
+export class MultiProcessGroup {
   readonly name: string;
-  readonly #processes: Processes;
+  readonly #processes: ProcessesById;
 
-  private constructor(name: string, processes: Processes) {
+  private constructor(name: string, processes: ProcessesById) {
     this.name = name;
     this.#processes = processes;
   }
 
   /** Opens a replica in each process and bootstraps the group on replica `at`. */
-  static async form(
+  static async create(
     name: string,
     folder: string,
-    { processes, at }: { readonly processes: Processes; readonly at: number },
-  ): Promise<Group> {
-    const group = new Group(name, processes);
+    { processes, at }: { readonly processes: ProcessesById; readonly at: number },
+  ): Promise<MultiProcessGroup> {
+    const group = new MultiProcessGroup(name, processes);
     const addresses = await freeAddresses(processes.size);
     const members = group.ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
     const opening = { members, folder: join(folder, name) };
@@ -39,20 +39,20 @@ export class Group {
     return [...this.#processes.keys()];
   }
 
-  at(id: number): Child<Replicas>['rpc'] {
+  at(id: number): ChildRpc<BlockingReplicas>['rpc'] {
     const found = this.#processes.get(id);
     if (found === undefined) throw new Error(`there is no process ${id}`);
     return found.rpc;
   }
 
-  moment(id: number): Promise<Moment> {
-    return this.at(id).moment(this.name);
+  status(id: number): Promise<BlockingReplicaStatus> {
+    return this.at(id).status(this.name);
   }
 
   /** Waits until all replicas agree on a leader, and returns its id. */
-  leader(): Promise<number> {
+  waitForLeader(): Promise<number> {
     const find = async () => {
-      const moments = await Promise.all(this.ids.map((id) => this.moment(id)));
+      const moments = await Promise.all(this.ids.map((id) => this.status(id)));
       const leaders = new Set(moments.map(({ leader }) => leader));
       return this.ids.find((id) => leaders.size === 1 && leaders.has(id));
     };

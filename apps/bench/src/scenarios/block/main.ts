@@ -5,12 +5,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Child } from '../../child.ts';
+import { ChildRpc } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
-import { Group, type Processes } from './group.ts';
-import type { Replicas } from './replicas.ts';
-import type { Moment, Observed, Setup } from './types.ts';
+import { MultiProcessGroup, type ProcessesById } from './group.ts';
+import type { BlockingReplicas } from './blocking-replicas.ts';
+import type { BlockingReplicaStatus, ProbeStats, BlockingReplicasOptions } from './types.ts';
 
 const loadMs = 5_000;
 /** How often the second group is formed until the process that leads the first leads it. */
@@ -19,13 +19,13 @@ const catchingUpMsMax = 300_000;
 /** Of each group, at the two replicas that do not stand still. */
 const perSecondMin = 10;
 
-type Isolation = Setup['isolation'];
+type Isolation = BlockingReplicasOptions['isolation'];
 
-interface Measured extends Observed {
+interface Measured extends ProbeStats {
   readonly leaderWasBlocked: boolean;
   readonly leaderChanges: number;
   /** At the process that stood still, meanwhile: each answers the votes of a turn. */
-  readonly writesOfVotes: number;
+  readonly logAppends: number;
   readonly framesSent: number;
   /** From the end of the block until the replica there had executed everything. */
   readonly caughtUpMs: number;
@@ -40,11 +40,14 @@ interface Run {
 
 async function measure(isolation: Isolation, seconds: number): Promise<Run> {
   const folder = mkdtempSync(join(tmpdir(), `rsl-block-${isolation}-`));
-  const start = (setup: Setup) => new Child<Replicas>('block-replicas', { setup, nodeFlags: [] });
+  const start = (setup: BlockingReplicasOptions) =>
+    new ChildRpc<BlockingReplicas>('block-replicas', { setup, nodeFlags: [] });
   const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
-    const first = await Group.form('blocked', folder, { processes, at: 1 });
-    const loaded = await first.at(await first.leader()).load(first.name, loadMs);
+    const first = await MultiProcessGroup.create('blocked', folder, { processes, at: 1 });
+    const loaded = await first
+      .at(await first.waitForLeader())
+      .measureThroughput(first.name, loadMs);
     await new Promise((resolve) => setTimeout(resolve, 1_000));
     const { second, at } = await beside(first, folder, processes);
     const [blocked, bystander] = await standStill([first, second], at, seconds);
@@ -58,28 +61,29 @@ async function measure(isolation: Isolation, seconds: number): Promise<Run> {
 
 /** Another group, which is led where the first one is: only there the block could be felt. */
 async function beside(
-  first: Group,
+  first: MultiProcessGroup,
   folder: string,
-  processes: Processes,
-): Promise<{ readonly second: Group; readonly at: number }> {
+  processes: ProcessesById,
+): Promise<{ readonly second: MultiProcessGroup; readonly at: number }> {
   for (let forming = 1; forming <= formingsMax; forming += 1) {
-    const at = await first.leader();
+    const at = await first.waitForLeader();
     const place = join(folder, String(forming));
-    const second = await Group.form('bystander', place, { processes, at });
-    if ((await second.leader()) === at && (await first.leader()) === at) return { second, at };
+    const second = await MultiProcessGroup.create('bystander', place, { processes, at });
+    if ((await second.waitForLeader()) === at && (await first.waitForLeader()) === at)
+      return { second, at };
     await second.close();
   }
   throw new Error(`formed ${formingsMax} times, never led by the process that leads the first`);
 }
 
 async function standStill(
-  [first, second]: readonly [Group, Group],
+  [first, second]: readonly [MultiProcessGroup, MultiProcessGroup],
   at: number,
   seconds: number,
 ): Promise<[Measured, Measured]> {
   const groups = [first, second] as const;
-  const before = await Promise.all(groups.map((g) => g.moment(at)));
-  const [ofFirst, ofSecond] = before as [Moment, Moment];
+  const before = await Promise.all(groups.map((g) => g.status(at)));
+  const [ofFirst, ofSecond] = before as [BlockingReplicaStatus, BlockingReplicaStatus];
   const block = first.at(at).block(first.name, 1_000 * seconds);
   // A failure is reported when `meanwhile` awaits the call.
   block.catch(() => {});
@@ -92,29 +96,33 @@ async function standStill(
 }
 
 async function meanwhile(
-  group: Group,
+  group: MultiProcessGroup,
   at: number,
   {
     before,
     block,
     seconds,
-  }: { readonly before: Moment; readonly block: Promise<unknown>; readonly seconds: number },
+  }: {
+    readonly before: BlockingReplicaStatus;
+    readonly block: Promise<unknown>;
+    readonly seconds: number;
+  },
 ): Promise<Measured> {
   const others = group.ids.filter((id) => id !== at);
-  await Promise.all(others.map((id) => group.at(id).begin(group.name)));
+  await Promise.all(others.map((id) => group.at(id).startProbe(group.name)));
   await new Promise((resolve) => setTimeout(resolve, 1_000 * seconds - 200));
-  const observed = await Promise.all(others.map((id) => group.at(id).end(group.name)));
-  const moments = await Promise.all(others.map((id) => group.moment(id)));
-  const after = await group.moment(at);
+  const observed = await Promise.all(others.map((id) => group.at(id).stopProbe(group.name)));
+  const moments = await Promise.all(others.map((id) => group.status(id)));
+  const after = await group.status(at);
   await block;
   const endedAtMs = performance.now();
   await executed(group, at, Math.max(...moments.map(({ executedThrough }) => executedThrough)));
   const caughtUpMs = Math.round(performance.now() - endedAtMs);
-  const of = (name: keyof Observed): number[] => observed.map((one) => one[name]);
+  const of = (name: keyof ProbeStats): number[] => observed.map((one) => one[name]);
   return {
     leaderWasBlocked: before.leader === at,
     leaderChanges: Math.max(...moments.map(({ round }) => round)) - before.round,
-    writesOfVotes: after.appends - before.appends,
+    logAppends: after.appends - before.appends,
     framesSent: after.framesSent - before.framesSent,
     acknowledged: of('acknowledged').reduce((sum, one) => sum + one, 0),
     errors: of('errors').reduce((sum, one) => sum + one, 0),
@@ -125,10 +133,10 @@ async function meanwhile(
   };
 }
 
-async function executed(group: Group, at: number, through: number): Promise<void> {
+async function executed(group: MultiProcessGroup, at: number, through: number): Promise<void> {
   await waitFor(
     `replica ${at} of group ${group.name} to execute slot ${through}`,
-    async () => (await group.moment(at)).executedThrough >= through,
+    async () => (await group.status(at)).executedThrough >= through,
     { intervalMs: 10, timeoutMs: catchingUpMsMax },
   );
 }
@@ -136,7 +144,7 @@ async function executed(group: Group, at: number, through: number): Promise<void
 /** Its leader led on, voted, and acknowledged what the other two replicas' callers wanted. */
 function wentOn(group: Measured, seconds: number): boolean {
   const isUndisturbed = group.leaderChanges === 0 && group.errors === 0;
-  const isBusy = group.acknowledged >= perSecondMin * seconds && group.writesOfVotes > 0;
+  const isBusy = group.acknowledged >= perSecondMin * seconds && group.logAppends > 0;
   return group.leaderWasBlocked && isUndisturbed && isBusy;
 }
 
@@ -149,8 +157,8 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
   ]) as [string, Measured][];
   console.table(Object.fromEntries(rows.map(([name, group]) => [name, shown(group)])));
   const verdict = {
-    isRight: [thread.blocked, thread.bystander].every(
-      (group) => group.errors === 0 && group.acknowledged > 0 && group.writesOfVotes > 0,
+    isCorrect: [thread.blocked, thread.bystander].every(
+      (group) => group.errors === 0 && group.acknowledged > 0 && group.logAppends > 0,
     ),
     isFast: wentOn(thread.blocked, seconds) && wentOn(thread.bystander, seconds),
   };
@@ -160,6 +168,6 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
 }
 
 function shown(group: Measured): Record<string, boolean | number> {
-  const { writesOfVotes, ...rest } = group;
-  return { ...rest, 'votes answered, in writes': writesOfVotes };
+  const { logAppends, ...rest } = group;
+  return { ...rest, 'votes answered, in writes': logAppends };
 }

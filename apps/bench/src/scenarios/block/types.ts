@@ -2,13 +2,13 @@
 import type { PeerAddress } from '@rsl/core';
 
 /** Of a process: it has a replica of each group. */
-export interface Setup {
+export interface BlockingReplicasOptions {
   readonly id: number;
   readonly isolation: 'inline' | 'thread';
 }
 
 /** What happened at a replica's client since it was told `begin`. */
-export interface Observed {
+export interface ProbeStats {
   readonly acknowledged: number;
   readonly errors: number;
   readonly p50Ms: number;
@@ -16,7 +16,7 @@ export interface Observed {
   readonly maxMs: number;
 }
 
-export interface Moment {
+export interface BlockingReplicaStatus {
   readonly leader: number | undefined;
   readonly round: number;
   /** Writes of the log: each makes the votes of a turn durable, and their answers leave. */
@@ -26,11 +26,11 @@ export interface Moment {
 }
 
 /** What one replica's callers get done when they give it all they can. */
-export interface Loaded {
+export interface ThroughputResult {
   readonly commandsPerSecond: number;
 }
 
-export interface Opening {
+export interface OpenGroupOptions {
   readonly members: readonly PeerAddress[];
   readonly folder: string;
 }

@@ -1,19 +1,19 @@
 import type { Replica, Timings } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
-import type { Place } from './ports.ts';
+import type { GroupBackend } from './backend.ts';
 
 /** One group with all its replicas. */
-export interface Group {
+export interface InProcessGroup {
   readonly replicas: readonly Replica[];
   leader(): Replica | undefined;
 }
 
 /** Forms a group and has it execute one command. */
 export async function startGroup(
-  place: Place,
+  place: GroupBackend,
   group: string,
   timings: Partial<Timings>,
-): Promise<Group> {
+): Promise<InProcessGroup> {
   const members = place.members();
   const replicas = await Promise.all(
     members.map(({ id }) => {
@@ -33,12 +33,12 @@ let named = 0;
 
 /** So many new groups, a few at a time; `settled` is waited for before the next come. */
 export async function startGroups(
-  place: Place,
+  place: GroupBackend,
   count: number,
   timings: Partial<Timings>,
-  settled: (few: readonly Group[]) => Promise<void> = async () => {},
-): Promise<Group[]> {
-  const groups: Group[] = [];
+  settled: (few: readonly InProcessGroup[]) => Promise<void> = async () => {},
+): Promise<InProcessGroup[]> {
+  const groups: InProcessGroup[] = [];
   const atATime = 50;
   for (let from = 0; from < count; from += atATime) {
     const length = Math.min(atATime, count - from);
@@ -50,6 +50,6 @@ export async function startGroups(
   return groups;
 }
 
-export async function closeGroups(groups: readonly Group[]): Promise<void> {
+export async function closeGroups(groups: readonly InProcessGroup[]): Promise<void> {
   await Promise.all(groups.flatMap(({ replicas }) => replicas.map((replica) => replica.close())));
 }

@@ -1,13 +1,13 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { waitFor } from '../../wait-for.ts';
-import { closeGroups, type Group, startGroups } from './group.ts';
-import type { Place } from './ports.ts';
+import { closeGroups, type InProcessGroup, startGroups } from './group.ts';
+import type { GroupBackend } from './backend.ts';
 
 export interface IdleReport {
   readonly groups: number;
   /** Until all were there and slept. */
-  readonly startedSeconds: number;
+  readonly startupSeconds: number;
   readonly seconds: number;
   /** Of one core, while nothing was to be done. */
   readonly cpuPercent: number;
@@ -17,7 +17,7 @@ export interface IdleReport {
   readonly wakeMs: { readonly p50: number; readonly max: number };
 }
 
-const sleepAfterMs = 1_000;
+const quiesceAfterMs = 1_000;
 const wakesMeasured = 50;
 
 setFlagsFromString('--expose-gc');
@@ -25,7 +25,7 @@ const collect = runInNewContext('gc') as () => void;
 
 /** What groups cost that have nothing to do, and how soon they answer when they have. */
 export async function measureIdle(
-  place: Place,
+  place: GroupBackend,
   count: number,
   seconds: number,
 ): Promise<IdleReport> {
@@ -34,15 +34,15 @@ export async function measureIdle(
   const before = memory();
   const beganMs = performance.now();
   // Only those that are new are awake: starting is not what is measured.
-  const groups = await startGroups(place, count, { sleepAfterMs }, allAsleep);
-  const startedSeconds = Math.round((performance.now() - beganMs) / 1_000);
+  const groups = await startGroups(place, count, { quiesceAfterMs }, allAsleep);
+  const startupSeconds = Math.round((performance.now() - beganMs) / 1_000);
   const after = memory();
   const cpuPercent = await cpuPercentOver(seconds);
   const wakeMs = await wakes(groups);
   await closeGroups(groups);
   const each = (what: 'rss' | 'heap'): number => Math.round((after[what] - before[what]) / count);
   const bytes = { residentBytes: each('rss'), heapBytes: each('heap') };
-  return { groups: count, startedSeconds, seconds, cpuPercent, ...bytes, wakeMs };
+  return { groups: count, startupSeconds, seconds, cpuPercent, ...bytes, wakeMs };
 }
 
 function memory(): { readonly rss: number; readonly heap: number } {
@@ -51,8 +51,9 @@ function memory(): { readonly rss: number; readonly heap: number } {
   return { rss, heap: heapUsed + arrayBuffers };
 }
 
-async function allAsleep(groups: readonly Group[]): Promise<void> {
-  const isAwake = ({ replicas }: Group): boolean => replicas.some((r) => !r.status().asleep);
+async function allAsleep(groups: readonly InProcessGroup[]): Promise<void> {
+  const isAwake = ({ replicas }: InProcessGroup): boolean =>
+    replicas.some((r) => !r.status().isQuiescent);
   let awake = groups;
   const areAsleep = (): boolean => {
     awake = awake.filter(isAwake);
@@ -71,7 +72,7 @@ async function cpuPercentOver(seconds: number): Promise<number> {
 }
 
 /** A command to a group that sleeps, on a follower: it wakes, and wakes its leader. */
-async function wakes(groups: readonly Group[]): Promise<{ p50: number; max: number }> {
+async function wakes(groups: readonly InProcessGroup[]): Promise<{ p50: number; max: number }> {
   const tookMs: number[] = [];
   for (const group of groups.slice(0, wakesMeasured)) {
     const leader = group.leader();

@@ -1,24 +1,24 @@
 import type { Replica } from '@rsl/core';
 import { closeGroups, startGroups } from './group.ts';
-import type { Place } from './ports.ts';
+import type { GroupBackend } from './backend.ts';
 
 export interface LoadedReport {
   readonly groups: number;
   /** Commands that wait for their results: of the one group, and of each of the many. */
-  readonly inFlightOfOne: number;
-  readonly inFlightOfEach: number;
+  readonly singleGroupInFlight: number;
+  readonly perGroupInFlight: number;
   /** Per second; the median of so many rounds, one group and many by turns. */
   readonly rounds: number;
-  readonly one: number;
-  readonly many: number;
+  readonly singleGroupPerSecond: number;
+  readonly manyGroupsPerSecond: number;
   readonly ratio: number;
   /** The same of commands per second of processor time: what else the machine does matters less. */
   readonly cpuRatio: number;
 }
 
 /** With more the one group gets no faster, and the many hardly. */
-const inFlightOfOne = 64_000;
-const inFlightOfEach = 4_000;
+const singleGroupInFlight = 64_000;
+const perGroupInFlight = 4_000;
 /**
  * A hundred groups look at the time a hundred times as often as one: here, less often each. And a
  * process with so much to do takes its time: nobody is to stand for election because of that.
@@ -35,25 +35,25 @@ interface Rate {
 
 /** What one group and many are worth, each with as much to do as it can use. */
 export async function measureLoaded(
-  place: Place,
+  place: GroupBackend,
   groups: number,
   rounds: number,
 ): Promise<LoadedReport> {
   const one: Rate[] = [];
   const many: Rate[] = [];
   for (let round = 0; round < rounds; round += 1) {
-    one.push(await rateOf(place, 1, inFlightOfOne));
-    many.push(await rateOf(place, groups, inFlightOfEach));
+    one.push(await rateOf(place, 1, singleGroupInFlight));
+    many.push(await rateOf(place, groups, perGroupInFlight));
   }
   const ratioOf = (what: keyof Rate): number =>
     Number((median(many, what) / median(one, what)).toFixed(2));
   return {
     groups,
-    inFlightOfOne,
-    inFlightOfEach,
+    singleGroupInFlight,
+    perGroupInFlight,
     rounds,
-    one: Math.round(median(one, 'perSecond')),
-    many: Math.round(median(many, 'perSecond')),
+    singleGroupPerSecond: Math.round(median(one, 'perSecond')),
+    manyGroupsPerSecond: Math.round(median(many, 'perSecond')),
     ratio: ratioOf('perSecond'),
     cpuRatio: ratioOf('perCpuSecond'),
   };
@@ -62,7 +62,7 @@ export async function measureLoaded(
 const median = (rates: readonly Rate[], what: keyof Rate): number =>
   rates.map((rate) => rate[what]).sort((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0;
 
-async function rateOf(place: Place, count: number, each: number): Promise<Rate> {
+async function rateOf(place: GroupBackend, count: number, each: number): Promise<Rate> {
   const groups = await startGroups(place, count, timings);
   const done = { commands: 0, isOver: false };
   for (const group of groups) {

@@ -1,17 +1,17 @@
 // `rsl-bench groups`: runs many groups of three replicas in one process, and measures what idle
 // groups cost and how the throughput of many loaded groups compares with that of one.
-import { Child } from '../../child.ts';
+import { ChildRpc } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
 import { measureIdle } from './idle.ts';
 import { measureLoaded } from './loaded.ts';
-import { openPlace, type Place, type PlaceName } from './ports.ts';
+import { openBackend, type GroupBackend, type BackendKind } from './backend.ts';
 
 interface Options {
   readonly groups: number;
   readonly seconds: number;
   readonly loaded: number;
   readonly rounds: number;
-  readonly place: PlaceName;
+  readonly backend: BackendKind;
 }
 
 const cpuPercentMax = 5;
@@ -26,22 +26,22 @@ const nursery = '--max-semi-space-size=64';
 export async function run(options: Options): Promise<Verdict> {
   const idle = await inChild([], ({ rpc }) => rpc.idle(options));
   const loaded = await inChild([nursery], ({ rpc }) => rpc.loaded(options));
-  const bars = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
+  const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
-    isRight: idle.residentBytes <= residentBytesMax,
+    isCorrect: idle.residentBytes <= residentBytesMax,
     isFast:
       idle.cpuPercent < cpuPercentMax && idle.wakeMs.p50 <= wakeMsMax && loaded.ratio >= ratioMin,
   };
-  console.log(JSON.stringify({ place: options.place, idle, loaded, bars, ...verdict }));
+  console.log(JSON.stringify({ backend: options.backend, idle, loaded, targets, ...verdict }));
   return verdict;
 }
 
 /** Each measurement gets a new process: the heap that idle groups leave slows down loaded ones. */
 async function inChild<T>(
   nodeFlags: readonly string[],
-  call: (child: Child<typeof childFunctions>) => Promise<T>,
+  call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,
 ): Promise<T> {
-  const child = new Child<typeof childFunctions>('groups', { nodeFlags });
+  const child = new ChildRpc<typeof childFunctions>('groups', { nodeFlags });
   try {
     return await call(child);
   } finally {
@@ -50,14 +50,17 @@ async function inChild<T>(
 }
 
 export const childFunctions = {
-  idle: ({ groups, place, seconds }: Options) =>
-    withPlace(place, (opened) => measureIdle(opened, groups, seconds)),
-  loaded: ({ loaded, place, rounds }: Options) =>
-    withPlace(place, (opened) => measureLoaded(opened, loaded, rounds)),
+  idle: ({ groups, backend, seconds }: Options) =>
+    withPlace(backend, (opened) => measureIdle(opened, groups, seconds)),
+  loaded: ({ loaded, backend, rounds }: Options) =>
+    withPlace(backend, (opened) => measureLoaded(opened, loaded, rounds)),
 };
 
-async function withPlace<T>(name: PlaceName, measure: (place: Place) => Promise<T>): Promise<T> {
-  const place = await openPlace(name);
+async function withPlace<T>(
+  name: BackendKind,
+  measure: (place: GroupBackend) => Promise<T>,
+): Promise<T> {
+  const place = await openBackend(name);
   try {
     return await measure(place);
   } finally {

@@ -3,7 +3,7 @@ import { defaultLimits, silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore, Port, PortContext } from '@rsl/core/protocol';
 
 /** Nanoseconds. */
-export interface Latency {
+export interface AppendLatency {
   readonly p50: number;
   readonly p99: number;
 }
@@ -21,18 +21,18 @@ const context: PortContext = {
       const timer = setInterval(tick, periodMs);
       return () => clearInterval(timer);
     },
-    soon: (run) => void setImmediate(run),
+    defer: (run) => void setImmediate(run),
   },
-  random: { below: (limit) => Math.floor(Math.random() * limit) },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
   logger: silentLogger,
 };
 
 /** From `append` to its `done`, one vote at a time. What is durable is given back now and then. */
-export async function latencyOf(
+export async function measureAppendLatency(
   port: Port<LogStore>,
   bytes: number,
   commits: number,
-): Promise<Latency> {
+): Promise<AppendLatency> {
   const log = await port.open(context);
   await log.recover(() => {});
   const value = { bytes: new Uint8Array(bytes).fill(1), checksum: 0 };

@@ -10,16 +10,16 @@ import { fileURLToPath } from 'node:url';
 import { compile } from '@rsl/addon/build';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
-import { programFile } from '../../child.ts';
+import { programPath } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
-import { type Latency, latencyOf } from './latency.ts';
+import { type AppendLatency, measureAppendLatency } from './latency.ts';
 
 const MiB = 1024 * 1024;
 const sizes = [64, 1024, 16 * 1024];
 const commits = 20_000;
 const commitsOnDisk = 300;
 /** Of 1 KiB, the one in the middle; nanoseconds. */
-const wanted = { native: 2_000, typescript: 5_000 };
+const targetsNs = { native: 2_000, typescript: 5_000 };
 
 interface Folders {
   readonly inMemory: string;
@@ -48,15 +48,15 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
     new URL('native', import.meta.resolve('@rsl/log-nvm/package.json')),
   );
   compile({ sources: [source], output: program, flags: [`-I${headers}`] });
-  const rows: Record<string, Record<'native' | 'typescript' | 'file', Latency>> = {};
+  const rows: Record<string, Record<'native' | 'typescript' | 'file', AppendLatency>> = {};
   console.log('one commit, nanoseconds: the one in the middle, and one in a hundred takes longer');
   for (const bytes of sizes) {
     const options = { bytes: 64 * MiB, assumePmem: true };
     const nvm = nvmLog(join(inMemory, `${bytes}`), options);
     const row = {
       native: native(program, inMemory, bytes),
-      typescript: await latencyOf(nvm, bytes, commits),
-      file: await latencyOf(fileLog(join(onDisk, `${bytes}`)), bytes, commitsOnDisk),
+      typescript: await measureAppendLatency(nvm, bytes, commits),
+      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, commitsOnDisk),
     };
     console.log(`${bytes} B`, JSON.stringify(row));
     rows[`${bytes} B`] = row;
@@ -64,25 +64,27 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
 
   const groups = withoutGroups ? undefined : inGroups(folders);
   const kib = rows['1024 B'];
-  const reached = {
-    native: kib !== undefined && kib.native.p50 < wanted.native,
-    typescript: kib !== undefined && kib.typescript.p50 < wanted.typescript,
+  const targetsMet = {
+    native: kib !== undefined && kib.native.p50 < targetsNs.native,
+    typescript: kib !== undefined && kib.typescript.p50 < targetsNs.typescript,
   };
   const machine = { node: process.version, processors: `${cpus().length} × ${cpus()[0]?.model}` };
-  console.log(JSON.stringify({ wanted, reached, commits: rows, groups, machine }));
-  return { isRight: true, isFast: reached.native && reached.typescript };
+  console.log(JSON.stringify({ targetsNs, targetsMet, commits: rows, groups, machine }));
+  return { isCorrect: true, isFast: targetsMet.native && targetsMet.typescript };
 }
 
-function native(program: string, inMemory: string, bytes: number): Latency {
+function native(program: string, inMemory: string, bytes: number): AppendLatency {
   const file = join(inMemory, 'native');
   writeFileSync(file, '');
   truncateSync(file, 65 * MiB);
-  return JSON.parse(execFileSync(program, [file, `${bytes}`, `${commits}`]).toString()) as Latency;
+  return JSON.parse(
+    execFileSync(program, [file, `${bytes}`, `${commits}`]).toString(),
+  ) as AppendLatency;
 }
 
 /** Microseconds that a client waits for one command at a time; three replicas, each a process. */
 function inGroups({ inMemory, onDisk }: Folders): Record<string, number> {
-  const bench = [...process.execArgv, programFile()];
+  const bench = [...process.execArgv, programPath()];
   const logs = {
     nvm: ['--log', `nvm:${inMemory}`, '--assume-pmem'],
     file: ['--directory', onDisk],

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Verdict } from '../../verdict.ts';
 import { median } from '../shared/median.ts';
-import { leaderPort, redisBenchmark, redisCli, Servers } from './servers.ts';
+import { waitForLeaderPort, redisBenchmark, redisCli, ServerProcesses } from './servers.ts';
 
 /** A multiple of 64, because redis-benchmark always sends a full pipeline. */
 const increments = 64_000;
@@ -15,7 +15,7 @@ const ratioMin = 0.3;
 
 export async function run({ small = false }: { readonly small?: boolean }): Promise<Verdict> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-set-'));
-  const servers = new Servers(folder);
+  const servers = new ServerProcesses(folder);
   // A signal makes the measurement fail, so that the cleanup below runs.
   const interrupted = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupted.abort());
@@ -27,7 +27,11 @@ export async function run({ small = false }: { readonly small?: boolean }): Prom
   }
 }
 
-async function measure(servers: Servers, small: boolean, signal: AbortSignal): Promise<Verdict> {
+async function measure(
+  servers: ServerProcesses,
+  small: boolean,
+  signal: AbortSignal,
+): Promise<Verdict> {
   const rounds = small ? 1 : 5;
   const requests = small ? 64_000 : 1_000_000;
   const load = ['-t', 'set', '-P', '64', '-d', '64', '-r', '100000', '-n', String(requests)];
@@ -35,7 +39,7 @@ async function measure(servers: Servers, small: boolean, signal: AbortSignal): P
   const ports = await servers.startReplicas();
   const seen: { rsl: number; redis: number }[] = [];
   for (let i = 0; i <= rounds; i += 1) {
-    const rsl = await redisBenchmark(await leaderPort(ports), load, signal);
+    const rsl = await redisBenchmark(await waitForLeaderPort(ports), load, signal);
     const redis = await redisBenchmark(redisPort, load, signal);
     // The first round is the warm-up.
     if (i > 0) seen.push({ rsl, redis });
@@ -44,7 +48,7 @@ async function measure(servers: Servers, small: boolean, signal: AbortSignal): P
   const perSecond = median(seen.map(({ rsl }) => rsl));
   const ratio = Number(median(seen.map((round) => round.rsl / round.redis)).toFixed(2));
   const verdict = {
-    isRight: await keepsEveryWrite(ports, signal),
+    isCorrect: await keepsEveryWrite(ports, signal),
     isFast: small || (perSecond >= perSecondMin && ratio >= ratioMin),
   };
   console.log(JSON.stringify({ perSecond, perSecondMin, ratio, ratioMin, ...verdict }));
@@ -54,7 +58,7 @@ async function measure(servers: Servers, small: boolean, signal: AbortSignal): P
 /** A lost SET would go unnoticed, so this sends INCR the same way and checks the sum everywhere. */
 async function keepsEveryWrite(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const load = ['-t', 'incr', '-P', '64', '-n', String(increments)];
-  await redisBenchmark(await leaderPort(ports), load, signal);
+  await redisBenchmark(await waitForLeaderPort(ports), load, signal);
   const sums = await Promise.all(
     ports.map((port) => redisCli(port, 'get', 'counter:__rand_int__')),
   );

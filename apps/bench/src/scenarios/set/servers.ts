@@ -11,7 +11,7 @@ import { waitFor } from '../../wait-for.ts';
 
 const exec = promisify(execFile);
 
-export class Servers {
+export class ServerProcesses {
   readonly #folder: string;
   readonly #running: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = [];
 
@@ -38,7 +38,7 @@ export class Servers {
       ports.map((port, i) => {
         const args = [...program, '--id', String(i + 1), '--members', members];
         args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
-        args.push('--clients', sessions[i] as string, ...(i === 0 ? ['--bootstrap'] : []));
+        args.push('--session-listen', sessions[i] as string, ...(i === 0 ? ['--bootstrap'] : []));
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
@@ -81,7 +81,7 @@ export async function redisCli(port: number, ...args: string[]): Promise<string>
 }
 
 /** Waits until the replicas agree on a leader, and returns its port. */
-export function leaderPort(ports: readonly number[]): Promise<number> {
+export function waitForLeaderPort(ports: readonly number[]): Promise<number> {
   return waitFor('the replicas to agree on a leader', async () => {
     const replies = await Promise.all(ports.map((port) => redisCli(port, 'rsl.status')));
     const leaders = new Set(replies.map((reply) => (JSON.parse(reply) as ReplicaStatus).leader));

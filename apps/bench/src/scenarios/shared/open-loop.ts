@@ -6,8 +6,8 @@ import {
   type RecordableHistogram,
 } from 'node:perf_hooks';
 import type { Replica } from '@rsl/core';
-import { patchOf } from './values.ts';
-import type { Load, Phase } from './types.ts';
+import { encodePatch } from './large-state-machine.ts';
+import type { LoadOptions, PhaseStats } from './types.ts';
 
 /** Commands to a call. */
 const callMax = 1_000;
@@ -32,18 +32,18 @@ class Counted {
     this.#ms = performance.now() - this.#fromMs;
   }
 
-  get told(): Phase {
+  get told(): PhaseStats {
     const ms = (percent: number): number => rounded(this.tookUs.percentile(percent) / 1_000);
     return {
       ms: Math.round(this.#ms),
-      due: this.due,
+      offered: this.due,
       errors: this.errors,
       acknowledgedPerSecond: Math.round((1_000 * this.acknowledged) / this.#ms),
       p50Ms: ms(50),
       p99Ms: ms(99),
       p999Ms: ms(99.9),
       maxMs: rounded(this.tookUs.max / 1_000),
-      longestTurnMs: rounded(this.#turns.max / 1e6),
+      eventLoopDelayMsMax: rounded(this.#turns.max / 1e6),
     };
   }
 }
@@ -51,15 +51,15 @@ class Counted {
 const rounded = (ms: number): number => Number(ms.toFixed(1));
 
 /** Random values, always the same ones. */
-export function commandsOf({ commandBytes, keys }: Load): Uint8Array[] {
+export function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
   return Array.from({ length: drawn }, () => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-    return patchOf((state >>> 4) % keys, commandBytes);
+    return encodePatch((state >>> 4) % keys, commandBytes);
   });
 }
 
-export class OpenLoop {
+export class OpenLoopLoad {
   readonly #replica: Replica;
   readonly #commands: readonly Uint8Array[];
   readonly #perMs: number;
@@ -71,23 +71,23 @@ export class OpenLoop {
   #open = 0;
   #drained: (() => void) | undefined;
 
-  constructor(replica: Replica, load: Load) {
+  constructor(replica: Replica, load: LoadOptions) {
     this.#replica = replica;
-    this.#commands = commandsOf(load);
+    this.#commands = generateCommands(load);
     this.#perMs = load.perSecond / 1_000;
-    this.phase('begin');
+    this.startPhase('begin');
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
   /** What is due from now on counts under this name. */
-  phase(name: string): void {
+  startPhase(name: string): void {
     this.#phase.end();
     this.#phase = new Counted();
     this.#phases.set(name, this.#phase);
   }
 
   /** Resolves once nothing is on its way any more. */
-  async end(): Promise<Record<string, Phase>> {
+  async stop(): Promise<Record<string, PhaseStats>> {
     clearInterval(this.#timer);
     this.#phase.end();
     if (this.#open > 0) await new Promise<void>((resolve) => (this.#drained = resolve));
@@ -141,8 +141,12 @@ export class OpenLoop {
 }
 
 /** As many as get through, with so many on their way at any time. */
-export async function mostPerSecond(replica: Replica, load: Load, ms: number): Promise<number> {
-  const commands = commandsOf(load);
+export async function measureMaxThroughput(
+  replica: Replica,
+  load: LoadOptions,
+  ms: number,
+): Promise<number> {
+  const commands = generateCommands(load);
   const calls = 10;
   let [done, isRunning] = [0, true];
   const run = (number: number): void => {

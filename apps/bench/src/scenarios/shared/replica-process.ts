@@ -1,13 +1,13 @@
 /** Starts and observes the child processes of `saving` and `behind`, one replica in each. */
 import { mkdirSync, readFileSync } from 'node:fs';
-import { Child } from '../../child.ts';
+import { ChildRpc } from '../../child.ts';
 import { waitFor } from '../../wait-for.ts';
-import type { LargeStateReplica } from './replica.ts';
-import type { Setup } from './types.ts';
+import type { LargeStateReplica } from './large-state-replica.ts';
+import type { LargeStateReplicaOptions } from './types.ts';
 
 const sampleEveryMs = 20;
 
-/** Recommended for large states in docs/operations.md. The caller's environment overrides it. */
+/** Recommended for large states in docs/guide/operations.md. The caller's environment overrides it. */
 const tunables = [
   'glibc.malloc.hugetlb=1',
   'glibc.malloc.mmap_threshold=33554432',
@@ -15,11 +15,11 @@ const tunables = [
 ];
 const env = { GLIBC_TUNABLES: tunables.join(':'), ...process.env };
 
-export class ReplicaProcess extends Child<LargeStateReplica> {
+export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   readonly id: number;
   #isWatched = true;
 
-  constructor(setup: Setup) {
+  constructor(setup: LargeStateReplicaOptions) {
     mkdirSync(setup.folder, { recursive: true });
     super('large-state-replica', { setup, env });
     this.id = setup.id;
@@ -32,7 +32,7 @@ export class ReplicaProcess extends Child<LargeStateReplica> {
   }
 
   /** Samples the resident set size until the returned function is called, which gives the peak. */
-  watchMemory(): () => number {
+  trackPeakMemory(): () => number {
     let most = this.memoryBytes;
     const timer = setInterval(() => {
       if (this.#isWatched) most = Math.max(most, this.memoryBytes);
@@ -50,23 +50,23 @@ export class ReplicaProcess extends Child<LargeStateReplica> {
 }
 
 /** Waits until all replicas agree on a leader, and returns it. */
-export function leading(replicas: readonly ReplicaProcess[]): Promise<ReplicaProcess> {
+export function waitForLeader(replicas: readonly ReplicaProcess[]): Promise<ReplicaProcess> {
   return waitFor('the replicas to agree on a leader', async () => {
-    const moments = await Promise.all(replicas.map(({ rpc }) => rpc.moment()));
+    const moments = await Promise.all(replicas.map(({ rpc }) => rpc.status()));
     const leaders = new Set(moments.map(({ leader }) => leader));
     if (leaders.size !== 1) return undefined;
-    return replicas.find(({ id }, i) => leaders.has(id) && moments[i]?.leads === true);
+    return replicas.find(({ id }, i) => leaders.has(id) && moments[i]?.isLeader === true);
   });
 }
 
 /** Waits until the other replicas have executed everything that the first one has. */
-export async function settled([first, ...others]: readonly ReplicaProcess[]): Promise<void> {
+export async function waitForCatchUp([first, ...others]: readonly ReplicaProcess[]): Promise<void> {
   if (first === undefined) return;
-  const { executedThrough } = await first.rpc.moment();
+  const { executedThrough } = await first.rpc.status();
   for (const { id, rpc } of others) {
     await waitFor(
       `replica ${id} to execute slot ${executedThrough}`,
-      async () => (await rpc.moment()).executedThrough >= executedThrough,
+      async () => (await rpc.status()).executedThrough >= executedThrough,
       { timeoutMs: 600_000 },
     );
   }

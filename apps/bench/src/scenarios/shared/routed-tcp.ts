@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import type { Port, ProcessContext } from '@rsl/core';
 import { tcp, type TcpTransport } from '@rsl/transport-tcp';
 
-export interface RoutedOptions {
+export interface RoutedTcpOptions {
   readonly listen: string;
   /** By the id of a peer. */
   readonly routes: Readonly<Record<number, string>>;
@@ -12,19 +12,19 @@ export interface RoutedOptions {
 /** The engine's thread imports this file by itself, so it is an entry point in tsup.config.ts. */
 const entryPoint = new URL(`routed-tcp${extname(import.meta.url)}`, import.meta.url).href;
 
-export function routedTcp(options: RoutedOptions): Port<TcpTransport, ProcessContext> {
+export function routedTcp(options: RoutedTcpOptions): Port<TcpTransport, ProcessContext> {
   return {
     open: async (context) => routed(await tcp(options.listen).open(context), options.routes),
     remote: { module: entryPoint, name: 'routedTcp', options },
   };
 }
 
-function routed(transport: TcpTransport, routes: RoutedOptions['routes']): TcpTransport {
+function routed(transport: TcpTransport, routes: RoutedTcpOptions['routes']): TcpTransport {
   const open = transport.open.bind(transport);
   transport.open = (local, on) => {
     const endpoint = open(local, on);
-    const peers = endpoint.peers.bind(endpoint);
-    endpoint.peers = (given) =>
+    const peers = endpoint.setPeers.bind(endpoint);
+    endpoint.setPeers = (given) =>
       peers(
         given.map(({ addresses, id }) => ({
           id,

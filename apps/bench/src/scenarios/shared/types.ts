@@ -2,10 +2,10 @@
 import type { Limits, PeerAddress } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
-import type { Holding } from './holders.ts';
+import type { ValueStoreKind } from './value-stores.ts';
 
 /** Of a process, which has one replica. */
-export interface Setup {
+export interface LargeStateReplicaOptions {
   readonly id: number;
   readonly folder: string;
   readonly members: readonly PeerAddress[];
@@ -14,26 +14,26 @@ export interface Setup {
   /** Where it dials others, if not at their addresses. */
   readonly routes: Readonly<Record<number, string>>;
   readonly valueBytes: number;
-  readonly holding: Holding;
+  readonly valueStoreKind: ValueStoreKind;
   readonly limits?: Partial<Limits>;
   readonly log?: FileLogOptions;
   readonly store?: FileSnapshotsOptions;
   readonly snapshots: Omit<SnapshotsOptions, 'store' | 'onProgress'>;
 }
 
-export interface Moment {
-  readonly leads: boolean;
+export interface LargeStateReplicaStatus {
+  readonly isLeader: boolean;
   readonly leader: number | undefined;
   readonly executedThrough: number;
   readonly firstSlot: number;
-  readonly values: number;
+  readonly valueCount: number;
 }
 
 /** What became of the commands that were due while a phase of this name was on. */
-export interface Phase {
+export interface PhaseStats {
   readonly ms: number;
   /** Of those that were due in it. */
-  readonly due: number;
+  readonly offered: number;
   readonly errors: number;
   /** Acknowledged while it was on, whenever they were due. */
   readonly acknowledgedPerSecond: number;
@@ -43,17 +43,17 @@ export interface Phase {
   readonly p999Ms: number;
   readonly maxMs: number;
   /** The longest that this thread did nothing else. */
-  readonly longestTurnMs: number;
+  readonly eventLoopDelayMsMax: number;
 }
 
-export interface Load {
+export interface LoadOptions {
   readonly perSecond: number;
   readonly commandBytes: number;
   /** Of so many values one is patched by each command. */
   readonly keys: number;
 }
 
-export interface Saved {
+export interface SaveResult {
   readonly slot: number;
   readonly digest: string;
   readonly bytes: number;

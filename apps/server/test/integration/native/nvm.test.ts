@@ -3,8 +3,8 @@ import os from 'node:os';
 import path from 'node:path';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasLog, snapshotBounds } from '../../../src/process/log-place.ts';
-import { withServer } from '../../../src/process/server-connection.ts';
+import { hasLog, computeSnapshotLimits } from '../../../src/cli/log-store.ts';
+import { withAdminClient } from '../../../src/cli/admin-client.ts';
 import { freePort } from '../../free-port.ts';
 import { ServerProcess } from '../../server-process.ts';
 
@@ -29,7 +29,9 @@ test('a server with its log in a file for persistent memory goes on after kill -
   };
   const ask = async (server: ServerProcess, ...words: string[]): Promise<string> => {
     const port = await server.clientPort();
-    return withServer({ host: '127.0.0.1', port }, async (it) => String(await it.ask(...words)));
+    return withAdminClient({ host: '127.0.0.1', port }, async (it) =>
+      String(await it.request(...words)),
+    );
   };
 
   const first = start();
@@ -44,7 +46,7 @@ test('a server with its log in a file for persistent memory goes on after kill -
   await first.exitCode;
 
   const second = start();
-  expect((await second.event('open'))['log']).toMatch(/^nvm, /);
+  expect((await second.waitForEvent('open'))['log']).toMatch(/^nvm, /);
   expect(await ask(second, 'GET', 'key')).toBe('kept');
 });
 
@@ -57,8 +59,8 @@ test('snapshots come before a log of a fixed size is full', () => {
     retainBytes: 64 * MiB,
     retainSlots: 10_000,
   };
-  expect(snapshotBounds(settings)).toMatchObject({ everyBytes: 512 * MiB, everySlots: 0 });
-  expect(snapshotBounds({ ...settings, log: 'none/yet' })).toEqual({
+  expect(computeSnapshotLimits(settings)).toMatchObject({ everyBytes: 512 * MiB, everySlots: 0 });
+  expect(computeSnapshotLimits({ ...settings, log: 'none/yet' })).toEqual({
     everyBytes: 8 * MiB,
     everySlots: 32_768,
     retainBytes: 8 * MiB,

@@ -2,8 +2,8 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { fakeVerbs } from '@rsl/transport-rdma/fake-verbs';
-import { withServer } from '../../../src/process/server-connection.ts';
+import { buildFakeVerbs } from '@rsl/transport-rdma/fake-verbs';
+import { withAdminClient } from '../../../src/cli/admin-client.ts';
 import { freePort } from '../../free-port.ts';
 import { ServerProcess } from '../../server-process.ts';
 
@@ -27,7 +27,7 @@ async function startAt(kind: 'rdma:' | '', ...more: readonly string[]): Promise<
 
 /** Where the loader looks for libibverbs in what is started from now on. */
 function withVerbs(): void {
-  process.env['LD_LIBRARY_PATH'] = fakeVerbs();
+  process.env['LD_LIBRARY_PATH'] = buildFakeVerbs();
   onTestFinished(() => void delete process.env['LD_LIBRARY_PATH']);
 }
 
@@ -36,7 +36,7 @@ test('a server whose replicas meet over RDMA forms its group and serves', async 
   const server = await start('--transport', 'rdma', '--shared-key-file', 'KEY');
   const port = await server.clientPort();
   const ask = (...words: string[]): Promise<string> =>
-    withServer({ host: '127.0.0.1', port }, async (it) => String(await it.ask(...words)));
+    withAdminClient({ host: '127.0.0.1', port }, async (it) => String(await it.request(...words)));
   expect(await ask('SET', 'key', 'kept')).toBe('OK');
   expect(await ask('GET', 'key')).toBe('kept');
   expect(await ask('INFO')).toMatch(/rsl_members_1:role=\w+,address=rdma:127\.0\.0\.1:\d+,/);
@@ -44,9 +44,9 @@ test('a server whose replicas meet over RDMA forms its group and serves', async 
 
 test('without a key, or with members of another transport, it says what is missing', async () => {
   const keyless = await start('--transport', 'rdma');
-  expect(await keyless.lastWords()).toMatch(/--shared-key-file/);
+  expect(await keyless.waitForStderr()).toMatch(/--shared-key-file/);
   const other = await start();
-  expect(await other.lastWords()).toMatch(/not among --members \(1\): .* the same --transport/);
+  expect(await other.waitForStderr()).toMatch(/not among --members \(1\): .* the same --transport/);
 });
 
 test('a server moves from TCP to RDMA: it has both, and gets its other address', async () => {
@@ -57,12 +57,12 @@ test('a server moves from TCP to RDMA: it has both, and gets its other address',
   const server = await startAt('', ...over, '--isolation', 'thread');
   const port = await server.clientPort();
   const ask = (...words: string[]): Promise<string> =>
-    withServer({ host: '127.0.0.1', port }, async (it) => String(await it.ask(...words)));
+    withAdminClient({ host: '127.0.0.1', port }, async (it) => String(await it.request(...words)));
   expect(await ask('SET', 'key', 'kept')).toBe('OK');
   await ask('RSL.MEMBERS', 'ADDRESS', '1', `rdma:${address}`);
   expect(JSON.parse(await ask('RSL.STATUS'))).toMatchObject({
     members: [{ addresses: { rdma: address, tcp: expect.stringMatching(/^127\.0\.0\.1:\d+$/) } }],
   });
   const half = await startAt('', '--transport', 'both', '--shared-key-file', 'KEY');
-  expect(await half.lastWords()).toMatch(/--listen-rdma/);
+  expect(await half.waitForStderr()).toMatch(/--listen-rdma/);
 });

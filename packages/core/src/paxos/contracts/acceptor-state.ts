@@ -12,12 +12,12 @@ export interface AcceptorState {
   readonly firstSlot: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
-  readonly releasedThrough: Slot;
-  /** Decided values above `releasedThrough`. */
+  readonly dispatchedThrough: Slot;
+  /** Decided values above `dispatchedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
 }
 
-export function stateOf(
+export function captureAcceptorState(
   acceptor: Pick<AcceptorState, 'promised' | 'firstSlot' | 'votes' | 'lost'>,
   learner: Learner,
 ): AcceptorState {
@@ -27,8 +27,8 @@ export function stateOf(
     firstSlot,
     votes: new Map(votes),
     lost: new Map(lost),
-    releasedThrough: learner.releasedThrough,
-    decided: new Map(learner.unreleased),
+    dispatchedThrough: learner.dispatchedThrough,
+    decided: new Map(learner.undispatched),
   };
 }
 
@@ -45,20 +45,20 @@ type Persist = Extract<Effect, { kind: 'persist' }>;
 export const persistsOf = (effects: readonly Effect[]): readonly Persist[] =>
   effects.filter((effect) => effect.kind === 'persist');
 
-export const revealedBy = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
+export const durableSendsOf = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
   persistsOf(effects).flatMap(({ then }) => then);
 
-export const sentAtOnce = (effects: readonly Effect[]): readonly VolatileMessage[] =>
+export const immediateSendsOf = (effects: readonly Effect[]): readonly VolatileMessage[] =>
   effects.flatMap((effect) => (effect.kind === 'send' ? [effect.message] : []));
 
 export const promisesIn = (effects: readonly Effect[]): readonly Phase1b[] =>
-  revealedBy(effects).flatMap(({ message }) => (message.kind === '1b' ? [message] : []));
+  durableSendsOf(effects).flatMap(({ message }) => (message.kind === '1b' ? [message] : []));
 
 export const acknowledgementsIn = (effects: readonly Effect[]): readonly Phase2b[] =>
-  revealedBy(effects).flatMap(({ message }) => (message.kind === '2b' ? [message] : []));
+  durableSendsOf(effects).flatMap(({ message }) => (message.kind === '2b' ? [message] : []));
 
-export const isDecidedIn = ({ releasedThrough, decided }: AcceptorState, slot: Slot): boolean =>
-  slot <= releasedThrough || decided.has(slot);
+export const isDecidedIn = ({ dispatchedThrough, decided }: AcceptorState, slot: Slot): boolean =>
+  slot <= dispatchedThrough || decided.has(slot);
 
 export const sameVotes = (a: AcceptorState, b: AcceptorState): boolean =>
   a.votes.size === b.votes.size && [...a.votes].every(([slot, vote]) => b.votes.get(slot) === vote);

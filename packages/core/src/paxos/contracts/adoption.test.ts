@@ -1,8 +1,8 @@
 import { type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import { ballot, batch } from '../../../test/paxos/fixture.ts';
-import type { Reported } from '../messages.ts';
-import type { Adoption } from '../adoption.ts';
+import type { SlotReport } from '../messages.ts';
+import type { Adoption } from '../election/adoption.ts';
 import { noOp, type Value } from '../value.ts';
 import { adoptionClauses, type AdoptionStep } from './adoption.ts';
 
@@ -12,14 +12,14 @@ const low = ballot(2, 1);
 const high = ballot(3, 2);
 const [x, y, z] = [batch('x'), batch('y'), batch('z')];
 
-const voted = (slot: number, of: typeof low, value: Value): Reported => ({
+const voted = (slot: number, of: typeof low, value: Value): SlotReport => ({
   slot,
   state: 'voted',
   ballot: of,
   value,
 });
-const lost = (slot: number, of: typeof low): Reported => ({ slot, state: 'lost', ballot: of });
-const decided = (slot: number, value: Value): Reported => ({ slot, state: 'decided', value });
+const lost = (slot: number, of: typeof low): SlotReport => ({ slot, state: 'lost', ballot: of });
+const decided = (slot: number, value: Value): SlotReport => ({ slot, state: 'decided', value });
 
 /** Slot 1 voted twice, slot 2 a hole, slot 3 decided, slot 4 lost and covered. */
 const promises = new Map([
@@ -32,8 +32,8 @@ const step = (adoption: Partial<Adoption>, change: Partial<AdoptionStep> = {}): 
   adoption: { ...right, ...adoption },
   promises,
   quorumSize: 2,
-  heardThrough: 0,
-  releasedThrough: 0,
+  knownDecidedThrough: 0,
+  dispatchedThrough: 0,
   ...change,
 });
 
@@ -52,9 +52,9 @@ const broken = {
   'adopt-1 whole promises of a quorum came first (P4)': step({}, { quorumSize: 3 }),
   'adopt-2 nothing is proposed below what anybody truncated or decided (R7)': step(
     {},
-    { heardThrough: 1 },
+    { knownDecidedThrough: 1 },
   ),
-  'adopt-3 nothing is proposed over what is released here (P8)': step({}, { releasedThrough: 1 }),
+  'adopt-3 nothing is proposed over what is released here (P8)': step({}, { dispatchedThrough: 1 }),
   'adopt-4 every slot that somebody reported is adopted or a no-op, up to the highest (P4)': step({
     values: [y, noOp, z],
   }),

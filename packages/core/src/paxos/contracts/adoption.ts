@@ -1,27 +1,27 @@
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import type { ReplicaId } from '../membership.ts';
-import type { Reported } from '../messages.ts';
-import type { Adoption } from '../adoption.ts';
+import type { SlotReport } from '../messages.ts';
+import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
-import { kindOf, sameValue, type Value } from '../value.ts';
+import { valueKindOf, sameValue, type Value } from '../value.ts';
 
 /** Whole promises and what was made of them. */
 export interface AdoptionStep {
   readonly adoption: Adoption;
-  readonly promises: ReadonlyMap<ReplicaId, readonly Reported[]>;
+  readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
   readonly quorumSize: number;
   /** The highest slot that anybody said to have truncated below, or to have decided through. */
-  readonly heardThrough: Slot;
-  readonly releasedThrough: Slot;
+  readonly knownDecidedThrough: Slot;
+  readonly dispatchedThrough: Slot;
 }
 
-type Of<S extends Reported['state']> = Extract<Reported, { state: S }>;
+type Of<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
-const all = ({ promises, adoption }: AdoptionStep): readonly Reported[] =>
+const all = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
   [...promises.values()].flat().filter(({ slot }) => slot >= adoption.base);
 
-const of = <S extends Reported['state']>(step: AdoptionStep, state: S): readonly Of<S>[] =>
+const of = <S extends SlotReport['state']>(step: AdoptionStep, state: S): readonly Of<S>[] =>
   all(step).filter((one): one is Of<S> => one.state === state);
 
 const slotsOf = ({ adoption }: AdoptionStep): readonly Slot[] =>
@@ -52,10 +52,12 @@ export const adoptionClauses = {
     promises.size >= quorumSize,
   'adopt-2 nothing is proposed below what anybody truncated or decided (R7)': ({
     adoption,
-    heardThrough,
-  }) => adoption.base > heardThrough,
-  'adopt-3 nothing is proposed over what is released here (P8)': ({ adoption, releasedThrough }) =>
-    adoption.base > releasedThrough,
+    knownDecidedThrough,
+  }) => adoption.base > knownDecidedThrough,
+  'adopt-3 nothing is proposed over what is released here (P8)': ({
+    adoption,
+    dispatchedThrough,
+  }) => adoption.base > dispatchedThrough,
   'adopt-4 every slot that somebody reported is adopted or a no-op, up to the highest (P4)': (
     step,
   ) => all(step).every(({ slot }) => adopted(step, slot) !== undefined),
@@ -97,7 +99,7 @@ export const adoptionClauses = {
       slotsOf(step).every((slot) => {
         const taken = adopted(step, slot);
         const known = all(step).some((one) => one.slot === slot && one.state !== 'lost');
-        return known || (taken !== undefined && kindOf(taken) === 'no-op');
+        return known || (taken !== undefined && valueKindOf(taken) === 'no-op');
       }),
   },
   'adopt-10 a member that lost a vote counts for its slot only if that vote is covered (S3)': {

@@ -9,12 +9,12 @@ const adoption = { base: 5, values: [batch('x'), batch('y')], decided: new Map()
 
 const step = (change: Partial<LeadStep> = {}): LeadStep => ({
   adoption,
-  releasedThrough: 4,
+  dispatchedThrough: 4,
   nextSlot: 7,
   barrier: 6,
   inFlight: 2,
   stopProposed: false,
-  throughs: [4, 4],
+  followerWatermarks: [4, 4],
   ...change,
 });
 
@@ -28,7 +28,7 @@ test('a beginning as it should be breaks nothing', () => {
 });
 
 const broken = {
-  'lead-1 nothing decided is proposed over (P8)': step({ releasedThrough: 5 }),
+  'lead-1 nothing decided is proposed over (P8)': step({ dispatchedThrough: 5 }),
   'lead-2 everything adopted is proposed first, and only that (P4)': step({ nextSlot: 8 }),
   'lead-3 whatever is adopted is proposed, but for what lies past a stop (P4, R9)': step({
     nextSlot: 6,
@@ -36,7 +36,7 @@ const broken = {
   'lead-4 reads wait for all that was adopted (Q1)': step({ barrier: 4 }),
   'lead-5 all that was adopted is in flight (P4)': step({ inFlight: 1 }),
   'lead-6 nobody is believed to hold anything in a ballot before it says so (P6)': step({
-    throughs: [4, 5],
+    followerWatermarks: [4, 5],
   }),
 } satisfies Record<keyof typeof leadClauses, LeadStep>;
 

@@ -1,24 +1,24 @@
 import type { Clauses } from '@rsl/contracts';
-import type { Adoption } from '../adoption.ts';
+import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 
 /** A proposer that has just begun to lead. */
 export interface LeadStep {
   readonly adoption: Adoption;
-  readonly releasedThrough: Slot;
+  readonly dispatchedThrough: Slot;
   readonly nextSlot: Slot;
   readonly barrier: Slot;
   readonly inFlight: number;
   readonly stopProposed: boolean;
   /** What each follower is believed to hold. */
-  readonly throughs: readonly Slot[];
+  readonly followerWatermarks: readonly Slot[];
 }
 
 /** What a leader begins with. */
 export const leadClauses = {
   'lead-1 nothing decided is proposed over (P8)': {
     when: ({ adoption }) => adoption.values.length > 0,
-    holds: ({ adoption, releasedThrough }) => adoption.base > releasedThrough,
+    holds: ({ adoption, dispatchedThrough }) => adoption.base > dispatchedThrough,
   },
   'lead-2 everything adopted is proposed first, and only that (P4)': ({ adoption, nextSlot }) =>
     nextSlot <= adoption.base + adoption.values.length,
@@ -33,6 +33,6 @@ export const leadClauses = {
     inFlight === nextSlot - adoption.base,
   'lead-6 nobody is believed to hold anything in a ballot before it says so (P6)': ({
     adoption,
-    throughs,
-  }) => throughs.every((through) => through === adoption.base - 1),
+    followerWatermarks,
+  }) => followerWatermarks.every((through) => through === adoption.base - 1),
 } satisfies Clauses<LeadStep>;

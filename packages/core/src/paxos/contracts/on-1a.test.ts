@@ -2,7 +2,7 @@ import { type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import { ballot, batch, phase1a, phase1b } from '../../../test/paxos/fixture.ts';
 import type { Effect } from '../effect.ts';
-import type { Phase1b, Reported } from '../messages.ts';
+import type { Phase1b, SlotReport } from '../messages.ts';
 import type { AcceptorState } from './acceptor-state.ts';
 import { on1aClauses, type Step1a } from './on-1a.ts';
 
@@ -21,21 +21,21 @@ const state = (change: Partial<AcceptorState> = {}): AcceptorState => ({
   firstSlot: 1,
   votes: new Map([[1, vote]]),
   lost: new Map([[2, old]]),
-  releasedThrough: 0,
+  dispatchedThrough: 0,
   decided: new Map([[3, value]]),
   ...change,
 });
 const promised = state({ promised: now });
 
-const one: Reported = { slot: 1, state: 'voted', ballot: old, value };
-const two: Reported = { slot: 2, state: 'lost', ballot: old };
-const three: Reported = { slot: 3, state: 'decided', value };
+const one: SlotReport = { slot: 1, state: 'voted', ballot: old, value };
+const two: SlotReport = { slot: 2, state: 'lost', ballot: old };
+const three: SlotReport = { slot: 3, state: 'decided', value };
 const all = [one, two, three];
 
 const answer = (change: Partial<Phase1b>, of = now): Effect => ({
   kind: 'persist',
   records: [{ kind: 'promise', ballot: of }],
-  then: [{ to: of.proposer, message: phase1b(of, { reported: all, ...change }) }],
+  then: [{ to: of.proposer, message: phase1b(of, { reports: all, ...change }) }],
 });
 
 const step = (change: Partial<Step1a> = {}): Step1a => ({
@@ -60,10 +60,10 @@ const again = (change: Partial<Step1a>): Step1a =>
     effects: [{ ...answer({}), records: [] } as Effect],
     ...change,
   });
-const saying = (reported: readonly Reported[]): Step1a => step({ effects: [answer({ reported })] });
+const saying = (reports: readonly SlotReport[]): Step1a => step({ effects: [answer({ reports })] });
 
 test('steps as they should be break nothing', () => {
-  const inPart = step({ effects: [answer({ reported: [one, two], nextSlot: 3 })] });
+  const inPart = step({ effects: [answer({ reports: [one, two], nextSlot: 3 })] });
   for (const each of [step(), below({}), again({}), inPart]) {
     for (const [name, clause] of Object.entries(on1aClauses as Clauses<Step1a>)) {
       expect(clauseHolds(clause, each), name).toBe(true);

@@ -1,15 +1,15 @@
 import type { Clauses } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
-import type { Phase1a, Reported } from '../messages.ts';
+import type { Phase1a, SlotReport } from '../messages.ts';
 import type { Slot } from '../slot.ts';
 import {
   type AcceptorState,
   type AcceptorStep,
   persistsOf,
   promisesIn,
-  revealedBy,
+  durableSendsOf,
   sameVotes,
-  sentAtOnce,
+  immediateSendsOf,
 } from './acceptor-state.ts';
 
 export type Step1a = AcceptorStep<Phase1a>;
@@ -22,13 +22,13 @@ const isRepeated = ({ message, before }: Step1a): boolean =>
   sameBallot(message.ballot, before.promised);
 const isPromised = (step: Step1a): boolean => !isBelow(step);
 
-const reportedIn = (step: Step1a): readonly Reported[] =>
-  promisesIn(step.effects).flatMap(({ reported }) => reported);
+const reportedIn = (step: Step1a): readonly SlotReport[] =>
+  promisesIn(step.effects).flatMap(({ reports }) => reports);
 
 /** The slots that a promise has to speak of. */
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
-  const first = Math.max(message.fromSlot, before.releasedThrough + 1);
+  const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
   return [...known].filter((slot) => slot >= first).sort((a, b) => a - b);
 }
 
@@ -40,7 +40,7 @@ const isTold = (step: Step1a): ((slot: Slot) => boolean) => {
 };
 
 /** What an acceptor has to say of one slot (P4, S3). */
-function isTrue(one: Reported, { decided, lost, votes }: AcceptorState): boolean {
+function isTrue(one: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
   const vote = votes.get(one.slot);
   const lostIn = lost.get(one.slot);
   if (decided.has(one.slot)) {
@@ -59,7 +59,7 @@ export const on1aClauses = {
   '1a-2 a ballot below the promise is told the promise, and changes nothing (P1)': {
     when: isBelow,
     holds: ({ after, before, effects }) => {
-      const [nack] = sentAtOnce(effects);
+      const [nack] = immediateSendsOf(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
       return (
         sameBallot(nack.promised, before.promised) && sameBallot(after.promised, nack.promised)
@@ -86,11 +86,11 @@ export const on1aClauses = {
   '1a-6 a promise changes no vote and forgets no slot': ({ before, after }) =>
     sameVotes(before, after) && before.firstSlot === after.firstSlot,
   '1a-7 nothing but a nack leaves beside the log (P2)': ({ effects }) =>
-    sentAtOnce(effects).every(({ kind }) => kind === 'nack'),
+    immediateSendsOf(effects).every(({ kind }) => kind === 'nack'),
   '1a-8 a 1b goes to the proposer of its ballot and speaks of that ballot': {
     when: isPromised,
     holds: ({ effects, message }) =>
-      revealedBy(effects).every(({ to, message: answer }) => {
+      durableSendsOf(effects).every(({ to, message: answer }) => {
         return to === message.ballot.proposer && sameBallot(answer.ballot, message.ballot);
       }),
   },
@@ -111,7 +111,7 @@ export const on1aClauses = {
       [...step.before.lost.keys()].every(
         (slot) =>
           slot < step.message.fromSlot ||
-          slot <= step.before.releasedThrough ||
+          slot <= step.before.dispatchedThrough ||
           !isTold(step)(slot) ||
           reportedIn(step).some((one) => one.slot === slot),
       ),
@@ -121,7 +121,7 @@ export const on1aClauses = {
     holds: ({ before, effects }) =>
       promisesIn(effects).every(
         ({ decidedThrough, firstSlot }) =>
-          firstSlot === before.firstSlot && decidedThrough === before.releasedThrough,
+          firstSlot === before.firstSlot && decidedThrough === before.dispatchedThrough,
       ),
   },
   '1a-13 one 1b, which tells of what was asked, and something of it (P4)': {
@@ -129,10 +129,10 @@ export const on1aClauses = {
     holds: (step) => {
       const [promise, ...more] = promisesIn(step.effects);
       if (promise === undefined || more.length > 0) return false;
-      const { fromSlot, reported } = promise;
+      const { fromSlot, reports } = promise;
       return (
         fromSlot === step.message.fromSlot &&
-        (reported.length > 0 || slotsToReport(step).length === 0)
+        (reports.length > 0 || slotsToReport(step).length === 0)
       );
     },
   },

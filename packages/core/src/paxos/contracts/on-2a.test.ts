@@ -18,7 +18,7 @@ const state = (change: Partial<AcceptorState> = {}): AcceptorState => ({
   firstSlot: 1,
   votes: new Map(),
   lost: new Map(),
-  releasedThrough: 0,
+  dispatchedThrough: 0,
   decided: new Map(),
   ...change,
 });
@@ -54,10 +54,10 @@ const below = (change: Partial<Step2a>): Step2a =>
 const again = (change: Partial<Step2a>): Step2a =>
   step({ before: voted, after: voted, effects: [said(1)], ...change });
 const other = phase2a(now, 1, 'y');
-const alarm: Effect = { kind: 'alarm', what: 'two values' };
+const alarm: Effect = { kind: 'alarm', reason: 'two values' };
 const second = (change: Partial<Step2a>): Step2a =>
   step({ message: other, before: voted, after: voted, effects: [alarm], ...change });
-const released = state({ releasedThrough: 1 });
+const released = state({ dispatchedThrough: 1 });
 const decided = (change: Partial<Step2a>): Step2a =>
   step({
     decided: message.value,

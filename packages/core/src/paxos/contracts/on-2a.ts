@@ -9,9 +9,9 @@ import {
   acknowledgementsIn,
   isDecidedIn,
   persistsOf,
-  revealedBy,
+  durableSendsOf,
   sameVotes,
-  sentAtOnce,
+  immediateSendsOf,
 } from './acceptor-state.ts';
 
 export interface Step2a extends AcceptorStep<Phase2a> {
@@ -61,7 +61,7 @@ const unchanged = ({ before, after }: Step2a): boolean =>
 
 /** True if every slot from `base` to `through` is voted for in `ballot`, or decided (P6). */
 function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
-  for (let slot = Math.max(base, state.releasedThrough + 1); slot <= through; slot += 1) {
+  for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
     if (!voted && !state.decided.has(slot)) return false;
@@ -77,7 +77,7 @@ export const on2aClauses = {
   '2a-3 a ballot below the promise is told the promise, and nothing else leaves (P1)': {
     when: isBelow,
     holds: ({ before, effects, message }) => {
-      const [nack] = sentAtOnce(effects);
+      const [nack] = immediateSendsOf(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
       return sameBallot(nack.ballot, message.ballot) && sameBallot(nack.promised, before.promised);
     },
@@ -115,7 +115,7 @@ export const on2aClauses = {
   },
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)': {
     when: isSecond,
-    holds: (step) => unchanged(step) && revealedBy(step.effects).length === 0,
+    holds: (step) => unchanged(step) && durableSendsOf(step.effects).length === 0,
   },
   '2a-11 a second value in the same ballot is alarmed (P3)': {
     when: isSecond,
@@ -132,7 +132,7 @@ export const on2aClauses = {
   '2a-14 another value than the decided one is told the decided one, not acknowledged (P1)': {
     when: (step) => isDecided(step) && isOther(step),
     holds: ({ decided, effects, message }) => {
-      const [reply] = sentAtOnce(effects);
+      const [reply] = immediateSendsOf(effects);
       if (effects.length !== 1 || reply?.kind !== 'learn-reply') return false;
       return reply.fromSlot === message.slot && reply.values[0] === decided;
     },
@@ -145,11 +145,11 @@ export const on2aClauses = {
     [...before.votes].every(([s, vote]) => s === message.slot || after.votes.get(s) === vote) &&
     [...after.votes.keys()].every((s) => s === message.slot || before.votes.has(s)),
   '2a-17 nothing that reveals a vote leaves beside the log (P2)': ({ effects }) =>
-    sentAtOnce(effects).every(({ kind }) => kind === 'nack' || kind === 'learn-reply'),
+    immediateSendsOf(effects).every(({ kind }) => kind === 'nack' || kind === 'learn-reply'),
   '2a-18 a 2b goes to the proposer of its ballot and speaks of that ballot (P6)': {
-    when: ({ effects }) => revealedBy(effects).length > 0,
+    when: ({ effects }) => durableSendsOf(effects).length > 0,
     holds: ({ effects, message }) =>
-      revealedBy(effects).every(({ to, message: answer }) => {
+      durableSendsOf(effects).every(({ to, message: answer }) => {
         return to === message.ballot.proposer && sameBallot(answer.ballot, message.ballot);
       }),
   },
@@ -178,7 +178,7 @@ export const on2aClauses = {
       compareBallots(message.ballot, before.lost.get(message.slot) ?? message.ballot) >= 0,
   },
   '2a-23 a vote decides nothing and forgets no slot': ({ after, before }) =>
-    after.releasedThrough === before.releasedThrough &&
+    after.dispatchedThrough === before.dispatchedThrough &&
     after.decided.size === before.decided.size &&
     after.firstSlot === before.firstSlot,
 } satisfies Clauses<Step2a>;

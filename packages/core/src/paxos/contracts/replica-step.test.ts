@@ -9,35 +9,35 @@ import {
   settingsOf,
 } from '../../../test/paxos/fixture.ts';
 import type { Effect } from '../effect.ts';
-import { type Moment, momentOf } from '../invariants.ts';
+import { type PaxosState, capturePaxosState } from './invariants.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { VolatileMessage } from '../messages.ts';
-import { restoredEmpty } from '../protocol.ts';
-import { Replica } from '../replica.ts';
-import { type ReplicaStep, stepClauses } from './replica-step.ts';
+import { emptyRestoredState } from '../protocol.ts';
+import { MultiPaxos } from '../multi-paxos.ts';
+import { type PaxosStep, stepClauses } from './replica-step.ts';
 
 // Each clause of the table is shown to fail: a step that breaks it, beside one that breaks nothing.
 
 const membership = group(3);
-const restored = { ...restoredEmpty, promised: ballot(4, 2), firstSlot: 3, decidedThrough: 5 };
-const voter = new Replica(membership, restored, settingsOf(1), 0);
-const stranger = new Replica(group(3, { members: [] }), restored, settingsOf(1), 0);
+const restored = { ...emptyRestoredState, promised: ballot(4, 2), firstSlot: 3, decidedThrough: 5 };
+const voter = new MultiPaxos(membership, restored, settingsOf(1), 0);
+const stranger = new MultiPaxos(group(3, { members: [] }), restored, settingsOf(1), 0);
 const value = batch('x');
 
 const step = (
   effects: readonly Effect[],
-  before: Partial<Moment> = {},
-  after: Replica = voter,
-): ReplicaStep => ({ before: { ...momentOf(after), ...before }, after, effects, nowMs: 0 });
+  before: Partial<PaxosState> = {},
+  after: MultiPaxos = voter,
+): PaxosStep => ({ before: { ...capturePaxosState(after), ...before }, after, effects, nowMs: 0 });
 
 /** It has granted a lease of 250 ms to 2, until `untilMs`. */
 const granted = (untilMs: number, rememberedMs = 250) => ({
-  lease: { ballot: ballot(4, 2), untilMs, rememberedMs },
+  lease: { ballot: ballot(4, 2), untilMs, persistedLeaseMs: rememberedMs },
 });
 const granting = (round: number): Effect => ({
   kind: 'persist',
   records: [],
-  then: [{ to: 2, message: { kind: 'grant', ballot: ballot(round, 2), round: 1 } }],
+  then: [{ to: 2, message: { kind: 'lease-grant', ballot: ballot(round, 2), round: 1 } }],
 });
 
 const writing = (record: LogRecord): Effect => ({ kind: 'persist', records: [record], then: [] });
@@ -50,14 +50,14 @@ test('a step as it should be breaks nothing', () => {
   const fine = [
     step([]),
     step([voting(4)]),
-    step([executing(5)], { releasedThrough: 4 }),
+    step([executing(5)], { dispatchedThrough: 4 }),
     step([writing({ kind: 'decided-through', slot: 5 })]),
     step([writing({ kind: 'promise', ballot: ballot(5, 2) })], granted(1, 0)),
     step([writing({ kind: 'promise', ballot: ballot(5, 3) })], granted(0, 0)),
     step([granting(4)]),
   ];
   for (const each of fine) {
-    for (const [name, clause] of Object.entries(stepClauses as Clauses<ReplicaStep>)) {
+    for (const [name, clause] of Object.entries(stepClauses as Clauses<PaxosStep>)) {
       expect(clauseHolds(clause, each), name).toBe(true);
     }
   }
@@ -66,7 +66,7 @@ test('a step as it should be breaks nothing', () => {
 const broken = {
   'step-1 slots are released one after the other, each once (P7)': step([executing(7)]),
   'step-2 what is released is handed to the state machine, all of it (P7)': step([executing(5)], {
-    releasedThrough: 3,
+    dispatchedThrough: 3,
   }),
   'step-3 a vote is written only in a ballot at or above the promise (P1)': step([voting(3)]),
   'step-4 a promise is written only above the one before (P1)': step([
@@ -120,18 +120,18 @@ const broken = {
   'step-16 nothing is proposed once the stop is released (R9)': step([voting(4)], { stoppedAt: 5 }),
   'step-17 a heartbeat is answered only while nothing above its ballot is promised (Q1)': step([
     sending({
-      kind: 'heartbeat-answer',
+      kind: 'heartbeat-reply',
       ballot: ballot(4, 1),
       round: 1,
       executedThrough: 5,
-      full: false,
+      isDiskFull: false,
     }),
   ]),
   'step-18 a nack tells a promise above the ballot that it refuses (P1)': step([
     sending({ kind: 'nack', ballot: ballot(4, 2), promised: ballot(4, 2) }),
   ]),
   'step-19 a read is granted by a leader only, at its barrier or later (Q1)': step([
-    sending({ kind: 'read-answer', number: 1, slot: 5 }),
+    sending({ kind: 'read-reply', number: 1, slot: 5 }),
   ]),
   'step-20 values go to others, each slot once to each in a step (P3)': step([
     sending(phase2a(ballot(4, 2), 6, 'x')),
@@ -153,19 +153,19 @@ const broken = {
     granted(-Infinity, 0),
     granter(),
   ),
-} satisfies Record<keyof typeof stepClauses, ReplicaStep>;
+} satisfies Record<keyof typeof stepClauses, PaxosStep>;
 
 /** It has granted 250 ms to 2. */
-function granter(): Replica {
-  const r = new Replica(membership, restored, settingsOf(1), 0);
+function granter(): MultiPaxos {
+  const r = new MultiPaxos(membership, restored, settingsOf(1), 0);
   const message = heartbeat(ballot(4, 2), { leaseMs: 250, round: 1 });
   r.step({ kind: 'message', from: 2, message }, 0);
   return r;
 }
 
 /** It has released slot 1 and heard nothing of its execution; it leads, so its barrier is 1. */
-function behind(): Replica {
-  const alone = new Replica(group(1), restoredEmpty, settingsOf(1), 0);
+function behind(): MultiPaxos {
+  const alone = new MultiPaxos(group(1), emptyRestoredState, settingsOf(1), 0);
   const own = (effects: readonly Effect[]): void => {
     for (const effect of effects) {
       if (effect.kind !== 'persist') continue;
@@ -173,13 +173,13 @@ function behind(): Replica {
         own(alone.step({ kind: 'message', from: 1, message }, 0));
     }
   };
-  own(alone.step({ kind: 'stand' }, 0));
+  own(alone.step({ kind: 'campaign' }, 0));
   own(alone.step({ kind: 'propose', value }, 0));
-  own(alone.step({ kind: 'stand' }, 0));
+  own(alone.step({ kind: 'campaign' }, 0));
   return alone;
 }
 
-test.each(Object.entries<ReplicaStep>(broken))('%s', (name, each) => {
-  const clauses: Clauses<ReplicaStep> = stepClauses;
+test.each(Object.entries<PaxosStep>(broken))('%s', (name, each) => {
+  const clauses: Clauses<PaxosStep> = stepClauses;
   expect(clauseHolds(clauses[name] as never, each)).toBe(false);
 });

@@ -2,64 +2,64 @@ import { type Clauses, ensuresAll, invariantAll } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
 import type { Effect } from '../effect.ts';
 import {
-  type Moment,
-  momentOf,
-  type Parts,
+  type PaxosState,
+  capturePaxosState,
+  type PaxosComponents,
   stateInvariants,
   stepInvariants,
-} from '../invariants.ts';
+} from './invariants.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { Message } from '../messages.ts';
-import { persistsOf, revealedBy, sentAtOnce } from './acceptor-state.ts';
+import { persistsOf, durableSendsOf, immediateSendsOf } from './acceptor-state.ts';
 
 /** One step of a replica, from outside: how it was, how it is, what it asked its host for. */
-export interface ReplicaStep {
-  readonly before: Moment;
-  readonly after: Parts;
+export interface PaxosStep {
+  readonly before: PaxosState;
+  readonly after: PaxosComponents;
   readonly effects: readonly Effect[];
   readonly nowMs: number;
 }
 
-const recordsOf = ({ effects }: ReplicaStep): readonly LogRecord[] =>
+const recordsOf = ({ effects }: PaxosStep): readonly LogRecord[] =>
   persistsOf(effects).flatMap(({ records }) => records);
 
-const messagesOf = ({ effects }: ReplicaStep): readonly Message[] => [
-  ...sentAtOnce(effects),
-  ...revealedBy(effects).map(({ message }) => message),
+const messagesOf = ({ effects }: PaxosStep): readonly Message[] => [
+  ...immediateSendsOf(effects),
+  ...durableSendsOf(effects).map(({ message }) => message),
 ];
 
 const ofKind = <K extends Effect['kind']>(
-  { effects }: ReplicaStep,
+  { effects }: PaxosStep,
   kind: K,
 ): readonly Extract<Effect, { kind: K }>[] =>
   effects.filter((effect): effect is Extract<Effect, { kind: K }> => effect.kind === kind);
 
 const saying = <K extends Message['kind']>(
-  step: ReplicaStep,
+  step: PaxosStep,
   kind: K,
 ): readonly Extract<Message, { kind: K }>[] =>
   messagesOf(step).filter((m): m is Extract<Message, { kind: K }> => m.kind === kind);
 
 const recorded = <K extends LogRecord['kind']>(
-  step: ReplicaStep,
+  step: PaxosStep,
   kind: K,
 ): readonly Extract<LogRecord, { kind: K }>[] =>
   recordsOf(step).filter((r): r is Extract<LogRecord, { kind: K }> => r.kind === kind);
 
 /** Where the state machine was before the first slot of this step: a snapshot may have come. */
-const startOf = (step: ReplicaStep): number =>
-  Math.max(step.before.releasedThrough, ...ofKind(step, 'installed').map(({ slot }) => slot));
+const startOf = (step: PaxosStep): number =>
+  Math.max(step.before.dispatchedThrough, ...ofKind(step, 'installed').map(({ slot }) => slot));
 
 /** Every clause about a step and every invariant, when contracts are on. */
 export function checkStep(
-  after: Parts,
-  before: Moment,
+  after: PaxosComponents,
+  before: PaxosState,
   effects: readonly Effect[],
   nowMs: number,
 ): void {
   ensuresAll(stepClauses, () => ({ before, after, effects, nowMs }));
   invariantAll(stateInvariants, () => after);
-  invariantAll(stepInvariants, () => ({ before, after: momentOf(after) }));
+  invariantAll(stepInvariants, () => ({ before, after: capturePaxosState(after) }));
 }
 
 /** Messages that only a member with a vote may say. */
@@ -70,9 +70,9 @@ const voting = new Set([
   '2b',
   'nack',
   'heartbeat',
-  'heartbeat-answer',
-  'grant',
-  'you-may',
+  'heartbeat-reply',
+  'lease-grant',
+  'pre-vote-granted',
 ]);
 
 /** What every step keeps to, whatever the input was. */
@@ -85,9 +85,9 @@ export const stepClauses = {
     },
   },
   'step-2 what is released is handed to the state machine, all of it (P7)': {
-    when: ({ before, after }) => after.executor.releasedThrough > before.releasedThrough,
+    when: ({ before, after }) => after.executor.dispatchedThrough > before.dispatchedThrough,
     holds: (step) => {
-      const released = step.after.executor.releasedThrough - startOf(step);
+      const released = step.after.executor.dispatchedThrough - startOf(step);
       return ofKind(step, 'execute').length === released;
     },
   },
@@ -121,7 +121,7 @@ export const stepClauses = {
     when: (step) => recorded(step, 'decided-through').length > 0,
     holds: (step) =>
       recorded(step, 'decided-through').every(
-        ({ slot }) => slot <= step.after.executor.releasedThrough,
+        ({ slot }) => slot <= step.after.executor.dispatchedThrough,
       ),
   },
   'step-7 a decided record is of a slot that is decided here (P11)': {
@@ -133,7 +133,7 @@ export const stepClauses = {
     messagesOf(step).every(
       (message) =>
         !('decidedThrough' in message) ||
-        message.decidedThrough <= step.after.executor.releasedThrough,
+        message.decidedThrough <= step.after.executor.dispatchedThrough,
     ),
   'step-9 values are proposed only by a leader, in its ballot, from its base on (P4)': {
     when: (step) => saying(step, '2a').length > 0,
@@ -146,11 +146,11 @@ export const stepClauses = {
     },
   },
   'step-10 whoever has no vote here says nothing that counts as one (S2)': {
-    when: ({ after }) => !after.view.voter,
+    when: ({ after }) => !after.view.isVoter,
     holds: (step) => messagesOf(step).every(({ kind }) => !voting.has(kind)),
   },
   'step-11 a store without a vote here writes no promise and no vote (S2)': {
-    when: ({ after }) => !after.view.voter,
+    when: ({ after }) => !after.view.isVoter,
     holds: (step) => recordsOf(step).every(({ kind }) => kind !== 'promise' && kind !== 'vote'),
   },
   'step-12 learners are served from the released prefix only (R1)': {
@@ -159,7 +159,7 @@ export const stepClauses = {
       ofKind(step, 'serve').every(
         ({ fromSlot, through }) =>
           fromSlot >= step.after.acceptor.firstSlot &&
-          through <= step.after.executor.releasedThrough,
+          through <= step.after.executor.dispatchedThrough,
       ),
   },
   'step-13 only executed slots are cut from the log': {
@@ -183,9 +183,9 @@ export const stepClauses = {
     holds: (step) => saying(step, '2a').length === 0 && recorded(step, 'vote').length === 0,
   },
   'step-17 a heartbeat is answered only while nothing above its ballot is promised (Q1)': {
-    when: (step) => saying(step, 'heartbeat-answer').length > 0,
+    when: (step) => saying(step, 'heartbeat-reply').length > 0,
     holds: (step) =>
-      saying(step, 'heartbeat-answer').every(
+      saying(step, 'heartbeat-reply').every(
         ({ ballot }) => compareBallots(ballot, step.after.acceptor.promised) >= 0,
       ),
   },
@@ -195,9 +195,9 @@ export const stepClauses = {
       saying(step, 'nack').every(({ ballot, promised }) => compareBallots(promised, ballot) > 0),
   },
   'step-19 a read is granted by a leader only, at its barrier or later (Q1)': {
-    when: (step) => saying(step, 'read-answer').some(({ slot }) => slot !== undefined),
+    when: (step) => saying(step, 'read-reply').some(({ slot }) => slot !== undefined),
     holds: (step) =>
-      saying(step, 'read-answer').every(
+      saying(step, 'read-reply').every(
         ({ slot }) =>
           slot === undefined ||
           (step.after.proposer.isLeading && slot >= step.after.proposer.barrier),
@@ -227,21 +227,24 @@ export const stepClauses = {
     when: ({ before, nowMs }) => nowMs < before.lease.untilMs,
     holds: (step) => {
       const { ballot: granted } = step.before.lease;
-      const isReleased = step.after.grantor.untilMs === -Infinity;
+      const isReleased = step.after.leaseGrantor.untilMs === -Infinity;
       const promises = [...saying(step, '1b'), ...recorded(step, 'promise')];
       return isReleased || promises.every(({ ballot }) => ballot.proposer === granted.proposer);
     },
   },
   'step-23 a lease is granted only while nothing above its ballot is promised (Q2)': {
-    when: (step) => saying(step, 'grant').length > 0,
+    when: (step) => saying(step, 'lease-grant').length > 0,
     holds: (step) =>
-      saying(step, 'grant').every(
+      saying(step, 'lease-grant').every(
         ({ ballot }) => compareBallots(ballot, step.after.acceptor.promised) >= 0,
       ),
   },
   'step-24 a lease is written before it is granted, if it is the longest so far (Q2, P2)': {
-    when: ({ before, after }) => after.grantor.rememberedMs !== before.lease.rememberedMs,
+    when: ({ before, after }) =>
+      after.leaseGrantor.persistedLeaseMs !== before.lease.persistedLeaseMs,
     holds: (step) =>
-      recorded(step, 'lease').some(({ leaseMs }) => leaseMs === step.after.grantor.rememberedMs),
+      recorded(step, 'lease').some(
+        ({ leaseMs }) => leaseMs === step.after.leaseGrantor.persistedLeaseMs,
+      ),
   },
-} satisfies Clauses<ReplicaStep>;
+} satisfies Clauses<PaxosStep>;

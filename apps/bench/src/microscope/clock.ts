@@ -1,8 +1,0 @@
-/** One clock for all processes of this machine, in milliseconds. */
-
-/** How far it is ahead of `performance.now()`. */
-export const aheadMs = Number(process.hrtime.bigint()) / 1e6 - performance.now();
-
-export const nowMs = (): number => performance.now() + aheadMs;
-
-export type Interval = readonly [fromMs: number, toMs: number];

@@ -1,0 +1,101 @@
+/** The three replica processes of `behind`, with proxies between the follower and the others. */
+import { join } from 'node:path';
+import { freeAddresses } from '../../free-ports.ts';
+import type { ValueStoreKind } from '../shared/value-stores.ts';
+import { ReplicaProcess } from '../shared/replica-process.ts';
+import type { LargeStateReplicaOptions } from '../shared/types.ts';
+import { CountingProxy } from './proxy.ts';
+
+export const followerId = 3;
+export const sourceIds = [1, 2];
+export const valueBytes = 1_024;
+
+const ids = [...sourceIds, followerId];
+const cacheBytesMax = 64 * 1024;
+/** Replicas save only on request, without a rate limit: saves end before the measurement. */
+const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
+
+/** Either side may dial: the follower through `out`, the other replica through `back`. */
+interface Link {
+  readonly out: CountingProxy;
+  readonly back: CountingProxy;
+}
+
+export class ProxiedCluster {
+  readonly #folder: string;
+  readonly #valueStoreKind: ValueStoreKind;
+  readonly #links = new Map<number, Link>();
+  readonly #replicas = new Map<number, ReplicaProcess>();
+  #addresses: readonly string[] = [];
+
+  constructor(folder: string, valueStoreKind: ValueStoreKind) {
+    this.#folder = folder;
+    this.#valueStoreKind = valueStoreKind;
+  }
+
+  /** Opens the proxies and starts all processes. */
+  async open(): Promise<void> {
+    this.#addresses = await freeAddresses(ids.length);
+    for (const id of sourceIds) {
+      const out = await CountingProxy.open(this.#addressOf(id));
+      const back = await CountingProxy.open(this.#addressOf(followerId));
+      this.#links.set(id, { out, back });
+    }
+    for (const id of ids) this.start(id);
+  }
+
+  start(id: number): ReplicaProcess {
+    const replica = new ReplicaProcess(this.#setupOf(id));
+    this.#replicas.set(id, replica);
+    return replica;
+  }
+
+  replica(id: number): ReplicaProcess {
+    return this.#replicas.get(id) as ReplicaProcess;
+  }
+
+  /** The bytes that the follower has received from replica `id`. */
+  bytesReceivedFrom(id: number): number {
+    const { back, out } = this.#links.get(id) as Link;
+    return out.bytes.downstream + back.bytes.upstream;
+  }
+
+  /** The bytes that the follower has received in total. */
+  get bytesReceived(): number {
+    return sourceIds.reduce((sum, id) => sum + this.bytesReceivedFrom(id), 0);
+  }
+
+  resetConnections(): void {
+    for (const { back, out } of this.#links.values())
+      for (const one of [back, out]) one.resetConnections();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#replicas.values()].map((replica) => replica.kill()));
+    for (const { back, out } of this.#links.values()) for (const one of [back, out]) one.close();
+  }
+
+  #addressOf(id: number): string {
+    return this.#addresses[ids.indexOf(id)] as string;
+  }
+
+  #setupOf(id: number): LargeStateReplicaOptions {
+    const link = this.#links.get(id);
+    const routes =
+      link === undefined
+        ? Object.fromEntries([...this.#links].map(([other, { out }]) => [other, out.address]))
+        : { [followerId]: link.back.address };
+    return {
+      id,
+      folder: join(this.#folder, String(id)),
+      members: ids.map((each) => ({ id: each, addresses: { tcp: this.#addressOf(each) } })),
+      listen: this.#addressOf(id),
+      routes,
+      valueBytes,
+      valueStoreKind: this.#valueStoreKind,
+      limits: { cacheBytesMax },
+      // The log is truncated as far as possible, so that the follower needs the snapshot.
+      snapshots: { ...manualSaves, keep: 1, spareSnapshots: 0, retainSlots: 0 },
+    };
+  }
+}

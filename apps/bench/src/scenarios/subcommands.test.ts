@@ -1,0 +1,36 @@
+// The scenario subcommands and their options. No scenario runs here.
+import { Command } from 'commander';
+import { expect, test, vi } from 'vitest';
+import { addScenarios } from './subcommands.ts';
+
+function commandLine() {
+  const bench = new Command().exitOverride().configureOutput({ writeErr: () => {} });
+  const runScenario = vi.fn(async () => {});
+  addScenarios(bench, runScenario);
+  const parse = (line: string) => bench.parseAsync(line.split(' '), { from: 'user' });
+  return { bench, parse, runScenario };
+}
+
+const names =
+  'allocations block groups nvm pipelining restart scaling set snapshot-save snapshot-transfer targets';
+
+test.each(names.split(' '))('%s is listed in the help and runs without options', async (name) => {
+  const { bench, parse, runScenario } = commandLine();
+  expect(bench.helpInformation()).toContain(`\n  ${name} `);
+  await parse(name);
+  expect(runScenario).toHaveBeenCalledOnce();
+});
+
+test.each([
+  ['block --seconds 601', /an integer from 1 to 600/],
+  ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
+  ['snapshot-transfer --values maps', /pages, strings/],
+  ['groups --backend disk', /memory, shared/],
+  ['allocations --in-flight many', /an integer from 1/],
+  ['targets fastest', /headline, thousand/],
+  ['scaling disks', /replicas, payload/],
+])('%s is refused before anything runs', async (line, message) => {
+  const { parse, runScenario } = commandLine();
+  await expect(parse(line)).rejects.toThrow(message);
+  expect(runScenario).not.toHaveBeenCalled();
+});

@@ -1,0 +1,46 @@
+/** Small words for tests of configurations: `batch('x')`, `membershipOf([1, 2, 3])`. */
+import { crc32 } from 'node:zlib';
+import {
+  batchByte,
+  valueKindOf,
+  type Member,
+  type Membership,
+  type ReplicaId,
+  type StoreId,
+  type Value,
+} from '@rsl/core/protocol';
+
+export const batch = (text: string): Value => {
+  const bytes = Uint8Array.of(batchByte, ...new TextEncoder().encode(text));
+  return { bytes, checksum: crc32(bytes) };
+};
+
+/** A batch's text; `(stop)` and `(no-op)` for the other two. */
+export function textOf(value: Value): string {
+  const kind = valueKindOf(value);
+  return kind === 'batch' ? new TextDecoder().decode(value.bytes.subarray(1)) : `(${kind})`;
+}
+
+/** The store of a replica in its first life, its second, … */
+export const storeOf = (id: ReplicaId, life = 1): StoreId =>
+  (life * 0x1_0000 + id).toString(16).padStart(16, '0');
+
+export const memberAddressOf = (id: ReplicaId) => ({ id, addresses: { memory: `replica-${id}` } });
+
+export const member = (id: ReplicaId, role: Member['role'] = 'voter'): Member => ({
+  ...memberAddressOf(id),
+  store: storeOf(id),
+  role,
+});
+
+/** The first configuration of a group. */
+export const membershipOf = (ids: readonly ReplicaId[]): Membership => ({
+  group: 'a1b2c3d4e5f60718',
+  number: 1,
+  firstSlot: 1,
+  members: ids.map((id) => member(id)),
+  previous: [],
+});
+
+export const idsOf = ({ members }: Pick<Membership, 'members'>): readonly ReplicaId[] =>
+  members.map(({ id }) => id);

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { ScratchBuffer } from './scratch-buffer.ts';
+import { encodeSegment, SegmentWriter } from './segment.ts';
+
+const session = { slot: 7, offset: 1, firstSequence: 3, acknowledged: 2 };
+const header = { origin: 1, epoch: 9, firstSequence: 5, session };
+const command = Uint8Array.of(1, 2, 3);
+
+test('a segment has the same bytes whatever was in its memory before', () => {
+  const scratch = new ScratchBuffer();
+  scratch.allocate(200).fill(255);
+  scratch.clear();
+  const segment = new SegmentWriter(header, 1, command.length, scratch);
+  segment.add(command, 0, command.length);
+  expect(segment.end()).toEqual(encodeSegment(header, [command]));
+});
+
+test('what was given stays until all is cleared; then its memory is used again', () => {
+  const scratch = new ScratchBuffer();
+  const first = scratch.allocate(4).fill(1);
+  scratch.allocate(1_000).fill(2);
+  expect([...first]).toEqual([1, 1, 1, 1]);
+  const { buffer } = scratch.allocate(4);
+  scratch.clear();
+  expect(scratch.allocate(900).buffer).toBe(buffer);
+});

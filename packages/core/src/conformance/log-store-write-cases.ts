@@ -1,0 +1,279 @@
+/** The LogStore kit: what a store is, `recover` and `append`. */
+import assert from 'node:assert/strict';
+import { zeroBallot } from '../paxos/ballot.ts';
+import type { LogRecord } from '../paxos/log-record.ts';
+import type { ConformanceCase } from './case.ts';
+import {
+  type OpenLogStore,
+  KiB,
+  MiB,
+  openAndRecover,
+  openTestLog,
+  reopenLog,
+  appendRecords,
+  readValues,
+  valueOf,
+  voteRecord,
+  decidedRecord,
+  storedVote,
+  storedDecision,
+  range,
+  sampleRecords,
+} from './log-store-fixture.ts';
+
+export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
+  {
+    name: 'drawn at random when the store was created; never changes while it is the same store',
+    async run(open) {
+      const log = await openTestLog(open);
+      const { store } = log.info();
+      assert.match(store, /^[0-9a-f]{16}$/);
+      assert.equal((await reopenLog(log, open)).info.store, store);
+    },
+  },
+  {
+    name: 'created: true if this opening found nothing and created the store',
+    async run(open) {
+      const first = await openAndRecover(open);
+      assert.equal(first.info.created, true);
+      assert.equal(first.log.info().created, true);
+      assert.equal((await reopenLog(first.log, open)).info.created, false);
+    },
+  },
+  {
+    name: 'firstSlot: 1 in a new store; lastSlot: 0 if there is none',
+    async run(open) {
+      const { log, info, records } = await openAndRecover(open);
+      assert.equal(info.firstSlot, 1);
+      assert.equal(info.lastSlot, 0);
+      assert.equal(info.damaged.size, 0);
+      assert.ok(info.bytesUsed >= 0 && info.bytesFree > 0);
+      assert.notEqual(info.mode, '');
+      assert.deepEqual(records, []);
+      assert.deepEqual(await readValues(log, 1, 10, MiB), []);
+    },
+  },
+  {
+    name: 'lastSlot: the highest slot that a vote or a decided value is stored for',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [
+        voteRecord(4),
+        decidedRecord(9),
+        voteRecord(7),
+        { kind: 'decided-through', slot: 50 },
+      ]);
+      assert.equal(log.info().lastSlot, 9);
+      const again = await reopenLog(log, open);
+      assert.equal(again.info.lastSlot, 9);
+      again.log.truncate(10);
+      assert.equal(again.log.info().lastSlot, 0);
+    },
+  },
+  {
+    name: 'open takes the exclusive lock (S7)',
+    async run(open) {
+      const log = await openTestLog(open);
+      await assert.rejects(open(), { code: 'RSL_STORAGE_LOCKED' });
+      await appendRecords(log, [voteRecord(1)]);
+      assert.deepEqual((await reopenLog(log, open)).records, [voteRecord(1)]);
+    },
+  },
+  {
+    name: 'visits every stored record, and every other kind, in the order of their appends',
+    async run(open) {
+      const log = await openTestLog(open);
+      for (const record of sampleRecords) await appendRecords(log, [record]);
+      await appendRecords(log, sampleRecords);
+      assert.deepEqual((await reopenLog(log, open)).records, [...sampleRecords, ...sampleRecords]);
+    },
+  },
+  {
+    name: 'keeps the extremes of what records may hold',
+    async run(open) {
+      const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 1, proposer: 65_535 };
+      const records: LogRecord[] = [
+        { kind: 'promise', ballot },
+        { kind: 'promise', ballot: zeroBallot },
+        { kind: 'start', count: 2 ** 32, nonce: 2 ** 48 - 1 },
+        { kind: 'start', count: 1, nonce: 0 },
+        { kind: 'vote', slot: Number.MAX_SAFE_INTEGER, vote: { ballot, value: valueOf('last') } },
+        {
+          kind: 'decided',
+          slot: 2 ** 32,
+          value: { bytes: Uint8Array.of(3), checksum: 0x4b0bbe37 },
+        },
+        { kind: 'decided-through', slot: Number.MAX_SAFE_INTEGER },
+        { kind: 'lease', leaseMs: 2 ** 32 - 1 },
+      ];
+      const log = await openTestLog(open);
+      await appendRecords(log, records);
+      assert.deepEqual((await reopenLog(log, open)).records, records);
+    },
+  },
+  {
+    name: 'visits records of slots from firstSlot on',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [
+        voteRecord(1),
+        voteRecord(2),
+        decidedRecord(3),
+        voteRecord(4),
+        decidedRecord(2),
+      ]);
+      log.truncate(3);
+      assert.deepEqual((await reopenLog(log, open)).records, [decidedRecord(3), voteRecord(4)]);
+    },
+  },
+  {
+    name: 'a value’s bytes are valid during `visit`, whatever the size of the log',
+    async run(open) {
+      const log = await openTestLog(open);
+      const slots = 40;
+      for (let slot = 1; slot <= slots; slot++)
+        await appendRecords(log, [voteRecord(slot, 1, 128 * KiB)]);
+      await log.close();
+      const again = await open();
+      let visited = 0;
+      await again.recover((record) => {
+        visited += 1;
+        assert.deepEqual(record, voteRecord(visited, 1, 128 * KiB));
+      });
+      await again.close();
+      assert.equal(visited, slots);
+    },
+  },
+  {
+    name: 'the newest record of a slot wins',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [voteRecord(1, 1), voteRecord(2, 1), voteRecord(3, 1)]);
+      await appendRecords(log, [voteRecord(2, 2)]);
+      assert.deepEqual(await readValues(log, 1, 3, MiB), [
+        storedVote(1, 1),
+        storedVote(2, 2),
+        storedVote(3, 1),
+      ]);
+      const again = await reopenLog(log, open);
+      assert.deepEqual(again.records.at(-1), voteRecord(2, 2));
+      assert.deepEqual(await readValues(again.log, 2, 2, MiB), [storedVote(2, 2)]);
+    },
+  },
+  {
+    name: 'a decided value wins over any vote of the slot (P11)',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [voteRecord(1, 1), decidedRecord(2), voteRecord(3, 1)]);
+      await appendRecords(log, [decidedRecord(1), voteRecord(2, 2)]);
+      const wanted = [storedDecision(1), storedDecision(2), storedVote(3, 1)];
+      assert.deepEqual(await readValues(log, 1, 3, MiB), wanted);
+      assert.deepEqual(await readValues((await reopenLog(log, open)).log, 1, 3, MiB), wanted);
+    },
+  },
+  {
+    name: 'append: all records or none',
+    async run(open) {
+      const log = await openTestLog(open);
+      const records = range(1, 500).map((slot) => voteRecord(slot, 1, slot * 3));
+      await appendRecords(log, records);
+      assert.deepEqual((await reopenLog(log, open)).records, records);
+    },
+  },
+  {
+    name: '`done` runs when they are durable, in call order',
+    async run(open) {
+      const log = await openTestLog(open);
+      const order: number[] = [];
+      const all = range(1, 200).map((slot) =>
+        appendRecords(
+          log,
+          slot % 10 === 0 ? [] : [voteRecord(slot, 1, 1 + (slot % 7) * 5_000)],
+        ).then(() => order.push(slot)),
+      );
+      await Promise.all(all);
+      assert.deepEqual(order, range(1, 200));
+      assert.equal((await reopenLog(log, open)).records.length, 180);
+    },
+  },
+  {
+    name: '`done` never runs before `append` has returned',
+    async run(open) {
+      const log = await openTestLog(open);
+      for (const records of [[voteRecord(1)], [], [voteRecord(2)]]) {
+        let returned = false;
+        await new Promise<void>((resolve, reject) => {
+          log.append(records, (error) => {
+            if (error !== undefined) reject(error);
+            else if (returned) resolve();
+            else reject(new assert.AssertionError({ message: 'done ran inside append' }));
+          });
+          returned = true;
+        });
+      }
+      await log.close();
+    },
+  },
+  {
+    name: 'an append inside `done` is like any other',
+    async run(open) {
+      const log = await openTestLog(open);
+      const order: string[] = [];
+      await new Promise<void>((resolve) => {
+        log.append([voteRecord(1)], () => {
+          log.append([], () => order.push('barrier in 1'));
+          log.append([voteRecord(3)], () => {
+            order.push('3');
+            resolve();
+          });
+          order.push('1');
+        });
+        log.append([voteRecord(2)], () => order.push('2'));
+      });
+      assert.deepEqual(order, ['1', '2', 'barrier in 1', '3']);
+      assert.equal((await reopenLog(log, open)).records.length, 3);
+    },
+  },
+  {
+    name: 'with no records it waits for every earlier append',
+    async run(open) {
+      const log = await openTestLog(open);
+      let durable = 0;
+      for (const slot of range(1, 50)) {
+        log.append([voteRecord(slot, 1, 10_000)], () => {
+          durable += 1;
+        });
+      }
+      await appendRecords(log, []);
+      assert.equal(durable, 50);
+      await appendRecords(log, []);
+      await log.close();
+    },
+  },
+  {
+    name: 'the bytes of values are taken over: nobody writes them',
+    async run(open) {
+      const log = await openTestLog(open);
+      const record = voteRecord(1, 1, 70_000);
+      await appendRecords(log, [record]);
+      assert.deepEqual(record, voteRecord(1, 1, 70_000));
+      await log.close();
+    },
+  },
+  {
+    name: 'values of a megabyte, and many of them in one append',
+    async run(open) {
+      const log = await openTestLog(open);
+      await appendRecords(log, [
+        voteRecord(1, 1, MiB),
+        voteRecord(2, 1, 9 * MiB),
+        voteRecord(3, 1, MiB + 1),
+      ]);
+      await appendRecords(log, [voteRecord(4, 1, 5)]);
+      const again = await reopenLog(log, open);
+      assert.equal(again.records.length, 4);
+      const sizes = (await again.log.read(1, 4, 64 * MiB)).map(({ value }) => value.bytes.length);
+      assert.deepEqual(sizes, [MiB, 9 * MiB, MiB + 1, 5]);
+    },
+  },
+];

@@ -1,0 +1,29 @@
+import type { CommandList, PackedCommands } from '../api.ts';
+
+export const commandCountOf = (commands: CommandList): number =>
+  isPacked(commands) ? commands.offsets.length - 1 : commands.length;
+
+export const isPacked = (commands: CommandList): commands is PackedCommands =>
+  'offsets' in commands;
+
+/** Of all of them, and of the largest. */
+export function commandSizesOf(commands: CommandList): readonly [all: number, largest: number] {
+  let [all, largest] = [0, 0];
+  for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
+    const length = lengthOf(commands, i);
+    all += length;
+    if (length > largest) largest = length;
+  }
+  return [all, largest];
+}
+
+/** A view, not a copy. */
+export const commandAt = (commands: CommandList, i: number): Uint8Array =>
+  isPacked(commands)
+    ? commands.bytes.subarray(commands.offsets[i], commands.offsets[i + 1])
+    : (commands[i] as Uint8Array);
+
+const lengthOf = (commands: CommandList, i: number): number =>
+  isPacked(commands)
+    ? (commands.offsets[i + 1] as number) - (commands.offsets[i] as number)
+    : (commands[i] as Uint8Array).length;

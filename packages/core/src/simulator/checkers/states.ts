@@ -1,0 +1,19 @@
+import { crc32 } from 'node:zlib';
+import type { SimProcess } from '../process.ts';
+import { check } from './check.ts';
+
+/** All state machines are in the same state, if they have executed the same. */
+export async function checkStates(processes: readonly SimProcess[]): Promise<void> {
+  const states = new Map<string, string>();
+  for (const { id, stateMachine, recorder } of processes) {
+    if (stateMachine === undefined || recorder === undefined) continue;
+    let digest = 0;
+    for await (const chunk of stateMachine.save()) digest = crc32(chunk, digest);
+    const key = `${recorder.slot} ${recorder.digest}`;
+    const state = `${digest}`;
+    check((states.get(key) ?? state) === state, () => {
+      return `the state of replica ${id} differs after slot ${recorder.slot} (P7)`;
+    });
+    states.set(key, state);
+  }
+}

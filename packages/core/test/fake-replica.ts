@@ -1,0 +1,74 @@
+import {
+  encodeClientMessage,
+  type ClientMessage,
+  type ClientMessageKind,
+  readClientMessage,
+} from '../src/client/client-messages.ts';
+import { readFrame } from '../src/codec/frame.ts';
+import type {
+  ClientConnection,
+  ClientConnectionEvents,
+  ClientConnector,
+} from '../src/ports/client-transport.ts';
+
+/** One connection of a client, the other side of which the test plays. */
+export class FakeReplica {
+  readonly address: string;
+  readonly on: ClientConnectionEvents & { open(): void };
+  readonly received: ClientMessage[] = [];
+  isClosed = false;
+  /** False: nothing more is taken. */
+  isWritable = true;
+  frameBytesMax = Infinity;
+
+  constructor(address: string, on: ClientConnectionEvents & { open(): void }) {
+    this.address = address;
+    this.on = on;
+  }
+
+  send(message: ClientMessage): void {
+    this.on.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
+  }
+
+  acceptConnection(leader = ''): void {
+    this.on.open();
+    this.send({ kind: 'welcome', replica: 7, leader, commandBytesMax: 1_000 });
+  }
+
+  /** What it has heard of this kind since the last call. */
+  takeReceived<K extends ClientMessageKind>(kind: K): (ClientMessage & { kind: K })[] {
+    const taken = this.received.filter((m): m is ClientMessage & { kind: K } => m.kind === kind);
+    for (const message of taken) this.received.splice(this.received.indexOf(message), 1);
+    return taken;
+  }
+}
+
+/** Every connection that a client has tried, oldest first. */
+export class FakeConnector implements ClientConnector {
+  readonly all: FakeReplica[] = [];
+
+  get last(): FakeReplica {
+    const last = this.all.at(-1);
+    if (last === undefined) throw new Error('nobody has dialed');
+    return last;
+  }
+
+  connect(address: string, on: FakeReplica['on']): ClientConnection {
+    const replica = new FakeReplica(address, on);
+    this.all.push(replica);
+    return {
+      remote: address,
+      queuedBytes: 0,
+      send: (parts) => {
+        const bytes = parts.reduce((sum, part) => sum + part.length, 0);
+        if (bytes > replica.frameBytesMax) throw new RangeError(`a frame of ${bytes} bytes`);
+        if (!replica.isWritable) return false;
+        replica.received.push(readClientMessage(readFrame(Uint8Array.from(Buffer.concat(parts)))));
+        return true;
+      },
+      pause: () => undefined,
+      resume: () => undefined,
+      close: () => void (replica.isClosed = true),
+    };
+  }
+}

@@ -1,4 +1,0 @@
-import { mode } from '../../cluster.ts';
-
-mode.isApart = true;
-await import('../../read-levels.test.ts');

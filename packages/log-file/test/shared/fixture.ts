@@ -1,0 +1,89 @@
+/** What the tests of shared logs have in common: openings, and groups that write all the time. */
+import type { LogRecord, LogStore, PortContext } from '@rsl/core/protocol';
+import type { FileSystem } from '../../src/format/file-system.ts';
+import type { FileLogOptions } from '../../src/options.ts';
+import {
+  resolveSharedOptions,
+  createSharedFileLog,
+  type SharedFileLog,
+} from '../../src/shared/shared-file-log.ts';
+import {
+  createContext,
+  decidedRecord,
+  KiB,
+  recoverRecords,
+  smallOptions,
+  vote,
+} from '../fixture.ts';
+
+export const createSharedLog = (
+  directory: string,
+  options: FileLogOptions = smallOptions,
+  files?: FileSystem,
+): SharedFileLog =>
+  createSharedFileLog(directory, resolveSharedOptions(directory, options), { files });
+
+export const openGroup = (
+  shared: SharedFileLog,
+  group: string,
+  change: Partial<PortContext> = {},
+): Promise<LogStore> => shared.group().open(createContext({ group, ...change }));
+
+export interface RecoveredGroup {
+  readonly log: LogStore;
+  readonly records: LogRecord[];
+}
+
+export async function recoverGroup(
+  shared: SharedFileLog,
+  group: string,
+  change: Partial<PortContext> = {},
+): Promise<RecoveredGroup> {
+  const log = await openGroup(shared, group, change);
+  return { log, records: await recoverRecords(log) };
+}
+
+/** Another group that votes, learns and truncates whenever it is told to. */
+export class BackgroundGroup {
+  readonly #log: LogStore;
+  #slot: number;
+
+  private constructor(log: LogStore) {
+    this.#log = log;
+    this.#slot = log.info().lastSlot;
+  }
+
+  static async start(shared: SharedFileLog, group = 'noise'): Promise<BackgroundGroup> {
+    return new BackgroundGroup((await recoverGroup(shared, group)).log);
+  }
+
+  appendNext(): void {
+    const slot = ++this.#slot;
+    const length = slot % 7 === 0 ? 9 * KiB : slot % 300;
+    const records = [vote(slot, 1, length), ...(slot % 5 === 0 ? [decidedRecord(slot - 1)] : [])];
+    // Whether the medium is full, or fails, the tested group finds out.
+    this.#log.append([...records, { kind: 'decided-through', slot }], () => {});
+    if (slot % 20 === 0) this.#log.truncate(slot - 10);
+  }
+
+  close(): Promise<void> {
+    return this.#log.close();
+  }
+}
+
+/** The log of one group, in whose every append others append as well. */
+export function withBackgroundGroups(log: LogStore, others: readonly BackgroundGroup[]): LogStore {
+  return {
+    recover: (visit) => log.recover(visit),
+    append(records, done) {
+      for (const other of others) other.appendNext();
+      log.append(records, done);
+      for (const other of others) other.appendNext();
+    },
+    read: (from, to, bytesMax) => log.read(from, to, bytesMax),
+    truncate: (before) => log.truncate(before),
+    renew: () => log.renew(),
+    info: () => log.info(),
+    close: () => log.close(),
+  };
+}

@@ -1,7 +1,0 @@
-import type { Random, StoreId } from '@rsl/core/protocol';
-
-/** At random, as S2 wants it: two stores never have the same. */
-export function drawStoreId(random: Random): StoreId {
-  const words = [random.below(2 ** 32), random.below(2 ** 32)];
-  return words.map((word) => word.toString(16).padStart(8, '0')).join('');
-}

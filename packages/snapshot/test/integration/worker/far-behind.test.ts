@@ -1,0 +1,4 @@
+import { mode } from '../../group.ts';
+
+mode.useWorker = true;
+await import('../../far-behind.test.ts');

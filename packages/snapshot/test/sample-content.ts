@@ -1,0 +1,25 @@
+/** Content of tests: any length, the same each time. */
+import { createHash } from 'node:crypto';
+import type { Membership, Slot, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+
+const membership: Membership = {
+  group: 'feedfacefeedface',
+  number: 1,
+  firstSlot: 1,
+  members: [{ id: 1, store: '0123456789abcdef', role: 'voter', addresses: { tcp: 'a:1' } }],
+  previous: [],
+};
+
+export const descriptorOf = (slot: Slot): SnapshotDescriptor => ({ slot, membership, layout: 1 });
+
+export function sampleBytes(length: number): Uint8Array {
+  const bytes = new Uint8Array(length);
+  for (let at = 0; at < length; at += 1) bytes[at] = (at * 131 + (at >> 7) + length) & 0xff;
+  return bytes;
+}
+
+export const sampleMeta = (slot: Slot, length: number): SnapshotMeta => ({
+  ...descriptorOf(slot),
+  bytes: length,
+  digest: createHash('sha256').update(sampleBytes(length)).digest('hex'),
+});

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { read } from '../../repo/conventions/source-files.ts';
+import type { RedisOperation } from './history.ts';
+import { checkHistory } from './check-history.ts';
+
+test('a history of a starved machine is judged: 32 of its 84 outcomes are unknown', () => {
+  const lines = read('tools/e2e/torture/many-unknown.jsonl').trim().split('\n');
+  const history = lines.map((line) => JSON.parse(line) as RedisOperation);
+  expect(checkHistory(history)).toEqual({ keys: 1 });
+});
+
+test('a write that nobody saw may have happened, but explains only its own length', () => {
+  const [client, key] = ['a', 'register:1'];
+  const set = { command: 'SET', key, value: '<1>' } as const;
+  const withLength = (output: number): RedisOperation[] => [
+    { client, input: set, output: undefined, startMs: 0, endMs: undefined },
+    { client, input: { command: 'STRLEN', key }, output, startMs: 1, endMs: 2 },
+  ];
+  expect(checkHistory(withLength(3))).toEqual({ keys: 1 });
+  expect(() => checkHistory(withLength(4))).toThrow('not linearizable');
+});

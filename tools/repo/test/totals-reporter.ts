@@ -1,0 +1,41 @@
+/**
+ * A vitest reporter that explains skipped tests and ends the output with
+ * `N passed, N failed, N skipped`.
+ *
+ * A test that lacks a prerequisite calls `context.skip(reason)`. With RSL_REQUIRE_ALL=1, as in CI,
+ * such a skip is a failure.
+ */
+import type { Reporter, SerializedError, TestModule, TestRunEndReason } from 'vitest/node';
+
+export class TotalsReporter implements Reporter {
+  onTestRunEnd(
+    modules: readonly TestModule[],
+    unhandledErrors: readonly SerializedError[],
+    reason: TestRunEndReason,
+  ): void {
+    const counts = { passed: 0, failed: unhandledErrors.length, skipped: 0 };
+    const missing = new Map<string, number>();
+    for (const module of modules) {
+      const results = [...module.children.allTests()].map((test) => test.result());
+      for (const result of results) {
+        counts[result.state === 'pending' ? 'failed' : result.state] += 1;
+        const note = result.state === 'skipped' ? result.note : undefined;
+        if (note !== undefined) missing.set(note, (missing.get(note) ?? 0) + 1);
+      }
+      // A file that does not load, or whose hook throws, has no failed test.
+      if (!module.ok() && !results.some(({ state }) => state === 'failed')) counts.failed += 1;
+    }
+
+    const isRequired = process.env['RSL_REQUIRE_ALL'] === '1';
+    for (const [note, count] of missing) {
+      const verdict = isRequired ? 'FAIL RSL_REQUIRE_ALL=1 forbids skipping' : 'Skipped';
+      console.log(`${verdict} ${count} ${count === 1 ? 'test' : 'tests'}: ${note}`);
+      if (!isRequired) continue;
+      counts.skipped -= count;
+      counts.failed += count;
+    }
+    if (reason !== 'passed') counts.failed ||= 1;
+    if (counts.failed > 0) process.exitCode = 1;
+    console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
+  }
+}
