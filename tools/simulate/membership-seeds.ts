@@ -3,7 +3,7 @@
 import { test } from 'vitest';
 import { runSeed } from './run-seed.ts';
 
-const faults = { change: 3, gone: 3, wipe: 1, loss: 3, late: 2 } as const;
+const faults = { membershipChange: 3, replicaLoss: 3, wipe: 1, loss: 3, delay: 2 } as const;
 
 for (let seed = 1; seed <= 12; seed += 1) {
   test(`seed ${seed}`, { timeout: 60_000 }, async () => {

@@ -2,7 +2,14 @@
 import type { SimulationOptions, SimulationReport } from '@rsl/core/simulator';
 
 /** On in each of them; the other kinds are drawn as ever. */
-const faults = { crash: 2, cut: 2, midSave: 2, shelfFull: 1, shelfLost: 1, shelfRot: 3 } as const;
+const faults = {
+  crash: 2,
+  isolate: 2,
+  crashMidSave: 2,
+  snapshotDiskFull: 1,
+  snapshotLoss: 1,
+  snapshotCorruption: 3,
+} as const;
 
 /** What has not happened yet. */
 export function missingCoverage(report: SimulationReport): string[] {

@@ -28,7 +28,7 @@ test('an older copy of a store stops, and comes back as another store without a 
   cluster.disks.set(3, copy);
   const put = await cluster.start(3);
   await until('it has stopped', () => put.status().state === 'stopped');
-  expect(put.status().reason?.code).toBe('RSL_OLD_COPY');
+  expect(put.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
   expect(copy.store).not.toBe(store);
 
   await cluster.stop(3);
@@ -55,7 +55,7 @@ test('a copy from before the group was formed is told apart by the group itself'
   cluster.disks.set(3, copy);
   const put = await cluster.start(3);
   await until('it has stopped', () => put.status().state === 'stopped');
-  expect(put.status().reason?.code).toBe('RSL_OLD_COPY');
+  expect(put.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
   await cluster.stop(3);
   const again = await cluster.start(3);
   await until('it learns', () => again.status().state === 'non-voter');

@@ -96,14 +96,14 @@ const votes = inFile(
       find: "out.persist([{ kind: 'vote', slot, vote }], [this.#acknowledgement(ballot, base)]);",
       replace: `out.persist([{ kind: 'vote', slot, vote }]);
     const early = this.#acknowledgement(ballot, base);
-    out.send(early.to, early.message as never);`,
+    out.send(early.start, early.message as never);`,
     },
     {
       name: 'a repeated 2b overtakes earlier writes',
       rule: 'P2',
       find: 'out.persist([], [this.#acknowledgement(ballot, base)]);',
       replace: `const early = this.#acknowledgement(ballot, base);
-    out.send(early.to, early.message as never);`,
+    out.send(early.start, early.message as never);`,
     },
     {
       name: 'vote over a decided slot',

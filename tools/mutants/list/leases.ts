@@ -47,7 +47,7 @@ const held = inFile(
       name: 'one grant is enough',
       rule: 'Q2, P5',
       find: 'return this.#quorum.highestReached(grantedAt) +',
-      replace: 'return Math.max(...this.#grantedAtMs.values(), -Infinity) +',
+      replace: 'return Math.max(...this.#grantedAtMs.valueCount(), -Infinity) +',
       killers: ['packages/core/src/paxos/reads/lease.test.ts'],
     },
     {

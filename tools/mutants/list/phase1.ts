@@ -177,7 +177,7 @@ const quorums = inFile(
       name: 'observers count',
       rule: 'P5',
       find: 'votersOf(membership).map((m) => m.id)',
-      replace: 'membership.members.map((m) => m.id)',
+      replace: 'membership.setMembershipChanger.map((m) => m.id)',
       killers: [quorum, members],
     },
     {

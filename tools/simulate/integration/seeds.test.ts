@@ -3,7 +3,12 @@ import { expect, test } from 'vitest';
 import { runSeed } from '../run-seed.ts';
 
 test('seeds save, cut, fetch and install, and their shelves are bad', async () => {
-  const faults = { shelfFull: 3, shelfReadError: 3, shelfRot: 3, wipe: 2 } as const;
+  const faults = {
+    snapshotDiskFull: 3,
+    snapshotReadError: 3,
+    snapshotCorruption: 3,
+    wipe: 2,
+  } as const;
   const sum = { saves: 0, truncations: 0, fetches: 0, installs: 0 };
   const all = new Set<string>();
   for (const seed of [1, 2, 3]) {

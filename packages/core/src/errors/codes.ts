@@ -192,7 +192,7 @@ export const errorCodes = {
       'up with its group.',
     action: 'Give each replica its own directory; do not copy one to another.',
   },
-  RSL_OLD_COPY: {
+  RSL_STORE_ROLLBACK: {
     class: 'StoreRollbackError',
     outcome: 'none',
     meaning:

@@ -138,7 +138,7 @@ export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
   constructor(position: number, remembered: number) {
     super(
-      'RSL_OLD_COPY',
+      'RSL_STORE_ROLLBACK',
       'none',
       `this store is at position ${position}, and was at ${remembered} once: it is an older ` +
         'copy. It has a new store id now; start it again, it takes part without a vote',

@@ -255,7 +255,7 @@ export class Simulation {
 
   /** An older copy of a medium comes back: it must be found out, and learn as a newcomer (S2a). */
   async #putBack(): Promise<void> {
-    if (this.#field.faultProfile.oldCopy === 0) return;
+    if (this.#field.faultProfile.storeRollback === 0) return;
     // Who is behind a stalled disk tells of nothing that is durable in the end (seed 3783).
     await this.#until('what waits is written', calmMsMax, this.#diskFaults.trackPendingWrites());
     await this.#advance(this.#toldMs);
@@ -349,7 +349,7 @@ export class Simulation {
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.record(`stopped ${process.id} ${code} ${this.world.nowMs}`);
-    if (code === 'RSL_OLD_COPY') this.#onRenewed(process);
+    if (code === 'RSL_STORE_ROLLBACK') this.#onRenewed(process);
     if (code === 'RSL_RETIRED' && this.#changes.handleRetirement(process, error as RetiredError))
       return;
     if ([...process.expectedErrorCodes].some((excuse) => excuse === code)) return;
@@ -385,8 +385,11 @@ export class Simulation {
     this.#processFaults.tick();
     this.#diskFaults.tick();
     this.#changes.tick();
-    if (this.#field.shouldInject('clientBroken')) {
-      this.#field.recordFault('clientBroken', this.#outsiders.resetRandomConnections(this.#random));
+    if (this.#field.shouldInject('clientConnectionReset')) {
+      this.#field.recordFault(
+        'clientConnectionReset',
+        this.#outsiders.resetRandomConnections(this.#random),
+      );
     }
   }
 

@@ -22,7 +22,7 @@ function simulation(seed: number, clocks: ClockConfig): Simulation {
       electionTimeoutMsMin: 200,
       candidateTimeoutMsMin: 100,
     },
-    faults: { ...none(seed), cut: 2, oneWay: 2, succession: 1, clockRate: 2 },
+    faults: { ...none(seed), isolate: 2, oneWayPartition: 2, leaderChurn: 1, clockRate: 2 },
     workload: async (turn) => {
       if (turn.random.chance(70)) await turn.read('linearizable', 300);
       else await turn.propose(Buffer.from('x'), { timeoutMs: 1_000 });

@@ -14,11 +14,11 @@ test('seeds 1 to 20 hold, and give the traces they always gave', async () => {
     if (!report.safetyOnly) expect(report.acknowledged).toBeGreaterThan(20);
     hash = crc32(report.traceHash, hash);
   }
-  expect(hash.toString(16).padStart(8, '0')).toBe('4cc08217');
+  expect(hash.toString(16).padStart(8, '0')).toBe('2042c5e9');
 });
 
 test('a group does its work for hours, and seldom anything is wrong', async () => {
-  const faults = { crash: 3, cut: 3 } as const;
+  const faults = { crash: 3, isolate: 3 } as const;
   const soakMsMax = 1_200_000;
   const { simulatedMs, executed, ...report } = await new Simulation({
     seed: 2,

@@ -123,7 +123,7 @@ export class SnapshotChecker {
 
 /**
  * The last good snapshot is never lost: a newer one, which was thought to be good, is so again.
- * Which replicas may lose all is accounted for: see `shelfLost`.
+ * Which replicas may lose all is accounted for: see `snapshotLoss`.
  */
 function spare({ snapshotDisk }: SimProcess, sound: readonly Slot[], firstSlot: Slot): void {
   if (snapshotDisk.isLost || coversLogPrefix(sound, firstSlot)) return;

@@ -39,18 +39,18 @@ export class DiskFaults {
   tick(): void {
     const field = this.#field;
     const { random, world } = field;
-    if (field.shouldInject('stall')) {
+    if (field.shouldInject('diskStall')) {
       const { id } = field.pickVictim();
-      field.recordFault('stall', id);
+      field.recordFault('diskStall', id);
       this.#stalledUntilMs.set(id, world.nowMs + 100 + random.nextInt(3_000));
     }
     if (field.shouldInject('writeFailure')) this.#fail(field.pickVictim());
-    if (field.shouldInject('full')) this.#fill(field.pickVictim());
-    if (field.shouldInject('lowRoom')) this.#lowRoom(field.pickVictim());
+    if (field.shouldInject('diskFull')) this.#fill(field.pickVictim());
+    if (field.shouldInject('lowDiskSpace')) this.#lowDiskSpace(field.pickVictim());
     if (field.shouldInject('readError')) this.#readErrors(field.pickVictim());
-    if (field.shouldInject('damage')) this.#damage(field.pickVictim());
+    if (field.shouldInject('logCorruption')) this.#damage(field.pickVictim());
     if (field.shouldInject('wipe')) this.#wipe(field.pickVictim());
-    if (field.shouldInject('oldCopy')) this.#copy(field.pickVictim());
+    if (field.shouldInject('storeRollback')) this.#copy(field.pickVictim());
     this.#shelves.tick();
   }
 
@@ -77,7 +77,7 @@ export class DiskFaults {
   #fill(victim: SimProcess): void {
     const { random, world } = this.#field;
     const { disk } = victim;
-    this.#field.recordFault('full', victim.id);
+    this.#field.recordFault('diskFull', victim.id);
     victim.expectedErrorCodes.add('RSL_STORAGE_FULL');
     disk.isFull = true;
     world.schedule(100 + random.nextInt(3_000), () => {
@@ -86,10 +86,10 @@ export class DiskFaults {
   }
 
   /** So little that leaders must refuse what is new, and so long that they have to give way. */
-  #lowRoom(victim: SimProcess): void {
+  #lowDiskSpace(victim: SimProcess): void {
     const { random, world } = this.#field;
     const { disk } = victim;
-    this.#field.recordFault('lowRoom', victim.id);
+    this.#field.recordFault('lowDiskSpace', victim.id);
     disk.bytesFree = random.nextInt(random.pick([1, 100_000, 300_000_000]));
     world.schedule(100 + random.nextInt(5_000), () => {
       disk.bytesFree = Number.MAX_SAFE_INTEGER;
@@ -114,7 +114,7 @@ export class DiskFaults {
     const { disk, id } = victim;
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
-    this.#field.recordFault('damage', id);
+    this.#field.recordFault('logCorruption', id);
     victim.kill(random.nextInt(2));
     for (const slot of undecidedOf(disk)) if (random.chance(40)) disk.damage(slot);
     const first = random.chance(50) ? disk.lastSlot : disk.lastSlot - random.nextInt(60);
@@ -166,8 +166,8 @@ export class DiskFaults {
       const { disk, shelf } = copy;
       if (disk.store !== victim.disk.store || disk.position === victim.disk.position) continue;
       lossBudget.recordLoss(id);
-      this.#field.recordFault('oldCopy', id);
-      victim.expectedErrorCodes.add('RSL_OLD_COPY');
+      this.#field.recordFault('storeRollback', id);
+      victim.expectedErrorCodes.add('RSL_STORE_ROLLBACK');
       victim.kill();
       victim.disk = disk;
       victim.snapshotDisk = shelf;

@@ -29,13 +29,13 @@ export class LeaderChurnFaults {
   /** More often than other faults: an heir must not live long. */
   tick(): void {
     const { isFaultPhase, faultProfile, random, world } = this.#field;
-    if (!isFaultPhase || faultProfile.succession === 0) return;
+    if (!isFaultPhase || faultProfile.leaderChurn === 0) return;
     const { nowMs } = world;
     if (this.#deposed === undefined) {
       const [leader] = this.#field.leaders();
       if (leader === undefined || nowMs < this.#nextAtMs) return;
-      if (!random.chance(percent[faultProfile.succession])) return;
-      this.#field.recordFault('succession', leader.id);
+      if (!random.chance(percent[faultProfile.leaderChurn])) return;
+      this.#field.recordFault('leaderChurn', leader.id);
       this.#deposed = { id: leader.id, atMs: nowMs, deafAfterMs: 20 + random.nextInt(100) };
       this.#network.isolate(leader.id, lastsMs, 'out');
       return;

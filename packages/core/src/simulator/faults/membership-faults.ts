@@ -30,7 +30,7 @@ export interface MembershipFaultsOptions {
 /** One after the other most often, and sometimes two at a time. */
 const pauseMs = 400;
 const lateMs = 2_500;
-/** For each level of `gone`. */
+/** For each level of `replicaLoss`. */
 const goneAtOncePercent = 20;
 const announcedMs = 0.15;
 
@@ -56,15 +56,16 @@ export class MembershipFaults {
     const { faultContext, activeProcesses } = this.#options;
     if (
       activeProcesses.length === this.#options.allProcesses.length &&
-      faultContext.faultProfile.change === 0
+      faultContext.faultProfile.membershipChange === 0
     )
       return;
     const { nowMs } = faultContext.world;
     // Whoever was named again while it was down is needed.
     for (const process of this.#retired) if (this.isMember(process)) this.#bring(process.id);
-    if (faultContext.shouldInject('gone', this.#random))
+    if (faultContext.shouldInject('replicaLoss', this.#random))
       this.#takeAway(this.#random.pick(activeProcesses));
-    if (nowMs < this.#nextMs || !faultContext.shouldInject('change', this.#random)) return;
+    if (nowMs < this.#nextMs || !faultContext.shouldInject('membershipChange', this.#random))
+      return;
     this.#nextMs = nowMs + this.#random.pick([0, pauseMs, 5 * pauseMs]);
     const hands = activeProcesses.filter(
       ({ membershipChanger, replica }) => membershipChanger !== undefined && replica !== undefined,
@@ -76,7 +77,7 @@ export class MembershipFaults {
     const edit = this.#drawn(membership);
     if (!faultContext.lossBudget.canTolerate(...votersAfter(membership, edit))) return;
     const { membershipChanger: hand, id } = this.#random.pick(hands);
-    faultContext.recordFault('change', id);
+    faultContext.recordFault('membershipChange', id);
     this.#ask(hand as MembershipChanger, edit, forMs);
   }
 
@@ -88,7 +89,7 @@ export class MembershipFaults {
     const { faultContext, activeProcesses } = this.#options;
     if (
       !faultContext.isFaultPhase ||
-      !this.#chance.chance(faultContext.faultProfile.gone * goneAtOncePercent)
+      !this.#chance.chance(faultContext.faultProfile.replicaLoss * goneAtOncePercent)
     )
       return;
     faultContext.world.schedule(announcedMs, () => {
@@ -208,7 +209,7 @@ export class MembershipFaults {
     const { lossBudget } = faultContext;
     if (this.#options.activeProcesses.length < 2 || !lossBudget.canLose(victim.id)) return;
     lossBudget.recordLoss(victim.id);
-    faultContext.recordFault('gone', victim.id);
+    faultContext.recordFault('replicaLoss', victim.id);
     victim.kill();
     this.#leave(victim);
     this.#forget(victim);

@@ -3,8 +3,8 @@ import type { FaultContext } from './fault-context.ts';
 
 const percent = {
   loss: [0, 1, 5, 20],
-  twice: [0, 1, 5, 15],
-  late: [0, 1, 4, 20],
+  duplicate: [0, 1, 5, 15],
+  delay: [0, 1, 4, 20],
 } as const;
 
 /** 1a, 1b, 2b and grant on the wire: what must be durable before it leaves. */
@@ -39,8 +39,8 @@ export class NetworkFaults {
       return [];
     }
     const arrivals = [waitsMs + this.#delayMs(from, to)];
-    if (random.chance(percent.twice[faultProfile.twice])) {
-      this.#field.recordFault('twice', from);
+    if (random.chance(percent.duplicate[faultProfile.duplicate])) {
+      this.#field.recordFault('duplicate', from);
       arrivals.push(waitsMs + this.#delayMs(from, to));
     }
     return arrivals;
@@ -67,11 +67,12 @@ export class NetworkFaults {
 
   tick(): void {
     const { random } = this.#field;
-    if (this.#field.shouldInject('cut')) this.#cutSome('both');
-    if (this.#field.shouldInject('oneWay')) this.#cutSome(random.chance(50) ? 'in' : 'out');
-    if (this.#field.shouldInject('split')) this.#split();
+    if (this.#field.shouldInject('isolate')) this.#cutSome('both');
+    if (this.#field.shouldInject('oneWayPartition'))
+      this.#cutSome(random.chance(50) ? 'in' : 'out');
+    if (this.#field.shouldInject('partition')) this.#split();
     if (this.#field.shouldInject('flap')) this.#flap(3 + random.nextInt(15));
-    if (this.#field.shouldInject('broken')) this.#break();
+    if (this.#field.shouldInject('connectionReset')) this.#break();
     if (this.#field.shouldInject('slowLink')) this.#slowDown();
   }
 
@@ -85,8 +86,8 @@ export class NetworkFaults {
     const slow = this.#slow.get(wayOf(from, to));
     let delayMs = 0.1 + random.nextInt(20) / 10;
     if (slow !== undefined && slow.untilMs > world.nowMs) delayMs += slow.byMs;
-    if (random.chance(percent.late[faultProfile.late])) {
-      this.#field.recordFault('late', from);
+    if (random.chance(percent.delay[faultProfile.delay])) {
+      this.#field.recordFault('delay', from);
       delayMs += random.nextInt(1_500);
     }
     if (faultProfile.heavyTail > 0) {
@@ -99,12 +100,13 @@ export class NetworkFaults {
 
   #reveal(from: ReplicaId, frame: Uint8Array): void {
     const { random, faultProfile, world, allProcesses } = this.#field;
-    if (faultProfile.reveal === 0 || frame[2] !== 0 || !revealing.has(frame[3] ?? 0)) return;
+    if (faultProfile.crashAfterSend === 0 || frame[2] !== 0 || !revealing.has(frame[3] ?? 0))
+      return;
     const sender = allProcesses[from - 1];
-    if (sender === undefined || random.nextInt(1_000) >= 2 * faultProfile.reveal) return;
+    if (sender === undefined || random.nextInt(1_000) >= 2 * faultProfile.crashAfterSend) return;
     world.schedule(0.05, () => {
       if (!this.#field.isFaultPhase || !sender.isUp) return;
-      this.#field.recordFault('reveal', from);
+      this.#field.recordFault('crashAfterSend', from);
       this.#field.crash(sender, 1 + random.nextInt(50), 0);
     });
   }
@@ -118,7 +120,7 @@ export class NetworkFaults {
       if (way !== 'in') this.#cut(id, other, forMs);
       if (way !== 'out') this.#cut(other, id, forMs);
     }
-    this.#field.recordFault(way === 'both' ? 'cut' : 'oneWay', id);
+    this.#field.recordFault(way === 'both' ? 'isolate' : 'oneWayPartition', id);
     this.#settle(forMs);
   }
 
@@ -129,7 +131,7 @@ export class NetworkFaults {
     for (const { id: a } of processes) {
       for (const { id: b } of processes) if (side.has(a) !== side.has(b)) this.#cut(a, b, forMs);
     }
-    this.#field.recordFault('split', side.size);
+    this.#field.recordFault('partition', side.size);
     this.#settle(forMs);
   }
 
@@ -150,7 +152,7 @@ export class NetworkFaults {
     const { id } = this.#field.pickVictim();
     const other = random.pick(processes).id;
     if (other === id) return;
-    this.#field.recordFault('broken', id);
+    this.#field.recordFault('connectionReset', id);
     network.disconnect(id, other);
     this.#settle(random.nextInt(300));
   }

@@ -13,8 +13,8 @@ export class ProcessFaults {
     const field = this.#field;
     const { random, processes } = field;
     if (field.shouldInject('crash')) this.#crash(field.pickVictim());
-    if (field.shouldInject('power')) {
-      field.recordFault('power', 0);
+    if (field.shouldInject('powerLoss')) {
+      field.recordFault('powerLoss', 0);
       for (const each of processes) field.crash(each, 20 + random.nextInt(500));
     }
     if (field.shouldInject('restart')) this.#restart(field.pickVictim());
@@ -36,17 +36,17 @@ export class ProcessFaults {
     const { random, faultProfile, isFaultPhase } = this.#field;
     if (!isFaultPhase || !process.isUp) return;
     if (
-      faultProfile.midTurn > 0 &&
-      random.nextInt(10_000) < faultProfile.midTurn * faultProfile.midTurn
+      faultProfile.crashMidTurn > 0 &&
+      random.nextInt(10_000) < faultProfile.crashMidTurn * faultProfile.crashMidTurn
     ) {
-      this.#field.recordFault('midTurn', process.id);
+      this.#field.recordFault('crashMidTurn', process.id);
       this.#field.crash(process, 1 + random.nextInt(random.pick([30, 800])));
     } else if (
       effect === 'execute' &&
-      faultProfile.block > 0 &&
-      random.nextInt(1_000) < 2 * faultProfile.block
+      faultProfile.blockEventLoop > 0 &&
+      random.nextInt(1_000) < 2 * faultProfile.blockEventLoop
     ) {
-      this.#field.recordFault('block', process.id);
+      this.#field.recordFault('blockEventLoop', process.id);
       process.pause(process.blockedMs + 20 + random.nextInt(random.pick([100, 1_000])));
     }
   }

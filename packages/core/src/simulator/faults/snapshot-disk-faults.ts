@@ -25,12 +25,12 @@ export class SnapshotDiskFaults {
 
   tick(): void {
     const faults: readonly [FaultKind, (victim: SimProcess) => void][] = [
-      ['shelfRot', (victim) => this.#rot(victim)],
-      ['shelfLost', (victim) => this.#lose(victim)],
-      ['shelfFull', (victim) => this.#fill(victim)],
-      ['shelfFailure', (victim) => this.#fail(victim)],
-      ['shelfReadError', (victim) => this.#failReads(victim)],
-      ['shelfStall', (victim) => this.#stall(victim)],
+      ['snapshotCorruption', (victim) => this.#rot(victim)],
+      ['snapshotLoss', (victim) => this.#lose(victim)],
+      ['snapshotDiskFull', (victim) => this.#fill(victim)],
+      ['snapshotWriteFailure', (victim) => this.#fail(victim)],
+      ['snapshotReadError', (victim) => this.#failReads(victim)],
+      ['snapshotDiskStall', (victim) => this.#stall(victim)],
     ];
     for (const [kind, inject] of faults) {
       if (!this.#field.shouldInject(kind, this.#random)) continue;
@@ -40,9 +40,9 @@ export class SnapshotDiskFaults {
     const { faultProfile, processes } = this.#field;
     for (const process of processes) {
       const { id, snapshotDisk } = process;
-      if (faultProfile.slowShelf > 0)
+      if (faultProfile.slowSnapshotDisk > 0)
         snapshotDisk.extraLatencyMs = () => this.#slowMs(id, snapshotDisk);
-      if (faultProfile.midSave > 0) snapshotDisk.onCommit = () => this.#onCommit(process);
+      if (faultProfile.crashMidSave > 0) snapshotDisk.onCommit = () => this.#onCommit(process);
     }
   }
 
@@ -66,17 +66,17 @@ export class SnapshotDiskFaults {
 
   #onCommit(process: SimProcess): void {
     const { incarnation } = process;
-    if (!this.#random.chance(midSavePercent[this.#field.faultProfile.midSave])) return;
+    if (!this.#random.chance(midSavePercent[this.#field.faultProfile.crashMidSave])) return;
     this.#later(this.#random.nextInt(100) / 100, () => {
       if (process.incarnation !== incarnation || !process.isUp) return;
-      this.#field.recordFault('midSave', process.id);
+      this.#field.recordFault('crashMidSave', process.id);
       this.#field.crash(process, 1 + this.#random.nextInt(1_000));
     });
   }
 
   /**
    * Found out when it is read: for a peer, or at a start. One that is good stays for whoever has
-   * cut its log: what is left without any is `shelfLost`.
+   * cut its log: what is left without any is `snapshotLoss`.
    */
   #rot(victim: SimProcess): void {
     const random = this.#random;
@@ -88,7 +88,7 @@ export class SnapshotDiskFaults {
     const slot = slots.find(isGiven) ?? (random.chance(60) ? newest : random.pick(slots));
     const others = snapshotDisk.intactSlots.filter((each) => each !== slot);
     if (!coversLogPrefix(others, disk.firstSlot)) return;
-    this.#field.recordFault('shelfRot', id);
+    this.#field.recordFault('snapshotCorruption', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
     snapshotDisk.damage(slot, random.nextInt(2 ** 20));
     if (isGiven(slot) || random.chance(50)) return;
@@ -101,7 +101,7 @@ export class SnapshotDiskFaults {
     const { lossBudget } = this.#field;
     if (disk.firstSlot === 1 || !lossBudget.canLose(id)) return;
     lossBudget.recordLoss(id);
-    this.#field.recordFault('shelfLost', id);
+    this.#field.recordFault('snapshotLoss', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
     snapshotDisk.isLost = true;
     for (const slot of snapshotDisk.intactSlots)
@@ -111,7 +111,7 @@ export class SnapshotDiskFaults {
 
   #fill({ id, snapshotDisk }: SimProcess): void {
     const random = this.#random;
-    this.#field.recordFault('shelfFull', id);
+    this.#field.recordFault('snapshotDiskFull', id);
     snapshotDisk.bytesFree = random.nextInt(random.pick([1, 200, 5_000]));
     this.#later(100 + random.nextInt(4_000), () => {
       snapshotDisk.bytesFree = Infinity;
@@ -120,7 +120,7 @@ export class SnapshotDiskFaults {
 
   #fail({ id, snapshotDisk }: SimProcess): void {
     const random = this.#random;
-    this.#field.recordFault('shelfFailure', id);
+    this.#field.recordFault('snapshotWriteFailure', id);
     snapshotDisk.failure = new StorageError(
       'RSL_STORAGE_FAILED',
       'the simulator says so of a shelf',
@@ -133,7 +133,7 @@ export class SnapshotDiskFaults {
 
   #failReads(victim: SimProcess): void {
     const { expectedErrorCodes, id, snapshotDisk } = victim;
-    this.#field.recordFault('shelfReadError', id);
+    this.#field.recordFault('snapshotReadError', id);
     expectedErrorCodes.add('RSL_STORAGE_FAILED').add('RSL_LOAD_FAILED');
     // A crash may come between an install and the cut behind it: then the log says that slots are
     // decided which only the snapshot has, and nothing starts until that can be read.
@@ -145,7 +145,7 @@ export class SnapshotDiskFaults {
   }
 
   #stall({ id, snapshotDisk }: SimProcess): void {
-    this.#field.recordFault('shelfStall', id);
+    this.#field.recordFault('snapshotDiskStall', id);
     this.#stalledUntilMs.set(
       snapshotDisk,
       this.#field.world.nowMs + 100 + this.#random.nextInt(5_000),
@@ -157,8 +157,8 @@ export class SnapshotDiskFaults {
     const { faultProfile, world } = this.#field;
     const stalledMs = (this.#stalledUntilMs.get(shelf) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
-    if (!this.#random.chance(slowPercent[faultProfile.slowShelf])) return 0;
-    this.#field.recordFault('slowShelf', id);
+    if (!this.#random.chance(slowPercent[faultProfile.slowSnapshotDisk])) return 0;
+    this.#field.recordFault('slowSnapshotDisk', id);
     return this.#random.nextInt(300);
   }
 
