@@ -3,8 +3,7 @@ packages:
   - apps/*
   - tools
 
-# Every dependency with an install script is listed here, as allowed or not: pnpm
-# refuses to install otherwise.
+# pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
   esbuild: true
   msgpackr-extract: false

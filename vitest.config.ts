@@ -43,8 +43,8 @@ if (process.env['RSL_CONTRACT_REPORTS'] !== undefined) {
   setupFiles.push(pathOf('tools/repo/test/record-contracts.ts'));
 }
 
-/** For coverage: removes contracts from the protocol's sources, so that none counts as a branch. */
-const takeContractsOut = {
+/** For coverage: removes contracts from the protocol sources so they do not count as branches. */
+const removeContracts = {
   name: 'without-contracts',
   enforce: 'pre' as const,
   transform(text: string, path: string): string | undefined {
@@ -54,7 +54,7 @@ const takeContractsOut = {
 };
 
 export default defineConfig({
-  plugins: isCoverage ? [takeContractsOut] : [],
+  plugins: isCoverage ? [removeContracts] : [],
   define: { CONTRACTS: String(build.contracts) },
   resolve: { conditions: build.conditions },
   ssr: { resolve: { conditions: build.conditions, externalConditions: build.conditions } },

@@ -1,5 +1,4 @@
-// A table in a file of SQLite: one process has it open, a transaction is durable when it ends,
-// and what is found is what was put.
+/** A SQLite table with an exclusive lock, durable transactions and a checksum on every row. */
 import { mkdirSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
@@ -7,25 +6,24 @@ import { crc32 } from 'node:zlib';
 import { CorruptionError, StorageError } from '@rsl/core';
 import Database from 'libsql';
 
-/** The lock is kept while it is open (S7). `EXTRA` syncs the file, its journal and their names. */
-const opening = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = EXTRA;
+/** Holds the lock until closed. `EXTRA` syncs the file, its journal and their directory. */
+const openSql = `PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = EXTRA;
   BEGIN EXCLUSIVE; COMMIT;
   CREATE TABLE IF NOT EXISTS item
-    (position INTEGER PRIMARY KEY, kind TEXT, slot INTEGER, bytes BLOB, seal INTEGER);
-  CREATE INDEX IF NOT EXISTS of_slot ON item (slot)`;
-/** The lock goes with the first use that follows: libsql closes the file some time later. */
-const closing = 'PRAGMA locking_mode = NORMAL; SELECT position FROM item LIMIT 1';
+    (position INTEGER PRIMARY KEY, kind TEXT, slot INTEGER, bytes BLOB, checksum INTEGER);
+  CREATE INDEX IF NOT EXISTS item_by_slot ON item (slot)`;
+/** libsql closes the file lazily, so unlock it explicitly. The SELECT makes that take effect. */
+const unlockSql = 'PRAGMA locking_mode = NORMAL; SELECT position FROM item LIMIT 1';
 
 interface Row {
   readonly position: number;
   readonly kind: string;
   readonly slot: number | null;
   readonly bytes: Uint8Array;
-  readonly seal: number;
+  readonly checksum: number;
 }
 
-/** Of the whole row. */
-const sealOf = ({ position, kind, slot, bytes }: Omit<Row, 'seal'>): number =>
+const checksumOf = ({ position, kind, slot, bytes }: Omit<Row, 'checksum'>): number =>
   crc32(bytes, crc32(`${position} ${kind} ${slot}`));
 
 export class ItemTable {
@@ -38,52 +36,49 @@ export class ItemTable {
     try {
       mkdirSync(dirname(path), { recursive: true });
       this.#db = new Database(path);
-      this.#db.exec(opening);
+      this.#db.exec(openSql);
     } catch (cause) {
-      const isTaken = (cause as { code?: unknown }).code === 'SQLITE_BUSY';
-      const code = isTaken ? 'RSL_STORAGE_LOCKED' : 'RSL_STORAGE_UNUSABLE';
-      const why = isTaken ? 'is used by another process; stop that' : 'cannot be opened';
-      throw new StorageError(code, `${path} ${why}, or use another directory`, { cause });
+      if ((cause as { code?: unknown }).code === 'SQLITE_BUSY') {
+        const message = `${path} is in use by another process; stop it or use another directory`;
+        throw new StorageError('RSL_STORAGE_LOCKED', message, { cause });
+      }
+      throw new StorageError('RSL_STORAGE_UNUSABLE', `cannot open ${path}`, { cause });
     }
   }
 
-  /** All of it or nothing. */
+  /** Applies `change` atomically. The change is durable when this returns. */
   transact(change: () => void): void {
     this.#db.transaction(change)();
   }
 
   put(position: number, kind: string, slot: number | null, content: unknown): void {
     const bytes = serialize(content);
-    const seal = sealOf({ position, kind, slot, bytes });
-    this.#prepared('REPLACE INTO item VALUES (?, ?, ?, ?, ?)').run(
-      position,
-      kind,
-      slot,
-      bytes,
-      seal,
-    );
+    const checksum = checksumOf({ position, kind, slot, bytes });
+    const statement = this.#prepare('REPLACE INTO item VALUES (?, ?, ?, ?, ?)');
+    statement.run(position, kind, slot, bytes, checksum);
   }
 
-  remove(where: string, given: number): void {
-    this.#prepared(`DELETE FROM item WHERE ${where}`).run(given);
+  /** Deletes the items that match an SQL condition with one parameter. */
+  remove(where: string, parameter: number): void {
+    this.#prepare(`DELETE FROM item WHERE ${where}`).run(parameter);
   }
 
-  /** The first of those `where` it is so. RSL_LOG_CORRUPT unless it is what was put. */
-  find(where: string, given: number) {
-    const row = this.#row(`SELECT * FROM item WHERE ${where} LIMIT 1`, given);
+  /** Returns the first matching item. Throws RSL_LOG_CORRUPT if its checksum is wrong. */
+  find(where: string, parameter: number) {
+    const row = this.#queryRow(`SELECT * FROM item WHERE ${where} LIMIT 1`, parameter);
     if (row === undefined) return undefined;
     const { bytes, position, slot } = row;
-    if (sealOf(row) !== row.seal) throw this.createCorruptionError(`item ${position}`);
+    if (checksumOf(row) !== row.checksum) throw this.corruption(`bad checksum in item ${position}`);
     return { position, slot, content: deserialize(bytes) as unknown };
   }
 
-  /** The highest from this one on; 0 if there is none. */
+  /** Returns the highest stored slot at or above `from`, or 0 if there is none. */
   lastSlot(from: number): number {
-    return this.#row('SELECT max(slot) AS slot FROM item WHERE slot >= ?', from)?.slot ?? 0;
+    return this.#queryRow('SELECT max(slot) AS slot FROM item WHERE slot >= ?', from)?.slot ?? 0;
   }
 
-  /** Tells this file from a copy of it. */
-  fileIdentity(): string {
+  /** Returns an ID that differs between this file and any copy of it. */
+  fileId(): string {
     const { birthtimeNs, ino } = statSync(this.path, { bigint: true });
     return `${ino} ${birthtimeNs}`;
   }
@@ -93,30 +88,31 @@ export class ItemTable {
     return { bytesUsed: statSync(this.path).size, bytesFree: bavail * bsize };
   }
 
-  createCorruptionError(what: string): CorruptionError {
-    return new CorruptionError(this.path, 0, `${what} is not what was put`);
+  /** Creates an RSL_LOG_CORRUPT error for this file. */
+  corruption(problem: string): CorruptionError {
+    return new CorruptionError(this.path, 0, problem);
   }
 
   close(): void {
     try {
-      if (this.#db.open) this.#db.exec(closing);
+      if (this.#db.open) this.#db.exec(unlockSql);
     } finally {
       this.#db.close();
     }
   }
 
-  #row(query: string, given: number): Row | undefined {
+  #queryRow(sql: string, parameter: number): Row | undefined {
     try {
-      return this.#prepared(query).get(given) as Row | undefined;
+      return this.#prepare(sql).get(parameter) as Row | undefined;
     } catch (cause) {
-      throw this.createCorruptionError(String(cause));
+      throw this.corruption(String(cause));
     }
   }
 
-  /** Once for each: libsql takes its time to free them. */
-  #prepared(query: string): Database.Statement {
-    const statement = this.#statements.get(query) ?? this.#db.prepare(query);
-    this.#statements.set(query, statement);
+  /** Caches statements, because libsql is slow to free them. */
+  #prepare(sql: string): Database.Statement {
+    const statement = this.#statements.get(sql) ?? this.#db.prepare(sql);
+    this.#statements.set(sql, statement);
     return statement;
   }
 }

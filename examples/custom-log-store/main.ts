@@ -1,4 +1,4 @@
-// The store passes the kit; a replica on it outlives `kill -9`, and refuses a damaged file.
+/** Tests the SQLite log store with the conformance suite, a `kill -9` and a corrupted file. */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defaultLimits, silentLogger, startReplica, typed } from '@rsl/core';
 import { logStoreCases } from '@rsl/core/conformance';
-import { SimWorld } from '@rsl/core/simulator';
-import { MemoryNetwork, memoryTransport, SeededRandom, SimClock } from '@rsl/core/testing';
+import { MemoryNetwork, memoryTransport, SeededRandom, SimulatedClock } from '@rsl/core/testing';
 import { sqliteLog } from './sqlite-log.ts';
 
+/** Starts a single-member group. Each command appends a note and returns the number of notes. */
 async function start(directory: string) {
   const notes: string[] = [];
   const stateMachine = typed<string, number, readonly string[]>({
@@ -21,66 +21,71 @@ async function start(directory: string) {
   });
   const transport = memoryTransport(new MemoryNetwork(), 'replica-1');
   const log = sqliteLog(directory);
-  const replica = await startReplica({ group: 'own', self: 1, stateMachine, log, transport });
+  const replica = await startReplica({ group: 'notes', self: 1, stateMachine, log, transport });
   await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
   return replica;
 }
 
-/** Notes one thing after the other, and says how many are noted, until it is killed. */
-async function writeOn(directory: string): Promise<never> {
+/** Runs in the child process, and reports every acknowledged command to the parent. */
+async function writeUntilKilled(directory: string): Promise<never> {
   const replica = await start(directory);
   for (;;) process.send?.(await replica.propose('remember me'));
 }
 
-async function keepTheKit(folder: string): Promise<void> {
+async function checkConformance(folder: string): Promise<void> {
   const context = {
-    group: 'kit',
+    group: 'conformance',
     self: 1,
     limits: defaultLimits,
-    clock: new SimClock(new SimWorld()),
+    clock: new SimulatedClock(),
     random: new SeededRandom(1),
     logger: silentLogger,
   };
   for (const [i, { name, run }] of logStoreCases.entries()) {
     await run(() => sqliteLog(join(folder, `case-${i}`)).open(context)).catch((cause: unknown) => {
-      throw new Error(`not kept: ${name}`, { cause });
+      throw new Error(`conformance case failed: ${name}`, { cause });
     });
   }
 }
 
-async function outliveKill(directory: string): Promise<number> {
+/** Kills a replica while it writes, restarts it, and returns the number of recovered commands. */
+async function checkCrashRecovery(directory: string): Promise<number> {
   const child = fork(fileURLToPath(import.meta.url), [directory]);
-  let told = 0;
-  child.on('message', (noted) => {
-    told = Number(noted);
-    if (told === 20) child.kill('SIGKILL');
+  let acknowledged = 0;
+  child.on('message', (count) => {
+    acknowledged = Number(count);
+    if (acknowledged === 20) child.kill('SIGKILL');
   });
   await once(child, 'exit');
+  assert.ok(acknowledged >= 20, 'the child process exited early');
+
   const replica = await start(directory);
-  const noted = (await replica.propose('remember me too')) - 1;
-  assert.ok(told >= 20 && noted >= told, `${told} were acknowledged, ${noted} are there`);
+  const recovered = (await replica.propose('remember me too')) - 1;
+  assert.ok(recovered >= acknowledged, `recovered ${recovered} of ${acknowledged} commands`);
+  // While the replica runs, its store is locked.
   await assert.rejects(start(directory), { code: 'RSL_STORAGE_LOCKED' });
   await replica.close();
-  return noted;
+  return recovered;
 }
 
-async function refuseDamage(directory: string): Promise<void> {
+async function checkCorruptionIsDetected(directory: string): Promise<void> {
   const file = join(directory, 'log.db');
   const bytes = await readFile(file);
-  // SQLite leaves old copies where it has moved something: all of them lose the same bit.
-  for (let at = bytes.indexOf('remember'); at >= 0; at = bytes.indexOf('remember', at))
-    bytes[at] = (bytes[at] ?? 0) ^ 1;
+  // The file may contain stale copies of moved rows, so flip a bit in every occurrence.
+  for (let i = bytes.indexOf('remember'); i >= 0; i = bytes.indexOf('remember', i)) {
+    bytes[i] = (bytes[i] ?? 0) ^ 1;
+  }
   await writeFile(file, bytes);
   await assert.rejects(start(directory), { code: 'RSL_LOG_CORRUPT' });
 }
 
-const [directory] = process.argv.slice(2);
-if (directory !== undefined) await writeOn(directory);
-const folder = await mkdtemp(join(tmpdir(), 'rsl-own-store-'));
-await keepTheKit(folder);
-const noted = await outliveKill(join(folder, 'replica'));
-await refuseDamage(join(folder, 'replica'));
+const [childDirectory] = process.argv.slice(2);
+if (childDirectory !== undefined) await writeUntilKilled(childDirectory);
+
+const folder = await mkdtemp(join(tmpdir(), 'rsl-custom-log-store-'));
+await checkConformance(folder);
+console.log(`passed ${logStoreCases.length} conformance cases`);
+console.log(`recovered ${await checkCrashRecovery(join(folder, 'replica'))} commands after a kill`);
+await checkCorruptionIsDetected(join(folder, 'replica'));
+console.log('detected a corrupted file');
 await rm(folder, { recursive: true });
-console.log(
-  `${logStoreCases.length} cases kept; ${noted} commands outlived a kill; damage refused`,
-);

@@ -1,4 +1,4 @@
-// A log store of one's own: what a replica must not forget, as items of a table.
+/** A LogStore that stores each log record as one row of a SQLite table. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -7,149 +7,143 @@ import { higherBallot, zeroBallot } from '@rsl/core/protocol';
 import type { LogInfo, LogRecord, LogStore, Port, Slot, StoredValue } from '@rsl/core/protocol';
 import { ItemTable } from './item-table.ts';
 
-/** The item at position 0: whose it is (S8), in which file (S2a), and what is never forgotten. */
-const newStore = (whose: string, file: string) => {
+/** The header, at position 0, holds the store's identity and the state that survives truncation. */
+function createHeader(owner: string, file: string) {
   const store = randomBytes(8).toString('hex');
-  return { whose, store, file, position: 0, firstSlot: 1, decidedThrough: 0, promised: zeroBallot };
-};
-type About = ReturnType<typeof newStore>;
+  return { owner, store, file, position: 0, firstSlot: 1, decidedThrough: 0, promised: zeroBallot };
+}
+type Header = ReturnType<typeof createHeader>;
 
-/** A vote is a promise too (P1). */
-const promiseIn = (record: LogRecord) =>
+/** A vote implies a promise for its ballot. */
+const promiseOf = (record: LogRecord) =>
   record.kind === 'vote' ? record.vote.ballot : 'ballot' in record ? record.ballot : zeroBallot;
 
 export const sqliteLog = (directory: string): Port<LogStore> => ({
   async open({ group, self }) {
-    const items = new ItemTable(join(directory, 'log.db'));
+    const table = new ItemTable(join(directory, 'log.db'));
     try {
-      return new OwnLog(items, `replica ${self} of ${group}`);
+      return new SqliteLogStore(table, `replica ${self} of ${group}`);
     } catch (error) {
-      items.close();
+      table.close();
       throw error;
     }
   },
 });
 
-class OwnLog implements LogStore {
-  readonly #items: ItemTable;
+class SqliteLogStore implements LogStore {
+  readonly #table: ItemTable;
   readonly #created: boolean;
-  #about: About;
+  #header: Header;
   #lastSlot: Slot = 0;
   #failure: RslError | undefined;
 
-  constructor(items: ItemTable, whose: string) {
-    this.#items = items;
-    const found = items.find('position = ?', 0);
-    this.#created = found === undefined;
-    this.#about = (found?.content as About | undefined) ?? newStore(whose, items.fileIdentity());
-    if (this.#about.whose !== whose)
-      throw new StorageError('RSL_WRONG_STORE', `${items.path} belongs to ${this.#about.whose}`);
-    // What is there may be in the machine's memory only: a transaction makes it durable (S1).
+  constructor(table: ItemTable, owner: string) {
+    const header = table.find('position = ?', 0)?.content as Header | undefined;
+    if (header !== undefined && header.owner !== owner) {
+      throw new StorageError('RSL_WRONG_STORE', `${table.path} belongs to ${header.owner}`);
+    }
+    this.#table = table;
+    this.#created = header === undefined;
+    this.#header = header ?? createHeader(owner, table.fileId());
+    // After a crash, existing data may be only in the page cache. A transaction syncs it.
     this.#transact(() => {});
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** One by one, however many there are; last the promise of votes that are forgotten. */
+  /** Streams the records, followed by the promise that truncated votes implied, if it is higher. */
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    const next = (after: number) => this.#items.find('position > ? ORDER BY position', after);
+    const next = (after: number) => this.#table.find('position > ? ORDER BY position', after);
     let promised = zeroBallot;
-    for (let found = next(0); found !== undefined; found = next(found.position)) {
-      if (found.slot !== null && found.slot < this.#about.firstSlot) continue;
-      const record = found.content as LogRecord;
-      promised = higherBallot(promised, promiseIn(record));
+    for (let item = next(0); item !== undefined; item = next(item.position)) {
+      if (item.slot !== null && item.slot < this.#header.firstSlot) continue;
+      const record = item.content as LogRecord;
+      promised = higherBallot(promised, promiseOf(record));
       visit(record);
     }
-    const ballot = higherBallot(promised, this.#about.promised);
+    const ballot = higherBallot(promised, this.#header.promised);
     if (ballot !== promised) visit({ kind: 'promise', ballot });
     return this.info();
   }
 
-  /** One transaction, durable when this returns: a replica appends once in a turn. */
+  /** One transaction per call is enough, because the replica already batches its records. */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    if (records.length > 0) this.#transact(() => records.forEach((record) => this.#keep(record)));
+    if (records.length > 0) this.#transact(() => records.forEach((record) => this.#insert(record)));
     setImmediate(done, this.#failure);
   }
 
-  /** The newest value of each slot; a decided one wins over any vote (P11). */
+  /** Returns each slot's decided value or else its newest vote; 'decided' sorts before 'vote'. */
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    if (from < this.#about.firstSlot) throw new LogTruncatedError(from, this.#about.firstSlot);
+    if (from < this.#header.firstSlot) throw new LogTruncatedError(from, this.#header.firstSlot);
     const values: StoredValue[] = [];
-    for (let [slot, room] = [from, bytesMax]; slot <= to; slot += 1) {
-      const found = this.#items.find('slot = ? ORDER BY kind, position DESC', slot);
-      const record = found?.content as LogRecord | undefined;
+    for (let slot = from, totalBytes = 0; slot <= to; slot += 1) {
+      const item = this.#table.find('slot = ? ORDER BY kind, position DESC', slot);
+      const record = item?.content as LogRecord | undefined;
       if (record?.kind !== 'vote' && record?.kind !== 'decided') break;
       const { ballot, value } =
         record.kind === 'vote' ? record.vote : { ballot: undefined, value: record.value };
-      room -= value.bytes.length;
-      if (values.length > 0 && room < 0) break;
-      if (crc32(value.bytes) !== value.checksum)
-        throw this.#items.createCorruptionError(`slot ${slot}`);
+      totalBytes += value.bytes.length;
+      if (values.length > 0 && totalBytes > bytesMax) break;
+      if (crc32(value.bytes) !== value.checksum) throw this.#table.corruption(`bad slot ${slot}`);
       values.push({ slot, ballot, value });
     }
     return values;
   }
 
-  /** Another store: of what this one promised and voted for, only what is decided stays (S2). */
+  /** Assigns a new store ID, and discards all promises and undecided votes. */
   async renew(): Promise<string> {
-    const { decidedThrough, firstSlot, position, whose } = this.#about;
+    const { decidedThrough, firstSlot, owner, position } = this.#header;
     this.#transact(() => {
-      this.#items.remove("kind = 'promise' OR kind = 'vote' AND slot > ?", decidedThrough);
-      const made = newStore(whose, this.#items.fileIdentity());
-      this.#about = { ...made, decidedThrough, firstSlot, position };
+      this.#table.remove("kind = 'promise' OR kind = 'vote' AND slot > ?", decidedThrough);
+      const newHeader = createHeader(owner, this.#table.fileId());
+      this.#header = { ...newHeader, decidedThrough, firstSlot, position };
     });
     if (this.#failure !== undefined) throw this.#failure;
-    return this.#about.store;
+    return this.#header.store;
   }
 
-  /** Some are removed each time: it is quick, however many are forgotten. */
+  /** Deletes at most 1,000 rows per call, so that it is fast however many slots are truncated. */
   truncate(before: Slot): void {
-    if (before <= this.#about.firstSlot) return;
-    this.#about.firstSlot = before;
-    const some = 'position IN (SELECT position FROM item WHERE slot < ? LIMIT 1000)';
-    this.#transact(() => this.#items.remove(some, before));
+    if (before <= this.#header.firstSlot) return;
+    this.#header.firstSlot = before;
+    const where = 'position IN (SELECT position FROM item WHERE slot < ? LIMIT 1000)';
+    this.#transact(() => this.#table.remove(where, before));
   }
 
   info(): LogInfo {
-    const { file, firstSlot, position, store } = this.#about;
-    const copied = file === this.#items.fileIdentity() ? 'no' : 'files';
-    const known = { store, created: this.#created, firstSlot, lastSlot: this.#lastSlot, position };
-    return {
-      ...known,
-      copied,
-      ...this.#items.diskUsage(),
-      damaged: new Map(),
-      mode: 'SQLite, synced',
-    };
+    const { file, firstSlot, position, store } = this.#header;
+    const copied = file === this.#table.fileId() ? 'no' : 'files';
+    const state = { store, created: this.#created, firstSlot, lastSlot: this.#lastSlot, position };
+    return { ...state, ...this.#table.diskUsage(), copied, damaged: new Map(), mode: 'SQLite' };
   }
 
-  /** After whoever waits has been answered. */
   async close(): Promise<void> {
-    await new Promise((resolve) => setImmediate(resolve));
-    this.#items.close();
+    await new Promise((resolve) => setImmediate(resolve)); // Let pending `done` callbacks run.
+    this.#table.close();
   }
 
   #transact(change: () => void): void {
     if (this.#failure !== undefined) return;
     try {
-      this.#items.transact(() => {
+      this.#table.transact(() => {
         change();
-        this.#items.put(0, 'about', null, this.#about);
+        this.#table.put(0, 'header', null, this.#header);
       });
-      this.#lastSlot = this.#items.lastSlot(this.#about.firstSlot);
+      this.#lastSlot = this.#table.lastSlot(this.#header.firstSlot);
     } catch (cause) {
-      // Nobody knows what is on the medium now: nothing is ever written to it again (S4).
-      const why = `${this.#items.path} cannot be written; start again when it can`;
-      this.#failure = new StorageError('RSL_STORAGE_FAILED', why, { cause });
+      // After a failed write the contents of the disk are unknown, so never write again.
+      const message = `cannot write to ${this.#table.path}; fix the disk and restart`;
+      this.#failure = new StorageError('RSL_STORAGE_FAILED', message, { cause });
     }
   }
 
-  #keep(record: LogRecord): void {
-    const about = this.#about;
-    about.position += 1;
-    about.promised = higherBallot(about.promised, promiseIn(record));
-    if (record.kind === 'decided-through')
-      about.decidedThrough = Math.max(about.decidedThrough, record.slot);
+  #insert(record: LogRecord): void {
+    const header = this.#header;
+    header.position += 1;
+    header.promised = higherBallot(header.promised, promiseOf(record));
+    if (record.kind === 'decided-through') {
+      header.decidedThrough = Math.max(header.decidedThrough, record.slot);
+    }
     const slot = record.kind === 'vote' || record.kind === 'decided' ? record.slot : null;
-    this.#items.put(about.position, record.kind, slot, record);
+    this.#table.put(header.position, record.kind, slot, record);
   }
 }

@@ -1,75 +1,78 @@
-import { ApplicationError, type SlotMoment, typed } from '@rsl/core';
+/** The state machine of a job queue in which claims expire. */
+import { ApplicationError, typed } from '@rsl/core';
 
 export type Command =
   | { readonly kind: 'put'; readonly payload: string }
   | { readonly kind: 'claim'; readonly durationMs: number }
   | { readonly kind: 'acknowledge'; readonly id: number; readonly attempt: number };
 
-/** `attempt` is the fence: what an earlier attempt does is refused once there is a later one. */
+/** `claim` returns a job, or undefined if none is available. The others return the job's ID. */
+export type Result = Job | number | undefined;
+
 export interface Job {
   readonly id: number;
   readonly payload: string;
+  /** Counts the claims. Only the latest attempt may acknowledge the job. */
   attempt: number;
-  /** Group time at which it goes to somebody else; undefined: nobody has it. */
+  /** The group time at which the claim expires, or undefined if the job is unclaimed. */
   claimedUntilMs: number | undefined;
 }
 
-/** Each job is done at least once, by one worker at a time, the oldest first. */
+const isUnclaimed = (job: Job): boolean => job.claimedUntilMs === undefined;
+
+/** Hands out the oldest unclaimed job, to one worker at a time, until it is acknowledged. */
 export function createJobQueue() {
   let jobs: Job[] = [];
   let lastId = 0;
-  const dueMs = (): number =>
-    Math.min(...jobs.map(({ claimedUntilMs }) => claimedUntilMs ?? Infinity));
 
-  const machine = typed<Command, Job | number | undefined, { jobs: Job[]; lastId: number }>({
-    // Only group time counts: every replica takes a job back in the same slot.
-    beginSlot({ timeMs }: SlotMoment) {
+  const machine = typed<Command, Result, { jobs: Job[]; lastId: number }>({
+    // Use group time instead of a local clock, so that every replica expires the same claims.
+    beginSlot({ timeMs }) {
       for (const job of jobs) {
-        if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs)
+        if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs) {
           job.claimedUntilMs = undefined;
+        }
       }
     },
 
     execute(command, { timeMs }) {
       switch (command.kind) {
-        case 'put':
+        case 'put': {
+          const { payload } = command;
           lastId += 1;
-          jobs.push({
-            id: lastId,
-            payload: command.payload,
-            attempt: 0,
-            claimedUntilMs: undefined,
-          });
+          jobs.push({ id: lastId, payload, attempt: 0, claimedUntilMs: undefined });
           return lastId;
+        }
         case 'claim': {
-          const job = jobs.find(({ claimedUntilMs }) => claimedUntilMs === undefined);
+          const job = jobs.find(isUnclaimed);
           if (job === undefined) return undefined;
           job.attempt += 1;
-          job.claimedUntilMs = timeMs + command.forMs;
+          job.claimedUntilMs = timeMs + command.durationMs;
           return job;
         }
         case 'acknowledge': {
           const { attempt, id } = command;
-          const job = jobs.find((each) => each.id === id);
-          if (job?.attempt !== attempt || job.claimedUntilMs === undefined) {
-            throw new ApplicationError('not-yours', `attempt ${attempt} at job ${id} is over`);
+          const job = jobs.find((candidate) => candidate.id === id);
+          if (job?.attempt !== attempt || isUnclaimed(job)) {
+            throw new ApplicationError('claim-expired', `attempt ${attempt} at job ${id} expired`);
           }
-          jobs = jobs.filter((each) => each !== job);
+          jobs = jobs.filter((other) => other !== job);
           return id;
         }
       }
     },
 
-    // Somebody has to bring time, also when nobody writes: the leader, when this has come.
-    wakeAtMs: () => (dueMs() === Infinity ? undefined : dueMs()),
+    // Group time advances only with slots, so ask the leader for one when the next claim expires.
+    wakeAtMs() {
+      const expiries = jobs.flatMap(({ claimedUntilMs }) => claimedUntilMs ?? []);
+      return expiries.length === 0 ? undefined : Math.min(...expiries);
+    },
     snapshot: () => ({ jobs, lastId }),
     restore: (saved) => {
       ({ jobs, lastId } = saved);
     },
   });
-  // Read beside the machine, on the replica's own thread: costs no command.
-  return {
-    ...machine,
-    hasUnclaimedJob: () => jobs.some(({ claimedUntilMs }) => claimedUntilMs === undefined),
-  };
+
+  // A local read needs no command, but may be stale.
+  return { ...machine, hasUnclaimedJob: () => jobs.some(isUnclaimed) };
 }

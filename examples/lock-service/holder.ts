@@ -1,4 +1,4 @@
-// A process that takes the lock, says its token, and never lets go.
+/** A client process that acquires the lock, prints its fencing token and never releases it. */
 import { connectClient } from '@rsl/core/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { type Command, createLockService } from './locks.ts';

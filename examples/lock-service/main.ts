@@ -1,5 +1,7 @@
-// The holder of a lock is killed: its session ends, somebody else has the lock, and what the first
-// one writes late is refused.
+/**
+ * Kills the holder of a lock. Its session expires, another client acquires the lock, and a late
+ * write with the old fencing token is rejected.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,20 +14,20 @@ import { tcpConnector, tcpListener } from '@rsl/transport-tcp';
 import { type Command, createLockService } from './locks.ts';
 
 const network = new MemoryNetwork();
-const members = [1, 2, 3].map((id) => {
-  return { id, addresses: { memory: `replica-${id}`, client: `127.0.0.1:${7300 + id}` } };
-});
+const members = [1, 2, 3].map((id) => ({
+  id,
+  addresses: { memory: `replica-${id}`, client: `127.0.0.1:${7300 + id}` },
+}));
 const replicas = await Promise.all(
-  members.map(({ id, addresses }) => {
-    const [log, transport] = [memoryLog(), memoryTransport(network, addresses.memory)];
-    return startReplica({
+  members.map(({ id, addresses }) =>
+    startReplica({
       group: 'locks',
       self: id,
       stateMachine: createLockService(),
-      log,
-      transport,
-    });
-  }),
+      log: memoryLog(),
+      transport: memoryTransport(network, addresses.memory),
+    }),
+  ),
 );
 await replicas[0]?.bootstrap(members);
 const addresses = members.map(({ addresses: { client } }) => client);
@@ -33,12 +35,12 @@ const servers = await Promise.all(
   replicas.map((replica, i) => serveClients(replica, { listen: tcpListener(addresses[i] ?? '') })),
 );
 
-/** What the lock protects, and where tokens are looked at. */
+/** The resource that the lock protects. It checks the fencing token of every request. */
 const printer = {
-  highest: 0,
+  highestToken: 0,
   print(token: number, text: string): void {
-    if (token < this.highest) throw new Error(`token ${token} is over, ${this.highest} was here`);
-    this.highest = token;
+    if (token < this.highestToken) throw new Error(`stale token ${token}`);
+    this.highestToken = token;
     console.log(text);
   },
 };
@@ -51,8 +53,8 @@ const connect = (): Client<Command, number | undefined> =>
     codec: createLockService().codec,
   });
 
-/** Asks again and again; a real service would have the state machine keep a queue. */
-async function acquired(client: Client<Command, number | undefined>): Promise<number> {
+/** Polls until the lock is free. A real service would queue the waiters in the state machine. */
+async function acquire(client: Client<Command, number | undefined>): Promise<number> {
   for (;;) {
     const token = await client.propose({ kind: 'acquire', name: 'printer' });
     if (token !== undefined) return token;
@@ -60,25 +62,30 @@ async function acquired(client: Client<Command, number | undefined>): Promise<nu
   }
 }
 
+// Another process acquires the lock, so this client cannot.
 const holder = spawn(process.execPath, [
   fileURLToPath(import.meta.resolve('./holder.js')),
   ...addresses,
 ]);
-const [said] = (await once(holder.stdout, 'data')) as [Buffer];
-const old = Number(said.toString());
+const [output] = (await once(holder.stdout, 'data')) as [Buffer];
+const staleToken = Number(output.toString());
 const client = connect();
 assert.equal(await client.propose({ kind: 'acquire', name: 'printer' }), undefined);
 
+// The lock is released when the session of the killed holder expires.
 holder.kill('SIGKILL');
-const token = await acquired(client);
-assert.ok(token > old);
-printer.print(token, `token ${token} prints, after the holder of ${old} was killed`);
-assert.throws(() => printer.print(old, 'never printed'), /is over/);
+const token = await acquire(client);
+assert.ok(token > staleToken);
+printer.print(
+  token,
+  `printed with token ${token} after the holder of token ${staleToken} was killed`,
+);
+assert.throws(() => printer.print(staleToken, 'never printed'), /stale token/);
 
-// Whoever ends in good order gives its locks back at once.
+// Closing a client ends its session, which releases its locks immediately.
 await client.close();
-const other = connect();
-assert.ok((await acquired(other)) > token);
-await other.close();
+const nextClient = connect();
+assert.ok((await acquire(nextClient)) > token);
+await nextClient.close();
 await Promise.all(servers.map((server) => server.close()));
 await Promise.all(replicas.map((replica) => replica.close()));

@@ -1,4 +1,4 @@
-// Commands that are refused by the application, and what the replica has measured meanwhile.
+// Rejects a command with an application error, and reads the replica's metrics.
 import { ApplicationError, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 
@@ -13,22 +13,25 @@ const account = typed({
     return balance;
   },
   snapshot: () => balance,
-  restore: (saved) => {
-    balance = saved;
-  },
+  restore: (saved) => (balance = saved),
 });
 
-const [group, self] = ['account', 1];
-const transport = memoryTransport(new MemoryNetwork(), 'replica-1');
-const options = { group, self, stateMachine: account, log: memoryLog(), transport };
-const replica = await startReplica(options);
-await replica.bootstrap([{ id: self, addresses: { memory: 'replica-1' } }]);
-console.log('withdraw 4, left:', await replica.propose({ withdraw: 4 }));
+const replica = await startReplica({
+  group: 'account',
+  self: 1,
+  stateMachine: account,
+  log: memoryLog(),
+  transport: memoryTransport(new MemoryNetwork(), 'replica-1'),
+});
+await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
+
+console.log('balance after withdrawing 4:', await replica.propose({ withdraw: 4 }));
 try {
   await replica.propose({ withdraw: 9 });
 } catch ({ code, outcome, applicationCode, message, data }) {
-  console.log('withdraw 9:', code, outcome, applicationCode, message, data);
+  console.log('withdrawing 9 fails:', code, outcome, applicationCode, message, data);
 }
+
 const { executeUs, batchCommands } = replica.metrics({ reset: true });
-console.log('slots with commands:', batchCommands.count, 'measured:', executeUs.p99 > 0);
+console.log('batches:', batchCommands.count, 'execution time measured:', executeUs.p99 > 0);
 await replica.close();

@@ -1,24 +1,29 @@
-// A command that takes two seconds, far longer than a leader may be silent. With its engine on a
-// thread of its own the replica goes on leading. The files stay in `data-blocking`.
+// A command blocks the main thread for two seconds, far longer than the election timeout. The
+// protocol runs on a worker thread, so the leader does not change. Logs go to `data-blocking`.
 import { startReplica, typed } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { tcp: `127.0.0.1:${7110 + id}` } }));
-const standStill = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
-const sleeper = () =>
-  typed({ execute: (ms) => standStill(ms), snapshot: () => null, restore: () => undefined });
+const blockThread = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
 const replicas = await Promise.all(
-  members.map(({ id, addresses }) => {
-    const [log, transport] = [fileLog(`data-blocking/${id}`), tcp(addresses.tcp)];
-    const given = { group: 'sleeper', self: id, stateMachine: sleeper(), log, transport };
-    return startReplica({ ...given, isolation: 'thread' });
-  }),
+  members.map(({ id, addresses }) =>
+    startReplica({
+      group: 'blocking',
+      self: id,
+      stateMachine: typed({ execute: blockThread, snapshot: () => null, restore: () => {} }),
+      log: fileLog(`data-blocking/${id}`),
+      transport: tcp(addresses.tcp),
+      isolation: 'thread',
+    }),
+  ),
 );
-let leaderships = 0;
-for (const replica of replicas) replica.on('leading', () => (leaderships += 1));
+let elections = 0;
+for (const replica of replicas) replica.on('leading', () => (elections += 1));
+
 await replicas[0].bootstrap(members);
 await replicas[0].propose(2_000);
 await replicas[0].propose(0);
-console.log('after a command of two seconds:', leaderships, 'leadership');
+console.log('leaders elected:', elections);
 await Promise.all(replicas.map((replica) => replica.close()));

@@ -1,25 +1,32 @@
-// The same counter with log files and TCP. Run it twice: the second run goes on from the first.
+// The same counter with log files and TCP. Run it twice: the second run continues from the first.
 import { startReplica, typed } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { tcp: `127.0.0.1:${7100 + id}` } }));
-const totals = new Map();
-const counter = (id) =>
-  typed({
-    execute: (add) => totals.set(id, (totals.get(id) ?? 0) + add).get(id),
-    snapshot: () => totals.get(id) ?? 0,
-    restore: (total) => totals.set(id, total),
+
+async function startCounter({ id, addresses }) {
+  const state = { total: 0 };
+  const replica = await startReplica({
+    group: 'counter',
+    self: id,
+    stateMachine: typed({
+      execute: (amount) => (state.total += amount),
+      snapshot: () => state.total,
+      restore: (total) => (state.total = total),
+    }),
+    log: fileLog(`data-quick-start/${id}`),
+    transport: tcp(addresses.tcp),
   });
-const replicas = await Promise.all(
-  members.map(({ id, addresses }) => {
-    const [log, transport] = [fileLog(`data-quick-start/${id}`), tcp(addresses.tcp)];
-    return startReplica({ group: 'counter', self: id, stateMachine: counter(id), log, transport });
-  }),
-);
-console.log('bootstrap on replica 1:', await replicas[0].bootstrap(members));
-console.log('replica 1 adds 5:', await replicas[0].propose(5));
-console.log('replica 3 adds 2:', await replicas[2].propose(2));
-await replicas[1].barrier('linearizable');
-console.log('replica 2 reads its own object:', totals.get(2));
-await Promise.all(replicas.map((replica) => replica.close()));
+  return { replica, state };
+}
+
+const nodes = await Promise.all(members.map(startCounter));
+const [first, second, third] = nodes;
+console.log('bootstrap on replica 1:', await first.replica.bootstrap(members));
+console.log('replica 1 adds 5:', await first.replica.propose(5));
+console.log('replica 3 adds 2:', await third.replica.propose(2));
+await second.replica.barrier('linearizable');
+console.log('replica 2 reads its local state:', second.state.total);
+
+await Promise.all(nodes.map(({ replica }) => replica.close()));

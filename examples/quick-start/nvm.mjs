@@ -1,4 +1,5 @@
-// A group of one, with its log in a file for persistent memory. Says whether the file is on any.
+// A single replica with a log for persistent memory. The log mode shows whether the file is on
+// real persistent memory or falls back to msync.
 import { startReplica, typed } from '@rsl/core';
 import { nvmLog } from '@rsl/log-nvm';
 import { tcp } from '@rsl/transport-tcp';
@@ -8,7 +9,7 @@ const replica = await startReplica({
   group: 'counter',
   self: 1,
   stateMachine: typed({
-    execute: (add) => (total += add),
+    execute: (amount) => (total += amount),
     snapshot: () => total,
     restore: (saved) => (total = saved),
   }),
@@ -16,10 +17,6 @@ const replica = await startReplica({
   transport: tcp('127.0.0.1:7110'),
 });
 await replica.bootstrap([{ id: 1, addresses: { tcp: '127.0.0.1:7110' } }]);
-console.log(
-  'the total is',
-  await replica.propose(5),
-  'in a log of mode',
-  replica.status().log.mode,
-);
+console.log('total:', await replica.propose(5));
+console.log('log mode:', replica.status().log.mode);
 await replica.close();

@@ -1,46 +1,55 @@
-// What was executed, slot by slot: a total kept up to date outside of the replicas.
+// Follows the stream of executed slots to maintain a view of the counter outside the group.
 import { startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 
 const network = new MemoryNetwork();
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `replica-${id}` } }));
-const totals = new Map();
-const counter = (id) =>
-  typed({
-    execute: ({ add }) => totals.set(id, (totals.get(id) ?? 0) + add).get(id),
-    snapshot: () => totals.get(id) ?? 0,
-    restore: (total) => totals.set(id, total),
-  });
-const replicas = await Promise.all(
-  members.map(({ id, addresses }) => {
-    const [log, transport] = [memoryLog(), memoryTransport(network, addresses.memory)];
-    return startReplica({ group: 'counter', self: id, stateMachine: counter(id), log, transport });
-  }),
-);
-await replicas[0].bootstrap(members);
 
-/** Keeps the total and the slot that it belongs to, as one row in a database would. */
-const kept = { total: 0, slot: 0 };
-async function follow(replica, until) {
-  for await (const { slot, commands } of replica.executed({ from: kept.slot + 1 })) {
-    for (const { add } of commands) kept.total += add;
-    kept.slot = slot;
-    if (kept.total >= until) return;
+async function startCounter({ id, addresses }) {
+  const state = { total: 0 };
+  const replica = await startReplica({
+    group: 'counter',
+    self: id,
+    stateMachine: typed({
+      execute: (amount) => (state.total += amount),
+      snapshot: () => state.total,
+      restore: (total) => (state.total = total),
+    }),
+    log: memoryLog(),
+    transport: memoryTransport(network, addresses.memory),
+  });
+  return { replica, state };
+}
+
+const [first, second, third] = await Promise.all(members.map(startCounter));
+await first.replica.bootstrap(members);
+
+// Store the slot together with the data, as one database row would, so that the view can resume.
+const view = { total: 0, slot: 0 };
+async function followUntil(replica, targetTotal) {
+  for await (const { slot, commands } of replica.executed({ from: view.slot + 1 })) {
+    for (const amount of commands) view.total += amount;
+    view.slot = slot;
+    if (view.total >= targetTotal) return;
   }
 }
 
 await Promise.all([
-  follow(replicas[1], 12),
-  replicas[0].propose({ add: 5 }),
-  replicas[2].propose({ add: 7 }),
+  followUntil(second.replica, 12),
+  first.replica.propose(5),
+  third.replica.propose(7),
 ]);
-console.log('from replica 2:', kept.total);
-await replicas[1].close();
-await Promise.all([follow(replicas[2], 13), replicas[0].propose({ add: 1 })]);
-console.log('goes on at replica 3:', kept.total);
+console.log('followed replica 2:', view.total);
 
-// Who has no total yet, or hears RSL_STREAM_BEHIND, begins with a state and the slot it reflects.
-await replicas[0].barrier('linearizable');
-Object.assign(kept, { total: totals.get(1), slot: replicas[0].executedThrough });
-console.log('begins anew:', kept.total);
-await Promise.all([replicas[0].close(), replicas[2].close()]);
+// Every replica yields the same stream, so the view can resume on any of them.
+await second.replica.close();
+await Promise.all([followUntil(third.replica, 13), first.replica.propose(1)]);
+console.log('resumed on replica 3:', view.total);
+
+// To build a new view, or after RSL_STREAM_BEHIND, copy the state and the slot that it reflects.
+await first.replica.barrier('linearizable');
+view.total = first.state.total;
+view.slot = first.replica.executedThrough;
+console.log('rebuilt from replica 1:', view.total);
+
+await Promise.all([first.replica.close(), third.replica.close()]);

@@ -1,3 +1,4 @@
+/** The state machine under test: a bank whose total balance must never change. */
 import { ApplicationError, typed } from '@rsl/core';
 
 export interface Transfer {
@@ -9,17 +10,18 @@ export interface Transfer {
 export const accounts = ['anna', 'ben', 'cora'];
 export const total = 300;
 
-/** Accounts, and transfers between them; gives what is left on the first one. */
+/** Each command transfers money between two accounts and returns the sender's new balance. */
 export function createBank() {
   let balances = new Map(accounts.map((name) => [name, total / accounts.length]));
   return typed<Transfer, number, [string, number][]>({
     execute({ amount, from, to }) {
-      const left = (balances.get(from) ?? 0) - amount;
-      // Checked first, changed then: what a command has done before it throws would stay.
-      if (left < 0) throw new ApplicationError('insufficient-funds', `${from} has too little`);
-      balances.set(from, left);
+      const newBalance = (balances.get(from) ?? 0) - amount;
+      // Validate before changing any state, because throwing does not roll changes back.
+      if (newBalance < 0)
+        throw new ApplicationError('insufficient-funds', `${from} cannot pay ${amount}`);
+      balances.set(from, newBalance);
       balances.set(to, (balances.get(to) ?? 0) + amount);
-      return left;
+      return newBalance;
     },
     snapshot: () => [...balances],
     restore: (saved) => {

@@ -1,4 +1,4 @@
-// Three replicas in one process, on files: the leader goes, the others go on, it comes back.
+/** Runs three file-backed replicas in one process, stops the leader and restarts it. */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,15 +15,16 @@ const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `replica-${id}
 const states = new Map<number, Map<string, string>>();
 const running = new Map<number, Replica<Put, number>>();
 
-/** A process would have one of these, a transport over TCP, and nothing else that differs. */
+/** In production, each process starts one replica like this, but with a TCP transport. */
 async function start(id: number): Promise<Replica<Put, number>> {
-  let state = new Map<string, string>();
+  const state = new Map<string, string>();
   states.set(id, state);
   const stateMachine = typed<Put, number, [string, string][]>({
     execute: ({ key, value }) => state.set(key, value).size,
     snapshot: () => [...state],
     restore: (saved) => {
-      state = new Map(saved);
+      state.clear();
+      for (const [key, value] of saved) state.set(key, value);
     },
   });
   const transport = memoryTransport(network, `replica-${id}`);
@@ -33,32 +34,35 @@ async function start(id: number): Promise<Replica<Put, number>> {
   return replica;
 }
 
-/** The replica that leads; one of the others learns of it first. */
-async function leader(): Promise<Replica<Put, number>> {
-  const [any] = running.values();
-  await any?.barrier('linearizable');
+/** Waits until a leader is elected. A linearizable barrier completes only when there is one. */
+async function findLeader(): Promise<Replica<Put, number>> {
+  const [anyReplica] = running.values();
+  await anyReplica?.barrier('linearizable');
   for (const replica of running.values()) if (replica.status().state === 'leader') return replica;
-  return leader();
+  return findLeader();
 }
 
 await Promise.all(members.map(({ id }) => start(id)));
 await running.get(1)?.bootstrap(members);
-const first = await leader();
-assert.equal(await first.propose({ key: 'a', value: 'from the first leader' }), 1);
+const oldLeader = await findLeader();
+assert.equal(await oldLeader.propose({ key: 'a', value: 'from the first leader' }), 1);
 
-await first.close();
-running.delete(first.id);
-const second = await leader();
-assert.notEqual(second.id, first.id);
-assert.equal(await second.propose({ key: 'b', value: 'from the second' }), 2);
+// Stop the leader. The other two replicas still form a majority and elect a new one.
+await oldLeader.close();
+running.delete(oldLeader.id);
+const newLeader = await findLeader();
+assert.notEqual(newLeader.id, oldLeader.id);
+assert.equal(await newLeader.propose({ key: 'b', value: 'from the second leader' }), 2);
 
-// It executes what its files know, learns what it missed, and reads like everybody else.
-const again = await start(first.id);
-await again.barrier('linearizable');
-assert.deepEqual(Object.fromEntries(states.get(first.id) ?? []), {
+// Restart the old leader. It replays its log and fetches the command that it missed.
+const restarted = await start(oldLeader.id);
+await restarted.barrier('linearizable');
+assert.deepEqual(Object.fromEntries(states.get(oldLeader.id) ?? []), {
   a: 'from the first leader',
-  b: 'from the second',
+  b: 'from the second leader',
 });
-console.log(`replica ${first.id} led, went, and has come back to replica ${second.id}`);
+console.log(
+  `replica ${newLeader.id} took over from replica ${oldLeader.id}, which has caught up again`,
+);
 await Promise.all([...running.values()].map((replica) => replica.close()));
 await rm(folder, { recursive: true });

@@ -1,4 +1,4 @@
-// Torture's verdicts rely on how `send` classifies a command that gets no normal reply.
+/** Tests how `send` classifies failures. The verdicts of the torture test depend on it. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,5 +1,7 @@
-// ioredis, set up to send each command at most once. A client that resends commands would hide
-// what the server did with them.
+/**
+ * ioredis, configured to send each command at most once. A client that resends commands would hide
+ * what the server did with them.
+ */
 import { Redis, type RedisOptions } from 'ioredis';
 
 export interface Endpoint {
@@ -60,7 +62,7 @@ export const isOpen = (redis: Redis): boolean => redis.status === 'ready' && red
 
 /**
  * Sends one command, and closes the connection if there is no reply after `timeoutMs`. Rejects with
- * NotSentError or ReplyLostError; any other rejection means that the server's reply was not valid RESP.
+ * NotSentError or ReplyLostError; any other rejection means that the reply was not valid RESP.
  */
 export async function send(
   redis: Redis,
@@ -81,15 +83,15 @@ export async function send(
   }
 }
 
-/** Sends one command on a connection of its own. */
+/** Sends one command on a new connection, which is closed afterwards. */
 export async function connectAndSend(
   endpoint: Endpoint,
-  words: readonly string[],
+  args: readonly string[],
   timeoutMs: number,
 ): Promise<Reply> {
   const redis = await connect(endpoint, timeoutMs);
   try {
-    return await send(redis, words, timeoutMs);
+    return await send(redis, args, timeoutMs);
   } finally {
     redis.disconnect();
   }

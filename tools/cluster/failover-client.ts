@@ -1,51 +1,51 @@
-// A Redis client for tests in which servers join and leave the group.
+/** A Redis client for tests in which servers join and leave the group. */
 import type { Redis } from 'ioredis';
 import { connect, type Endpoint, ErrorReply, type Reply, send } from './connection.ts';
 import { hangTimeoutMs } from './deadline.ts';
 
-/** After this time the client tries the next server. */
-const answerMs = 60_000;
-const pauseMs = 10;
+/** The client tries the next server if it gets no reply within this time. */
+const replyTimeoutMs = 60_000;
+const retryDelayMs = 10;
 
 /**
- * A client that knows all addresses. When its connection closes it goes to the next one, and sends
- * again what got no answer: only for commands that may be repeated.
+ * When a connection closes, moves to the next server and resends the commands that got no reply.
+ * Use it only for idempotent commands.
  */
 export class FailoverClient {
   readonly #endpoints: readonly Endpoint[];
-  #at: number;
+  #index: number;
   #connection: Promise<Redis> | undefined;
-  /** How often it had to go elsewhere. */
+  /** The number of times the client has switched servers. */
   reconnects = 0;
 
-  constructor(endpoints: readonly Endpoint[], first: number) {
+  constructor(endpoints: readonly Endpoint[], firstIndex: number) {
     this.#endpoints = endpoints;
-    this.#at = first % endpoints.length;
+    this.#index = firstIndex % endpoints.length;
   }
 
-  /** An error that the server replies with is an answer. */
-  async call(...words: readonly string[]): Promise<Reply> {
-    const giveUpMs = performance.now() + hangTimeoutMs;
+  /** Returns an error reply from the server instead of retrying. */
+  async call(...args: readonly string[]): Promise<Reply> {
+    const deadlineMs = performance.now() + hangTimeoutMs;
     for (;;) {
-      const connection = this.#connected();
+      const connection = this.#getConnection();
       try {
-        return await send(await connection, words, answerMs);
+        return await send(await connection, args, replyTimeoutMs);
       } catch (cause) {
-        if (performance.now() > giveUpMs) throw timedOut(words, cause);
-        await this.#leave(connection);
+        if (performance.now() > deadlineMs) throw timeoutError(args, cause);
+        await this.#switchServer(connection);
       }
     }
   }
 
-  /** The same until it succeeds: also for a server that is about to end, or has no leader. */
-  async callUntilSuccess(...words: readonly string[]): Promise<Reply> {
-    const giveUpMs = performance.now() + hangTimeoutMs;
+  /** Like `call`, but also retries on error replies, such as those of a stopping server. */
+  async callUntilSuccess(...args: readonly string[]): Promise<Reply> {
+    const deadlineMs = performance.now() + hangTimeoutMs;
     for (;;) {
-      const connection = this.#connected();
-      const reply = await this.call(...words);
+      const connection = this.#getConnection();
+      const reply = await this.call(...args);
       if (!(reply instanceof ErrorReply)) return reply;
-      if (performance.now() > giveUpMs) throw timedOut(words, reply.text);
-      await this.#leave(connection);
+      if (performance.now() > deadlineMs) throw timeoutError(args, reply.text);
+      await this.#switchServer(connection);
     }
   }
 
@@ -53,28 +53,28 @@ export class FailoverClient {
     this.#connection?.then((connection) => connection.disconnect()).catch(() => undefined);
   }
 
-  #connected(): Promise<Redis> {
-    const endpoint = this.#endpoints[this.#at] as Endpoint;
-    this.#connection ??= connect(endpoint, answerMs);
+  #getConnection(): Promise<Redis> {
+    const endpoint = this.#endpoints[this.#index] as Endpoint;
+    this.#connection ??= connect(endpoint, replyTimeoutMs);
     return this.#connection;
   }
 
-  /** All commands of a connection lose it together, and the first of them moves on. */
-  async #leave(connection: Promise<Redis>): Promise<void> {
+  /** All commands on a connection fail together, but only the first one switches servers. */
+  async #switchServer(connection: Promise<Redis>): Promise<void> {
     if (this.#connection !== connection) return;
     this.#connection = undefined;
-    this.#at = (this.#at + 1) % this.#endpoints.length;
+    this.#index = (this.#index + 1) % this.#endpoints.length;
     this.reconnects += 1;
     connection.then((old) => old.disconnect()).catch(() => undefined);
-    // Nobody may be up: then this is how often it is tried.
+    // Pause after each full round, because all servers may be down.
     if (this.reconnects % this.#endpoints.length === 0) {
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await new Promise((resolve) => setTimeout(resolve, retryDelayMs));
     }
   }
 }
 
-function timedOut(words: readonly string[], cause: unknown): Error {
-  return new Error(`No server executed ${words.join(' ')} within ${hangTimeoutMs / 1_000} s.`, {
+function timeoutError(args: readonly string[], cause: unknown): Error {
+  return new Error(`No server executed ${args.join(' ')} within ${hangTimeoutMs / 1_000} s.`, {
     cause,
   });
 }

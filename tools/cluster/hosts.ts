@@ -1,18 +1,19 @@
+/** Hosts for test servers: localhost, or network namespaces that can be partitioned. */
 import { execFileSync } from 'node:child_process';
 
-/** A place to run a server: an address, and what to put before the command. */
+/** A server's address, and the command prefix that starts a process on that host. */
 export interface Host {
   readonly address: string;
   readonly commandPrefix: readonly string[];
 }
 
-/** Servers on one machine, told apart by their ports; no network to cut. */
+/** These hosts differ only in the ports that they use, so they cannot be partitioned. */
 export const localHosts = (count: number): Host[] =>
   Array.from({ length: count }, () => ({ address: '127.0.0.1', commandPrefix: [] }));
 
 /**
- * Hosts of their own: a network namespace for each, joined by a bridge. Only such a host can be
- * cut off without anybody being told. Needs root and iproute2.
+ * One network namespace per host, connected by a bridge. This allows partitions in which packets
+ * are silently dropped. Needs root and iproute2.
  */
 export class NamespaceHosts {
   readonly #name = `rsl${process.pid}`;
@@ -37,7 +38,7 @@ export class NamespaceHosts {
     });
   }
 
-  /** Nothing gets through from now on, and nobody is told: no reset, no refusal. */
+  /** Silently drops all traffic to and from host `i`. Connections are not reset or refused. */
   isolate(i: number): void {
     ip('link', 'set', this.#link(i), 'nomaster');
   }
@@ -47,17 +48,17 @@ export class NamespaceHosts {
   }
 
   /**
-   * What `from` sends to `to` goes nowhere from now on; what `to` sends still arrives. The sender
-   * has a wrong hardware address for it, so nothing refuses and nobody is told.
+   * Silently drops traffic from `from` to `to`, but not in the other direction, by giving the
+   * sender a wrong MAC address for the receiver.
    */
   blockTraffic(from: number, to: number): void {
-    const nobody = '02:00:00:00:00:01';
-    const entry = [this.#address(to), 'lladdr', nobody, 'dev', 'eth0', 'nud', 'permanent'];
-    ip('-n', this.#namespace(from), 'neighbour', 'replace', ...entry);
+    const unusedMac = '02:00:00:00:00:01';
+    const entry = [this.#address(to), 'lladdr', unusedMac, 'dev', 'eth0', 'nud', 'permanent'];
+    ip('-n', this.#namespace(from), 'neigh', 'replace', ...entry);
   }
 
   unblockTraffic(from: number, to: number): void {
-    ip('-n', this.#namespace(from), 'neighbour', 'delete', this.#address(to), 'dev', 'eth0');
+    ip('-n', this.#namespace(from), 'neigh', 'delete', this.#address(to), 'dev', 'eth0');
   }
 
   remove(): void {
@@ -78,7 +79,7 @@ export class NamespaceHosts {
   }
 }
 
-/** Why there can be no namespaces here; undefined if there can. */
+/** Returns undefined if network namespaces can be created. */
 export function namespacesUnavailableReason(): string | undefined {
   if (process.getuid?.() !== 0) return 'network namespaces need root';
   try {
@@ -86,7 +87,7 @@ export function namespacesUnavailableReason(): string | undefined {
     ip('netns', 'delete', `rsl-try${process.pid}`);
     return undefined;
   } catch (error) {
-    return `no network namespaces: ${(error as Error).message.split('\n')[0]}`;
+    return `cannot create a network namespace: ${(error as Error).message.split('\n')[0]}`;
   }
 }
 

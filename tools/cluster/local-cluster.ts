@@ -1,4 +1,4 @@
-/** What `npm start` starts, for tools that look at it as its users do: with redis-cli. */
+/** Runs the cluster of `npm start` on free ports, and accesses it with the Redis CLI tools. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,7 @@ const firstPort = await freePortRange(9);
 /** The client ports of replicas 1 to 3. */
 export const clientPorts = [firstPort, firstPort + 1, firstPort + 2] as const;
 
-/** Runs the cluster, and waits until it says that it is up. */
+/** Starts the cluster and waits until it reports that it is ready. */
 export function startCluster(data: string): Promise<ChildProcess> {
   const args = ['--data', data, '--client-port', `${firstPort}`];
   args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
@@ -21,7 +21,7 @@ export function startCluster(data: string): Promise<ChildProcess> {
   // The replicas must not outlive a test that fails.
   process.once('exit', () => child.kill('SIGTERM'));
   return new Promise((resolve, reject) => {
-    child.on('exit', (code) => reject(new Error(`the cluster ended with ${code}`)));
+    child.on('exit', (code) => reject(new Error(`the cluster exited with code ${code}`)));
     createInterface(child.stdout).on('line', (line) => {
       console.log(line);
       if (line.includes('Ctrl-C stops')) resolve(child);
@@ -29,7 +29,7 @@ export function startCluster(data: string): Promise<ChildProcess> {
   });
 }
 
-/** As Ctrl-C does it; throws unless it has ended well. */
+/** Sends SIGINT, as Ctrl-C does. Throws unless the cluster exits with code 0. */
 export async function stopCluster(child: ChildProcess): Promise<void> {
   const isRunning = child.exitCode === null && child.signalCode === null;
   if (isRunning) {
@@ -38,7 +38,9 @@ export async function stopCluster(child: ChildProcess): Promise<void> {
       child.kill('SIGINT');
     });
   }
-  if (child.exitCode !== 0) throw new Error(`it ended with ${child.exitCode ?? child.signalCode}`);
+  if (child.exitCode !== 0) {
+    throw new Error(`the cluster exited with ${child.signalCode ?? `code ${child.exitCode}`}`);
+  }
 }
 
 export function redisCli(port: number, ...args: string[]): string {
@@ -50,18 +52,18 @@ export function leaderPort(): number {
   return clientPorts[(leader ?? 1) - 1] as number;
 }
 
-/** Requests a second, by the name of each of `tests`; throws if one has failed. */
+/** Returns the requests per second of each test, by name. Throws if any test fails. */
 export async function redisBenchmark(
   port: number,
   tests: readonly string[],
-  more: readonly string[],
+  extraArgs: readonly string[],
   signal?: AbortSignal,
 ): Promise<Record<string, number>> {
-  const args = ['-p', String(port), '-t', tests.join(','), ...more, '--csv'];
+  const args = ['-p', String(port), '-t', tests.join(','), ...extraArgs, '--csv'];
   const { stdout: csv } = await promisify(execFile)('redis-benchmark', args, { signal });
   const rows = csv.trim().split('\n').slice(1);
   if (/error/i.test(csv) || rows.length !== tests.length) {
-    throw new Error(`redis-benchmark says: ${csv}`);
+    throw new Error(`redis-benchmark failed: ${csv}`);
   }
   return Object.fromEntries(
     rows.map((row) => {

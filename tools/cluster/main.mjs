@@ -1,5 +1,7 @@
-// `npm start`: runs three rsl-server processes on this machine, with their data in ./data.
-// Ctrl-C stops them, and the next start continues with the same data.
+/**
+ * `npm start`: runs three rsl-server processes on this machine, with their data in ./data.
+ * Ctrl-C stops them, and the next start continues with the same data.
+ */
 import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
@@ -18,79 +20,83 @@ const usage = `usage: npm start -- [options]
   --replicas <n>         number of replicas: 1, 3, 5 or 7 (default: 3)
   -- <option>...         passed to every rsl-server, for example: -- --window 16
 Replica 1 uses the given ports, replica 2 the next ones, and so on.`;
-const readyWithinMs = 300_000;
-const stopWithinMs = 60_000;
+const readyTimeoutMs = 300_000;
+const stopTimeoutMs = 60_000;
 const progressIntervalMs = 3_000;
 
-const settings = settingsFrom(process.argv.slice(2));
+const settings = parseSettings(process.argv.slice(2));
 let isStopping = false;
 let isReady = false;
 let progress;
 
-say(`Starting ${count(settings.replicas, 'replica')}...`);
-reportProgress(() => `Waiting for ${awaited()}`);
+console.log(`Starting ${pluralize(settings.replicas, 'replica')}...`);
+reportProgress(() => `Waiting for ${describePending()}`);
 const replicas = Array.from({ length: settings.replicas }, (_, i) => startReplica(i + 1));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop(0));
 await run();
 
 async function run() {
-  const timeout = { milliseconds: readyWithinMs, fallback: () => undefined };
+  const timeout = { milliseconds: readyTimeoutMs, fallback: () => undefined };
   const statuses = await pWaitFor(agreeOnLeader, { interval: 100, timeout });
   if (isStopping) return;
   if (statuses === undefined) {
-    say(`Timed out after ${readyWithinMs / 1_000} s waiting for ${awaited()}.`);
+    console.log(`Timed out after ${readyTimeoutMs / 1_000} s waiting for ${describePending()}.`);
     return await stop(1);
   }
   clearInterval(progress);
   isReady = true;
-  welcome(statuses);
+  printSummary(statuses);
 }
 
-/** Resolves `pWaitFor` with the status of every replica once they all name the same leader. */
+/** Resolves `pWaitFor` with the status of every replica once they all report the same leader. */
 async function agreeOnLeader() {
-  if (isStopping || !replicas.every((each) => each.isReady)) return false;
-  const statuses = await Promise.all(replicas.map(({ clientPort }) => statusOf(clientPort)));
+  if (isStopping || !replicas.every((replica) => replica.isReady)) return false;
+  const statuses = await Promise.all(replicas.map(({ clientPort }) => fetchStatus(clientPort)));
   const leaders = new Set(statuses.map((status) => status?.leader));
   return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(statuses);
 }
 
-function awaited() {
-  const starting = replicas.filter((each) => !each.isReady);
-  return starting.length > 0 ? `${named(starting)} to start` : 'the replicas to elect a leader';
+function describePending() {
+  const starting = replicas.filter((replica) => !replica.isReady);
+  return starting.length > 0
+    ? `${formatReplicas(starting)} to start`
+    : 'the replicas to elect a leader';
 }
 
-/** Prints what `describe` returns every few seconds, in place of the previous report. */
+/** Prints the result of `describe` every few seconds, and cancels any previous report. */
 function reportProgress(describe) {
   clearInterval(progress);
   const startedMs = performance.now();
   progress = setInterval(() => {
-    say(`${describe()}... (${Math.round((performance.now() - startedMs) / 1_000)} s)`);
+    console.log(`${describe()}... (${Math.round((performance.now() - startedMs) / 1_000)} s)`);
   }, progressIntervalMs);
 }
 
-function welcome(statuses) {
+function printSummary(statuses) {
   const { leader } = statuses[0];
   const keys = statuses[0].server.keys;
-  say(`The cluster is ready${keys > 0 ? `, with ${count(keys, 'key')} from the last run` : ''}.`);
+  console.log(
+    `The cluster is ready${keys > 0 ? `, with ${pluralize(keys, 'key')} from the last run` : ''}.`,
+  );
   for (const { id, clientPort, peerPort, sessionPort } of replicas) {
     const role = id === leader ? 'leader  ' : 'follower';
-    say(
+    console.log(
       `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}  sessions :${sessionPort}` +
-        `  peers :${peerPort}  data ${join(settings.shown, String(id))}`,
+        `  peers :${peerPort}  data ${join(settings.displayedData, String(id))}`,
     );
   }
   const [first, last] = [replicas[0], replicas.at(-1)];
-  say('You can send any command to any replica. Try:');
-  say(`  redis-cli -p ${first.clientPort} set greeting hello`);
-  say(`  redis-cli -p ${last.clientPort} get greeting`);
-  say(`  redis-cli -p ${last.clientPort} info rsl`);
-  say(`  redis-benchmark -p ${first.clientPort} -t set,get,incr,lpush -n 100000 -P 16 -q`);
+  console.log('You can send any command to any replica. Try:');
+  console.log(`  redis-cli -p ${first.clientPort} set greeting hello`);
+  console.log(`  redis-cli -p ${last.clientPort} get greeting`);
+  console.log(`  redis-cli -p ${last.clientPort} info rsl`);
+  console.log(`  redis-benchmark -p ${first.clientPort} -t set,get,incr,lpush -n 100000 -P 16 -q`);
   if (replicas.length > 1) {
-    say(
+    console.log(
       `  kill -9 ${replicas[leader - 1]?.child.pid ?? ''}    # kill the leader; another takes over`,
     );
   }
-  say('Ctrl-C stops the cluster and keeps its data.');
+  console.log('Ctrl-C stops the cluster and keeps its data.');
 }
 
 function startReplica(id) {
@@ -105,53 +111,54 @@ function startReplica(id) {
   const args = ['start', '--id', String(id), '--members', members, '--data', data];
   args.push('--client', `127.0.0.1:${clientPort}`, ...(id === 1 ? ['--bootstrap'] : []));
   args.push('--session-listen', `127.0.0.1:${sessionPort}`);
-  // In a process group of its own, so that Ctrl-C reaches it once, from here.
-  // See docs/guide/operations.md, Memory.
+  // See "Memory" in docs/guide/operations.md.
   const node = ['--initial-old-space-size=512', main];
-  const child = spawn(process.execPath, [...node, ...args, ...settings.rest], {
+  // `detached` creates a separate process group, so Ctrl-C reaches the server only through `stop`.
+  const child = spawn(process.execPath, [...node, ...args, ...settings.serverArgs], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
   const ports = { clientPort, peerPort, sessionPort };
   const replica = { id, ...ports, data, child, isReady: false, hasExited: false, lastError: '' };
-  createInterface(child.stdout).on('line', (line) => hear(replica, line));
+  createInterface(child.stdout).on('line', (line) => onLogLine(replica, line));
   createInterface(child.stderr).on('line', (line) => {
     replica.lastError = line;
   });
-  replica.exited = new Promise((resume) => {
+  replica.exited = new Promise((settle) => {
     child.on('error', (error) => {
       replica.lastError = error.message;
-      resume(127);
+      settle(127);
     });
-    child.on('close', (code, signal) => resume(code ?? signal));
+    child.on('close', (code, signal) => settle(code ?? signal));
   });
-  void replica.exited.then((code) => ended(replica, code));
+  void replica.exited.then((code) => onExit(replica, code));
   return replica;
 }
 
 /** Handles a log line. Warnings during startup are expected, because the peers are not up yet. */
-function hear(replica, line) {
-  const event = parsed(line);
+function onLogLine(replica, line) {
+  const event = parseJson(line);
   if (event.event === 'ready') replica.isReady = true;
   if (event.level >= 50) replica.lastError = event.msg;
-  const isNews = event.event === 'leading' || event.level >= 40;
-  if (isReady && !isStopping && isNews) say(`Replica ${replica.id}: ${event.msg}`);
+  const isNotable = event.event === 'leading' || event.level >= 40;
+  if (isReady && !isStopping && isNotable) console.log(`Replica ${replica.id}: ${event.msg}`);
 }
 
-function ended(replica, code) {
+function onExit(replica, code) {
   replica.isReady = false;
   replica.hasExited = true;
   if (isStopping) return;
-  const why = replica.lastError === '' ? '.' : `: ${replica.lastError}`;
-  say(`Replica ${replica.id} ${howItEnded(code)}${why}`);
+  const reason = replica.lastError === '' ? '.' : `: ${replica.lastError}`;
+  console.log(`Replica ${replica.id} ${describeExit(code)}${reason}`);
   if (!isReady) return void stop(1);
-  const rest = replicas.filter((each) => each.isReady).length;
-  if (rest === 0) return void stop(1);
+  const remaining = replicas.filter((other) => other.isReady).length;
+  if (remaining === 0) return void stop(1);
   const majority = Math.floor(replicas.length / 2) + 1;
-  say(
-    rest >= majority
-      ? `The other ${rest} replicas keep serving. Restart the cluster to bring it back.`
-      : `The cluster needs ${majority} replicas to serve and has ${rest}. Restart it to continue.`,
+  console.log(
+    remaining >= majority
+      ? `The other ${remaining} replicas keep serving. Restart the cluster to bring it back.`
+      : `The cluster needs ${majority} replicas to serve and has ${remaining}. ` +
+          'Restart it to continue.',
   );
 }
 
@@ -160,48 +167,50 @@ async function stop(exitCode) {
   isStopping = true;
   const running = () => replicas.filter(({ hasExited }) => !hasExited);
   const stopping = running();
-  say('Stopping the cluster...');
-  reportProgress(() => `Waiting for ${named(running())} to stop`);
+  console.log('Stopping the cluster...');
+  reportProgress(() => `Waiting for ${formatReplicas(running())} to stop`);
   for (const { child } of replicas) child.kill('SIGTERM');
-  const cut = setTimeout(() => {
-    say(`Killing ${named(running())}: still running after ${stopWithinMs / 1_000} s.`);
+  const killTimer = setTimeout(() => {
+    console.log(
+      `Killing ${formatReplicas(running())}: still running after ${stopTimeoutMs / 1_000} s.`,
+    );
     for (const { child } of replicas) child.kill('SIGKILL');
-  }, stopWithinMs);
+  }, stopTimeoutMs);
   for (const { id, exited } of stopping) {
     const code = await exited;
-    if (code !== 0) say(`Replica ${id} ${howItEnded(code)}.`);
+    if (code !== 0) console.log(`Replica ${id} ${describeExit(code)}.`);
   }
-  clearTimeout(cut);
-  say(`The cluster has stopped. Its data is in ${settings.data}.`);
+  clearTimeout(killTimer);
+  console.log(`The cluster has stopped. Its data is in ${settings.data}.`);
   process.exit(exitCode);
 }
 
-function howItEnded(codeOrSignal) {
+function describeExit(codeOrSignal) {
   const verb = typeof codeOrSignal === 'number' ? 'exited with code' : 'was killed by';
   return `${verb} ${codeOrSignal}`;
 }
 
-function named(some) {
-  return `${some.length === 1 ? 'replica' : 'replicas'} ${some.map(({ id }) => id).join(', ')}`;
+function formatReplicas(subset) {
+  return `${subset.length === 1 ? 'replica' : 'replicas'} ${subset.map(({ id }) => id).join(', ')}`;
 }
 
-function count(number, noun) {
+function pluralize(number, noun) {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** Returns the reply to RSL.STATUS, or undefined if the replica does not answer. */
-function statusOf(port) {
-  return new Promise((resume) => {
-    let answer = '';
+/** Returns the reply to RSL.STATUS, or undefined if the replica does not reply. */
+function fetchStatus(port) {
+  return new Promise((settle) => {
+    let reply = '';
     const socket = connect({ port, host: '127.0.0.1', timeout: 30_000 });
     const end = () => {
       socket.destroy();
-      const status = parsed(answer.slice(answer.indexOf('\n') + 1));
-      resume(status.server === undefined ? undefined : status);
+      const status = parseJson(reply.slice(reply.indexOf('\n') + 1));
+      settle(status.server === undefined ? undefined : status);
     };
     socket.on('connect', () => socket.end('RSL.STATUS\r\n'));
     socket.on('data', (bytes) => {
-      answer += bytes;
+      reply += bytes;
     });
     socket.on('end', end);
     socket.on('error', end);
@@ -209,7 +218,7 @@ function statusOf(port) {
   });
 }
 
-function parsed(text) {
+function parseJson(text) {
   try {
     return JSON.parse(text);
   } catch {
@@ -217,48 +226,46 @@ function parsed(text) {
   }
 }
 
-function settingsFrom(args) {
-  const at = args.indexOf('--');
-  const [own, rest] = at < 0 ? [args, []] : [args.slice(0, at), args.slice(at + 1)];
+function parseSettings(args) {
+  const separator = args.indexOf('--');
+  const [ownArgs, serverArgs] =
+    separator < 0 ? [args, []] : [args.slice(0, separator), args.slice(separator + 1)];
   const text = { type: 'string' };
   let values;
   try {
     const ports = { 'client-port': text, 'peer-port': text, 'session-port': text };
     const options = { data: text, ...ports, replicas: text, help: { type: 'boolean' } };
-    ({ values } = parseArgs({ args: own, options }));
+    ({ values } = parseArgs({ args: ownArgs, options }));
   } catch (error) {
-    refuse(error.message);
+    exitWithUsage(error.message);
   }
   if (values.help) {
     console.log(usage);
     process.exit(0);
   }
   const replicas = Number(values.replicas ?? 3);
-  if (![1, 3, 5, 7].includes(replicas))
-    refuse(`--replicas must be 1, 3, 5 or 7, but is "${String(values.replicas)}".`);
+  if (![1, 3, 5, 7].includes(replicas)) {
+    exitWithUsage(`--replicas must be 1, 3, 5 or 7, but is "${String(values.replicas)}".`);
+  }
   return {
     data: resolve(values.data ?? 'data'),
-    shown: values.data ?? 'data',
-    clientPort: portOf('--client-port', values['client-port'] ?? '6401', replicas),
-    peerPort: portOf('--peer-port', values['peer-port'] ?? '7401', replicas),
-    sessionPort: portOf('--session-port', values['session-port'] ?? '7501', replicas),
+    displayedData: values.data ?? 'data',
+    clientPort: parsePort('--client-port', values['client-port'] ?? '6401', replicas),
+    peerPort: parsePort('--peer-port', values['peer-port'] ?? '7401', replicas),
+    sessionPort: parsePort('--session-port', values['session-port'] ?? '7501', replicas),
     replicas,
-    rest,
+    serverArgs,
   };
 }
 
-function portOf(option, text, replicas) {
+function parsePort(option, text, replicas) {
   const port = Number(text);
   const last = 65_536 - replicas;
   if (Number.isInteger(port) && port >= 1 && port <= last) return port;
-  return refuse(`${option} must be a port from 1 to ${last}, but is "${text}".`);
+  return exitWithUsage(`${option} must be a port from 1 to ${last}, but is "${text}".`);
 }
 
-function refuse(why) {
-  console.error(`${why}\n${usage}`);
+function exitWithUsage(reason) {
+  console.error(`${reason}\n${usage}`);
   process.exit(2);
-}
-
-function say(text) {
-  console.log(text);
 }

@@ -1,18 +1,18 @@
-// Finds free ports on localhost, so that several clusters can run at the same time.
+/** Finds free ports on localhost, so that several clusters can run at the same time. */
 import { randomInt } from 'node:crypto';
 import getPort from 'get-port';
 
 // Below the ephemeral range: an outgoing connection must not take the port of a killed server.
 const [portMin, portMax] = [10_000, 32_000];
-const rangesMax = 100;
+const attemptsMax = 100;
 
 /** Returns the first of `count` consecutive free ports. */
 export async function freePortRange(count: number): Promise<number> {
-  for (let tried = 0; tried < rangesMax; tried += 1) {
+  for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const first = randomInt(portMin, portMax - count);
     if (await areFree(first, count)) return first;
   }
-  throw new Error(`Found no ${count} consecutive free ports between ${portMin} and ${portMax}.`);
+  throw new Error(`Cannot find ${count} consecutive free ports between ${portMin} and ${portMax}.`);
 }
 
 async function areFree(first: number, count: number): Promise<boolean> {

@@ -1,4 +1,4 @@
-// Starts, signals and queries the rsl-server processes of a test.
+/** Starts, signals and queries the rsl-server processes of a test. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -19,33 +19,33 @@ export interface ServerProcessOptions {
   readonly host: Host;
   readonly peerPort: number;
   readonly clientPort: number;
-  /** For clients with sessions. */
+  /** The port of `--session-listen`. */
   readonly sessionPort: number;
   readonly directory: string;
-  /** Beside the directory, unless given. */
+  /** The server's stdout and stderr are appended to this file. */
   readonly logFile: string;
-  /** The first ones; the first of them forms the group. */
+  /** The value of `--members`. The first member in the list bootstraps the group. */
   readonly members: string;
-  /** Production, unless given; development has contracts. */
+  /** Defaults to production. The development build checks contracts. */
   readonly build?: Build;
-  /** The file of `rsl-server`, if it is not that of the build. */
+  /** The path of `rsl-server`. Defaults to the program of `build`. */
   readonly program?: string;
-  /** As `--lease` of the server says it; none unless given. */
+  /** The value of `--lease`. By default, the flag is omitted. */
   readonly lease?: string;
-  /** A snapshot after so many slots, a tenth of which stay in the log; unless the usual. */
+  /** The value of `--snapshot-every-slots`. A tenth as many slots are retained in the log. */
   readonly snapshotEverySlots?: number;
-  /** What else `rsl-server start` is told. */
+  /** More arguments for `rsl-server start`. */
   readonly extraArgs?: readonly string[];
-  /** Of its process, besides ours. */
+  /** Added to the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** One server process of a test, with whatever happens to it. */
+/** One server of a test. It can be stopped and started repeatedly. */
 export class ServerProcess {
   readonly options: ServerProcessOptions;
   #process: ChildProcess | undefined;
   #wasSignalled = false;
-  /** How it ended when nobody had asked it to. */
+  /** Describes each failed exit that the test did not cause with a signal. */
   readonly unexpectedExits: string[] = [];
 
   constructor(options: ServerProcessOptions) {
@@ -60,7 +60,7 @@ export class ServerProcess {
     return this.#process?.pid ?? 0;
   }
 
-  /** The same with its data somewhere else. */
+  /** Returns a new server with the same options but a different data directory. */
   withDirectory(directory: string): ServerProcess {
     return new ServerProcess({ ...this.options, directory });
   }
@@ -70,14 +70,14 @@ export class ServerProcess {
     return child !== undefined && child.exitCode === null && child.signalCode === null;
   }
 
-  /** It has been told to end, and has not yet. */
+  /** Whether the process was signalled to terminate but is still running. */
   get isStopping(): boolean {
     return this.isRunning && this.#wasSignalled;
   }
 
   start(): void {
     const { id, host, members, directory, clientPort, lease, peerPort, sessionPort } = this.options;
-    const { build = 'production', extraArgs = [], snapshotEverySlots: every } = this.options;
+    const { build = 'production', extraArgs = [], snapshotEverySlots: everySlots } = this.options;
     const { program = serverProgramPath(build) } = this.options;
     const args = ['start', '--id', String(id), '--members', members, '--data', directory];
     args.push('--client', `${host.address}:${clientPort}`, '--allow-plaintext');
@@ -85,13 +85,9 @@ export class ServerProcess {
     args.push('--listen', `${host.address}:${peerPort}`);
     if (members.startsWith(`${id}=`)) args.push('--bootstrap');
     if (lease !== undefined) args.push('--lease', lease);
-    if (every !== undefined) {
-      args.push(
-        '--snapshot-every-slots',
-        `${every}`,
-        '--retain-slots',
-        `${Math.floor(every / 10)}`,
-      );
+    if (everySlots !== undefined) {
+      args.push('--snapshot-every-slots', `${everySlots}`);
+      args.push('--retain-slots', `${Math.floor(everySlots / 10)}`);
     }
     args.push(...extraArgs);
     const node = [process.execPath, ...(build === 'development' ? ['-C', 'development'] : [])];
@@ -100,7 +96,7 @@ export class ServerProcess {
     const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'pipe'], env });
     this.#wasSignalled = false;
     child.once('exit', (code, signal) => {
-      // By itself and well only one that was removed from its group.
+      // Without a signal, a server exits with code 0 only after it was removed from its group.
       const isExpected = this.#wasSignalled || code === 0;
       if (!isExpected) this.unexpectedExits.push(`replica ${id}: ${signal ?? code}`);
     });
@@ -115,23 +111,23 @@ export class ServerProcess {
     this.#process?.kill(signal);
   }
 
-  /** As `kill -9` does it, also while it is stopped; waits until it is gone. */
+  /** Sends SIGKILL, which also ends a paused process, and waits for the exit. */
   async kill(): Promise<void> {
     const child = this.#process;
     if (child === undefined || !this.isRunning) return;
-    const gone = new Promise((resolve) => child.once('exit', resolve));
+    const exited = new Promise((resolve) => child.once('exit', resolve));
     this.signal('SIGKILL');
-    await gone;
+    await exited;
   }
 
-  /** Ends it and waits until it is gone. */
+  /** Resumes the process in case it is paused, sends the signal, and waits for the exit. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const child = this.#process;
     if (child === undefined || !this.isRunning) return;
-    const gone = new Promise((resolve) => child.once('exit', resolve));
+    const exited = new Promise((resolve) => child.once('exit', resolve));
     this.signal('SIGCONT');
     this.signal(signal);
-    await gone;
+    await exited;
   }
 
   /** A client that reconnects after a restart of the server, but never sends a command twice. */
@@ -147,7 +143,7 @@ export class ServerProcess {
     return redis;
   }
 
-  /** As the members of a group name it. */
+  /** This server's entry in a `--members` list. */
   get memberSpec(): string {
     const { host, id, peerPort, sessionPort } = this.options;
     return `${id}=${host.address}:${peerPort}/${host.address}:${sessionPort}`;
@@ -157,7 +153,7 @@ export class ServerProcess {
     return { host: this.options.host.address, port: this.options.clientPort };
   }
 
-  /** Null while it runs, and when a signal has ended it. */
+  /** Null while the process runs, and after it was killed by a signal. */
   get exitCode(): number | null {
     return this.#process?.exitCode ?? null;
   }
@@ -176,10 +172,10 @@ export async function fetchStatus(client: Redis): Promise<ReplicaStatus> {
 export const portsPerServer = 3;
 
 export interface ClusterOptions {
-  /** The ids of those that write past the page cache. */
+  /** The IDs of the servers that bypass the page cache (`--direct`). */
   readonly directIoIds?: readonly number[];
   readonly hosts: readonly Host[];
-  /** Ids of the members at first; all of them unless given. */
+  /** Defaults to all servers. */
   readonly initialMemberIds?: readonly number[];
   readonly directory: string;
   /** The servers use `portsPerServer` consecutive ports each, starting here. */
@@ -222,16 +218,16 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
   );
 }
 
-/** Waits until these servers agree on a leader, and returns its id. */
+/** Waits until these servers agree on a leader, and returns its ID. */
 export async function waitForLeader(
   clients: readonly Redis[],
   intervalMs?: number,
 ): Promise<number> {
   let leader = 0;
   const agree = async (): Promise<boolean> => {
-    const seen = await Promise.all(clients.map((client) => fetchStatus(client)));
-    leader = seen[0]?.leader ?? 0;
-    return leader !== 0 && seen.every((status) => status.leader === leader);
+    const statuses = await Promise.all(clients.map((client) => fetchStatus(client)));
+    leader = statuses[0]?.leader ?? 0;
+    return leader !== 0 && statuses.every((status) => status.leader === leader);
   };
   await pWaitFor(() => agree().catch(() => false), waitOptions('a leader', intervalMs));
   return leader;

@@ -1,5 +1,7 @@
-// A follower is stopped for 200,000 commands and catches up while the cluster serves. The memory of
-// the sender stays under a bound that follows from its limits. The last line is JSON.
+/**
+ * Pauses a follower for 200,000 commands, then lets it catch up under load. The leader's memory
+ * growth must stay within what its buffer limits allow. Prints a JSON summary as the last line.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +17,9 @@ const { values } = parseArgs({ options: { commands: { type: 'string', default: '
 const commands = parseIntegerOption('commands', values.commands, 1_000);
 
 const MiB = 1024 * 1024;
-// Queues to two peers with two lanes each, values in flight and the cache, and room for V8.
+// Send queues (two peers with two lanes each), values in flight, the cache, and headroom for V8.
 const senderGrowthMiBMax = 4 * 16 + 16 + 32 + 128;
-const depth = 500;
+const pipelineDepth = 500;
 const directory = mkdtempSync(join(tmpdir(), 'rsl-catch-up-'));
 const servers = createServers({
   hosts: localHosts(3),
@@ -33,60 +35,67 @@ try {
   const clients = servers.map((server) => server.createClient());
   const leaderId = await waitForLeader(clients);
   const leader = servers[leaderId - 1];
-  const client = clients[leaderId - 1];
+  const leaderClient = clients[leaderId - 1];
   const follower = servers.find(({ id }) => id !== leaderId);
-  if (leader === undefined || client === undefined || follower === undefined) throw new Error();
+  if (leader === undefined || leaderClient === undefined || follower === undefined) {
+    throw new Error(`the leader, replica ${leaderId}, is not one of the three servers`);
+  }
   const value = 'x'.repeat(64);
   let written = 0;
   const write = async (count: number): Promise<void> => {
-    for (let done = 0; done < count; done += depth) {
-      const pipeline = client.pipeline();
-      for (let i = 0; i < depth; i += 1) pipeline.set(`key:${(written += 1) % 10_000}`, value);
+    for (let sent = 0; sent < count; sent += pipelineDepth) {
+      const pipeline = leaderClient.pipeline();
+      for (let i = 0; i < pipelineDepth; i += 1) {
+        pipeline.set(`key:${(written += 1) % 10_000}`, value);
+      }
       for (const [error] of (await pipeline.exec()) ?? []) if (error) throw error;
     }
   };
   await write(20_000);
-  const beforeBytes = leader.memoryBytes();
-  let mostBytes = beforeBytes;
-  const sample = setInterval(() => (mostBytes = Math.max(mostBytes, leader.memoryBytes())), 20);
+  const baselineBytes = leader.memoryBytes();
+  let peakBytes = baselineBytes;
+  const sampler = setInterval(() => (peakBytes = Math.max(peakBytes, leader.memoryBytes())), 20);
 
   follower.signal('SIGSTOP');
-  const awayFromMs = performance.now();
+  const pausedAtMs = performance.now();
   await write(commands);
-  const pausedMs = performance.now() - awayFromMs;
+  const pausedMs = performance.now() - pausedAtMs;
 
-  const behindFrom = (await fetchStatus(client)).executedThrough;
+  const lastMissedSlot = (await fetchStatus(leaderClient)).executedThrough;
   follower.signal('SIGCONT');
-  const backAtMs = performance.now();
-  let serving = true;
+  const resumedAtMs = performance.now();
+  let isWriting = true;
   let writesDuringCatchUp = 0;
   const load = (async () => {
-    while (serving) {
-      await write(depth);
-      writesDuringCatchUp += depth;
+    while (isWriting) {
+      await write(pipelineDepth);
+      writesDuringCatchUp += pipelineDepth;
     }
   })();
-  const their = clients[follower.id - 1] ?? client;
+  const followerClient = clients[follower.id - 1] ?? leaderClient;
   await pWaitFor(async () => {
-    return (await fetchStatus(their)).executedThrough >= behindFrom;
+    return (await fetchStatus(followerClient)).executedThrough >= lastMissedSlot;
   }, waitOptions('the follower to execute the commands that it missed'));
-  const caughtUpMs = performance.now() - backAtMs;
+  const caughtUpMs = performance.now() - resumedAtMs;
   await pWaitFor(async () => {
-    const [mine, theirs] = await Promise.all([fetchStatus(client), fetchStatus(their)]);
-    return theirs.executedThrough + 200 >= mine.executedThrough;
+    const [leaderStatus, followerStatus] = await Promise.all([
+      fetchStatus(leaderClient),
+      fetchStatus(followerClient),
+    ]);
+    return followerStatus.executedThrough + 200 >= leaderStatus.executedThrough;
   }, waitOptions('the follower to come within 200 slots of the leader'));
-  serving = false;
+  isWriting = false;
   await load;
-  clearInterval(sample);
-  for (const each of clients) each.disconnect();
-  const senderGrowthMiB = Math.round((mostBytes - beforeBytes) / MiB);
+  clearInterval(sampler);
+  for (const connection of clients) connection.disconnect();
+  const senderGrowthMiB = Math.round((peakBytes - baselineBytes) / MiB);
   console.log(
     JSON.stringify({
       commands,
       pausedMs: Math.round(pausedMs),
       caughtUpMs: Math.round(caughtUpMs),
       writesDuringCatchUp,
-      senderBeforeMiB: Math.round(beforeBytes / MiB),
+      senderBeforeMiB: Math.round(baselineBytes / MiB),
       senderGrowthMiB,
       senderGrowthMiBMax,
     }),

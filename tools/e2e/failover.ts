@@ -1,6 +1,7 @@
-// How long nobody can write when the leader goes, and that nothing acknowledged is missing then.
-// Three server processes; the leader is killed (-9), stopped (SIGSTOP), or cut off without a reset
-// (network namespaces, where it is root), in turn, under load. The last line is JSON.
+/**
+ * Measures how long writes are unavailable when the leader is killed, paused or partitioned under
+ * load, and checks that no acknowledged write is lost. Prints a JSON summary as the last line.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,15 +35,15 @@ const rounds = parseIntegerOption('rounds', values.rounds, 1);
 const medianMsMax = 1_000;
 const writersPerServer = 8;
 
-type Kind = 'kill' | 'pause' | 'partition';
+type FaultKind = 'kill' | 'pause' | 'partition';
 
-/** Writes a key of its own, again and again, and remembers which were acknowledged. */
-class Load {
+/** Continuously writes unique keys through one server and records the acknowledged ones. */
+class WriteLoad {
   readonly server: ServerProcess;
   readonly client: Redis;
   readonly acknowledged: string[] = [];
   errors = 0;
-  #running = true;
+  #isRunning = true;
   #sent = 0;
   /** Called for every acknowledgement, with the time at which the write was sent. */
   onAcknowledged: (sentAtMs: number) => void = () => {};
@@ -54,11 +55,11 @@ class Load {
   }
 
   stop(): void {
-    this.#running = false;
+    this.#isRunning = false;
   }
 
   async #write(): Promise<void> {
-    while (this.#running) {
+    while (this.#isRunning) {
       this.#sent += 1;
       const key = `s${this.server.id}:${this.#sent}`;
       const sentAtMs = performance.now();
@@ -74,27 +75,28 @@ class Load {
   }
 }
 
-const reason = namespacesUnavailableReason();
-const kinds: readonly Kind[] =
-  reason === undefined ? ['kill', 'pause', 'partition'] : ['kill', 'pause'];
-if (reason !== undefined) skipPart('network partitions', reason);
+const noPartitionsReason = namespacesUnavailableReason();
+const kinds: readonly FaultKind[] =
+  noPartitionsReason === undefined ? ['kill', 'pause', 'partition'] : ['kill', 'pause'];
+if (noPartitionsReason !== undefined) skipPart('network partitions', noPartitionsReason);
 const firstPort = await freePortRange(3 * portsPerServer);
-const namespaces = reason === undefined ? new NamespaceHosts(3) : undefined;
+const namespaces = noPartitionsReason === undefined ? new NamespaceHosts(3) : undefined;
 const directory = mkdtempSync(join(tmpdir(), 'rsl-failover-'));
 const hosts = namespaces?.hosts ?? localHosts(3);
 const servers = createServers({ hosts, directory, firstPort });
-const downMs: Record<Kind, number[]> = { kill: [], pause: [], partition: [] };
-let loads: Load[] = [];
+const downtimesMs: Record<FaultKind, number[]> = { kill: [], pause: [], partition: [] };
+let loads: WriteLoad[] = [];
 
 try {
   for (const server of servers) mkdirSync(server.options.directory, { recursive: true });
   for (const server of servers) server.start();
-  loads = servers.map((server) => new Load(server));
+  loads = servers.map((server) => new WriteLoad(server));
   await waitForLeader(loads.map(({ client }) => client));
-  for (let round = 0; round < rounds; round += 1)
-    await play(round, kinds[round % kinds.length] as Kind);
+  for (let round = 0; round < rounds; round += 1) {
+    await runRound(round, kinds[round % kinds.length] as FaultKind);
+  }
   for (const load of loads) load.stop();
-  await finish();
+  await verifyAndReport();
 } finally {
   for (const load of loads) load.client.disconnect();
   await Promise.all(servers.map((server) => server.stop('SIGKILL')));
@@ -102,30 +104,33 @@ try {
   rmSync(directory, { recursive: true, force: true });
 }
 
-async function play(round: number, kind: Kind): Promise<void> {
+async function runRound(round: number, kind: FaultKind): Promise<void> {
   const leader = await waitForLeader(loads.map(({ client }) => client));
   const victim = leader - 1;
-  const others = loads.filter((_, i) => i !== victim);
+  const survivorLoads = loads.filter((_, i) => i !== victim);
   const faultAtMs = performance.now();
   let resumedAtMs = Number.POSITIVE_INFINITY;
-  for (const load of others) {
+  for (const load of survivorLoads) {
     load.onAcknowledged = (sentAtMs) => {
       if (sentAtMs >= faultAtMs) resumedAtMs = Math.min(resumedAtMs, performance.now());
     };
   }
-  await harm(victim, kind);
+  await injectFault(victim, kind);
   await pWaitFor(() => Number.isFinite(resumedAtMs), waitOptions(`a write after the ${kind}`));
-  const tookMs = Math.round(resumedAtMs - faultAtMs);
-  for (const load of others) load.onAcknowledged = () => {};
-  downMs[kind].push(tookMs);
-  console.log(`round ${round + 1}: ${kind} leader ${leader}: writes resume after ${tookMs} ms`);
-  mend(victim, kind);
+  const downtimeMs = Math.round(resumedAtMs - faultAtMs);
+  for (const load of survivorLoads) load.onAcknowledged = () => {};
+  downtimesMs[kind].push(downtimeMs);
+  console.log(`round ${round + 1}: ${kind} leader ${leader}: writes resume after ${downtimeMs} ms`);
+  revertFault(victim, kind);
   const hasCaughtUp = async (): Promise<boolean> => {
-    const [mine, others_] = await Promise.all([
-      fetchStatus((loads[victim] as Load).client),
-      fetchStatus((others[0] as Load).client),
+    const [victimStatus, peerStatus] = await Promise.all([
+      fetchStatus((loads[victim] as WriteLoad).client),
+      fetchStatus((survivorLoads[0] as WriteLoad).client),
     ]);
-    return mine.leader === others_.leader && mine.executedThrough + 100 >= others_.executedThrough;
+    return (
+      victimStatus.leader === peerStatus.leader &&
+      victimStatus.executedThrough + 100 >= peerStatus.executedThrough
+    );
   };
   await pWaitFor(
     () => hasCaughtUp().catch(() => false),
@@ -133,41 +138,41 @@ async function play(round: number, kind: Kind): Promise<void> {
   );
 }
 
-async function harm(victim: number, kind: Kind): Promise<void> {
+async function injectFault(victim: number, kind: FaultKind): Promise<void> {
   if (kind === 'partition') namespaces?.isolate(victim);
   else if (kind === 'pause') servers[victim]?.signal('SIGSTOP');
   else await servers[victim]?.kill();
 }
 
-function mend(victim: number, kind: Kind): void {
+function revertFault(victim: number, kind: FaultKind): void {
   if (kind === 'partition') namespaces?.reconnect(victim);
   else if (kind === 'pause') servers[victim]?.signal('SIGCONT');
   else servers[victim]?.start();
 }
 
-/** Every acknowledged write is read back, through every server. */
-async function finish(): Promise<void> {
+/** Reads every acknowledged write back through every server, and prints the summary. */
+async function verifyAndReport(): Promise<void> {
   const keys = loads.flatMap(({ acknowledged }) => acknowledged);
   let missing = 0;
   for (const { client } of loads) {
-    for (let at = 0; at < keys.length; at += 1_000) {
-      const some = keys.slice(at, at + 1_000);
-      const found = await client.mget(...some);
-      missing += some.filter((key, i) => found[i] !== key).length;
+    for (let offset = 0; offset < keys.length; offset += 1_000) {
+      const batch = keys.slice(offset, offset + 1_000);
+      const storedValues = await client.mget(...batch);
+      missing += batch.filter((key, i) => storedValues[i] !== key).length;
     }
   }
   const perKind = Object.fromEntries(
     kinds.map((kind) => [
       kind,
       {
-        rounds: downMs[kind].length,
-        medianMs: median(downMs[kind]),
-        worstMs: Math.max(...downMs[kind]),
+        rounds: downtimesMs[kind].length,
+        medianMs: median(downtimesMs[kind]),
+        worstMs: Math.max(...downtimesMs[kind]),
       },
     ]),
   );
-  const all = Object.values(downMs).flat();
-  const medianMs = median(all);
+  const allDowntimesMs = Object.values(downtimesMs).flat();
+  const medianMs = median(allDowntimesMs);
   const errors = loads.reduce((sum, load) => sum + load.errors, 0);
   console.log(
     JSON.stringify({
@@ -181,10 +186,10 @@ async function finish(): Promise<void> {
     }),
   );
   if (missing > 0) process.exitCode = 1;
-  const slow = kinds.filter((kind) => median(downMs[kind]) >= medianMsMax);
-  if (values['check-speed'] && slow.length > 0) {
+  const slowKinds = kinds.filter((kind) => median(downtimesMs[kind]) >= medianMsMax);
+  if (values['check-speed'] && slowKinds.length > 0) {
     reportMissedSpeedTarget(
-      `the median failover after ${slow.join(', ')} is ${medianMsMax} ms or more`,
+      `the median failover after ${slowKinds.join(', ')} is ${medianMsMax} ms or more`,
     );
   }
 }

@@ -1,22 +1,24 @@
-// `npm run e2e -- <name> [options]`: runs one end-to-end suite against the production build.
+/** `npm run e2e -- <name> [options]`: runs one end-to-end suite against the production build. */
 import { exitWithUsageError } from './suite.ts';
 
 /** Each suite's file and description. A suite runs when it is imported. */
 const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
   torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
-  failover: ['failover.ts', 'writes resume, and none is lost, when the leader fails'],
+  failover: ['failover.ts', 'writes resume without data loss when the leader fails'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
   replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
   'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
-  nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a kill of the machine (VM; --smoke)'],
+  nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
   rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],
 };
 
 const usage = [
   'usage: npm run e2e -- <name> [options]',
-  ...Object.entries(suites).map(([each, [, text]]) => `  ${each.padEnd(11)} ${text}`),
+  ...Object.entries(suites).map(
+    ([suiteName, [, description]]) => `  ${suiteName.padEnd(11)} ${description}`,
+  ),
   'The options are described in docs/internals/torture.md.',
 ].join('\n');
 

@@ -1,19 +1,21 @@
-// What the suites share: option checks, missing prerequisites, speed targets and the result line.
+/** Helpers shared by the suites: options, prerequisites, speed targets and the result line. */
 import { spawnSync } from 'node:child_process';
 
-/** Exits because the command line is wrong. */
 export function exitWithUsageError(message: string): never {
   console.error(message);
   process.exit(2);
 }
 
-export function parseIntegerOption(name: string, given: string, min: number): number {
-  const value = Number(given);
+export function parseIntegerOption(name: string, text: string, min: number): number {
+  const value = Number(text);
   if (Number.isSafeInteger(value) && value >= min) return value;
-  return exitWithUsageError(`--${name} must be an integer of at least ${min}, but is "${given}".`);
+  return exitWithUsageError(`--${name} must be an integer of at least ${min}, got "${text}".`);
 }
 
-/** Takes programs with their Debian packages, and says which to install; undefined if none. */
+/**
+ * Takes a map from program to Debian package. Returns a message naming the missing programs and
+ * their packages, or undefined if all are installed.
+ */
 export function describeMissingPrograms(
   programs: Readonly<Record<string, string>>,
 ): string | undefined {
@@ -36,7 +38,7 @@ export function skipPart(part: string, reason: string): void {
   console.log(`Skipped ${part}: ${reason}.`);
 }
 
-/** Like `skipPart`, for a suite of which nothing can run. */
+/** Like `skipPart`, but skips the whole suite and exits. */
 export function skipSuite(name: string, reason: string): never {
   skipPart(name, reason);
   printCounts({ skipped: 1 });

@@ -1,5 +1,7 @@
-// A test file of every copy: a fixed range of seeds, short ones. What they catch stands beside what
-// the killers say, and decides nothing: random seeds do not find every broken rule.
+/**
+ * A few short simulations, copied into every sandbox as a test file. Their result is reported for
+ * information only, because random seeds do not find every broken rule.
+ */
 import { Simulation } from '@rsl/core/simulator';
 import { test } from 'vitest';
 

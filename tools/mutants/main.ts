@@ -1,10 +1,12 @@
-// Breaks one rule after the other in a copy of the sources, and sees who notices: each mutant has
-// to be killed by a test that it names, with contracts and without. The last line is JSON.
+/**
+ * `npm run mutants`: applies each mutant to a copy of the sources and checks that its tests kill
+ * it, both with and without contracts. Prints a JSON summary as the last line.
+ */
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { changedFiles, selectRecentMutants } from './recent.ts';
-import { memberSeedsTestFile } from './sandbox.ts';
+import { membershipSeedsTestFile } from './sandbox.ts';
 import { mutants } from './list/all.ts';
 import { MutantRunner } from './mutant-runner.ts';
 import type { Mutant } from './mutant.ts';
@@ -26,70 +28,78 @@ const { values } = parseArgs({
 
 const { only, simulated } = values;
 const isKillersOnly = values['killers-only'] || simulated;
-/** Only detects a hang. */
-const answerMsMax = simulated ? 600_000 : 180_000;
+/** A generous limit that only serves to detect a hang. */
+const trialTimeoutMs = simulated ? 600_000 : 180_000;
 if (isKillersOnly && values.write) {
-  console.error('--write needs killers and seeds: leave --killers-only and --simulated out');
+  console.error('--write cannot be combined with --killers-only or --simulated');
   process.exit(2);
 }
 const recent = values.recent === undefined ? undefined : Number(values.recent);
 if (recent !== undefined && !(Number.isSafeInteger(recent) && recent >= 1)) {
-  console.error(`--recent takes a positive number of mutants, not "${values.recent}"`);
+  console.error(`--recent must be a positive integer, got "${values.recent}"`);
   process.exit(2);
 }
-/** With --simulated nobody but the simulator is asked: R2, R8 and S2. */
-const ofChanges = [
-  'leave a configuration before its stop',
-  'snapshot with the wrong membership',
-  'membership by id only',
-  'a store that is not named promises',
+/** With --simulated, the simulator alone must kill these membership change mutants. */
+const simulatedMutantNames = [
+  'leaves a configuration before its stop',
+  'saves a snapshot at a stop with the old membership',
+  'identifies a member by replica ID without its store',
+  'lets a non-voter promise',
 ];
-const bySimulator = ofChanges.map((name) => {
-  const mutant = mutants.find((each) => each.name === name);
-  if (mutant === undefined) throw new Error(`no mutant is named '${name}' any more`);
-  return { ...mutant, killers: [memberSeedsTestFile] };
+const simulatedMutants = simulatedMutantNames.map((name) => {
+  const mutant = mutants.find((candidate) => candidate.name === name);
+  if (mutant === undefined) throw new Error(`there is no mutant named '${name}'`);
+  return { ...mutant, killers: [membershipSeedsTestFile] };
 });
-const matching = (simulated ? bySimulator : mutants).filter(
-  ({ name, file }) => only === undefined || only.some((part) => `${file} ${name}`.includes(part)),
+const matching = (simulated ? simulatedMutants : mutants).filter(
+  ({ name, file }) => only === undefined || only.some((text) => `${file} ${name}`.includes(text)),
 );
-const chosen =
+const selected =
   recent === undefined ? matching : selectRecentMutants(matching, changedFiles(root), recent);
-process.exitCode = await main(chosen);
+process.exitCode = await main(selected);
 
-async function main(list: readonly Mutant[]): Promise<number> {
+async function main(selectedMutants: readonly Mutant[]): Promise<number> {
   const startedMs = performance.now();
-  const lanes = Array.from(
+  const runners = Array.from(
     { length: Number(values.jobs) },
-    () => new MutantRunner(root, answerMsMax),
+    () => new MutantRunner(root, trialTimeoutMs),
   );
   const close = async (): Promise<void> => {
-    await Promise.all(lanes.map((lane) => lane.close()));
+    await Promise.all(runners.map((runner) => runner.close()));
   };
-  // Whoever is told to stop leaves no copies behind.
+  // Delete the sandboxes when interrupted.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => void close().finally(() => process.exit(1)));
   }
   try {
-    // What is written down is who reports first when all the killers run.
-    const saved = values.write ? [] : loadResults(root);
-    const verdicts = await spread(list, lanes, async (mutant, lane) => {
-      const previous = saved.find((result) => result.mutant === mutant.name);
-      const verdict = await testMutant(mutant, lane, { isKillersOnly, previous });
+    // --write records the first failure of a full run, so it must not start from earlier results.
+    const previousResults = values.write ? [] : loadResults(root);
+    const verdicts = await runInParallel(selectedMutants, runners, async (mutant, runner) => {
+      const previous = previousResults.find((result) => result.mutant === mutant.name);
+      const verdict = await testMutant(mutant, runner, { isKillersOnly, previous });
       if (!values.json) console.log(formatVerdict(verdict));
       return verdict;
     });
-    const seeds = verdicts.some((verdict) => verdict.seeds === 'found') ? [seedsTrial] : [];
-    const controls = await spread([...seeds, ...killingTrials(verdicts)], lanes, checkControlRun);
-    const broken = controls.filter((why) => why !== undefined);
-    for (const why of broken) console.error(`FAIL without any mutant: ${why}`);
+    const seedTrials = verdicts.some((verdict) => verdict.seeds === 'found') ? [seedsTrial] : [];
+    const controlResults = await runInParallel(
+      [...seedTrials, ...killingTrials(verdicts)],
+      runners,
+      checkControlRun,
+    );
+    const controlFailures = controlResults.filter((failure) => failure !== undefined);
+    for (const failure of controlFailures) console.error(`FAIL without any mutant: ${failure}`);
     const seconds = (performance.now() - startedMs) / 1_000;
-    return finish(verdicts, seconds, broken.length);
+    return reportResults(verdicts, seconds, controlFailures.length);
   } finally {
     await close();
   }
 }
 
-function finish(verdicts: readonly Verdict[], seconds: number, broken: number): number {
+function reportResults(
+  verdicts: readonly Verdict[],
+  seconds: number,
+  controlFailureCount: number,
+): number {
   const summary = summarizeVerdicts(verdicts, seconds);
   for (const verdict of verdicts) {
     if (verdict.outcome !== 'killed') console.error(`FAIL ${formatVerdict(verdict)}`);
@@ -97,23 +107,25 @@ function finish(verdicts: readonly Verdict[], seconds: number, broken: number): 
   if (values.json) console.log(JSON.stringify(verdicts, null, 2));
   if (values.write) saveResults(verdicts, mutants, root);
   console.log(JSON.stringify(summary));
-  return verdicts.length > 0 && summary.killed === summary.mutants && broken === 0 ? 0 : 1;
+  return verdicts.length > 0 && summary.killed === summary.mutants && controlFailureCount === 0
+    ? 0
+    : 1;
 }
 
-/** Each lane takes the next one when it is free; the results are in the order of the items. */
-async function spread<T, R>(
+/** Runs each item on the next free runner. The results are in the order of the items. */
+async function runInParallel<T, R>(
   items: readonly T[],
-  lanes: readonly MutantRunner[],
-  run: (item: T, lane: MutantRunner) => Promise<R>,
+  runners: readonly MutantRunner[],
+  run: (item: T, runner: MutantRunner) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = [];
-  const waiting = [...items.entries()];
-  const work = async (lane: MutantRunner): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+  const queue = [...items.entries()];
+  const work = async (runner: MutantRunner): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const [i, item] = next;
-      results[i] = await run(item, lane);
+      results[i] = await run(item, runner);
     }
   };
-  await Promise.all(lanes.map(work));
+  await Promise.all(runners.map(work));
   return results;
 }

@@ -1,27 +1,27 @@
-/** What a lane asks of its process, and what that answers. */
+/** The messages between a MutantRunner and its vitest process. */
 
-/** With contracts, or as what is published. */
+/** `plain` has contracts disabled, like the production build. */
 export type Build = 'contracts' | 'plain';
 
-/** Tests that are run in one go. */
+/** One run of a test file in the sandbox. */
 export interface Trial {
   readonly build: Build;
-  /** A test file of the copy. */
+  /** The path of the test file, relative to the sandbox. */
   readonly file: string;
-  /** Of its tests only the one with this name. */
+  /** Runs only the test with this title. */
   readonly only?: string;
 }
 
 export interface TrialRequest extends Trial {
-  /** Sources that are not what they were at the last question. */
+  /** The source files that have changed since the previous request. */
   readonly changedFiles: readonly string[];
 }
 
 export interface TestFailure {
-  /** Undefined if the file does not even load. */
+  /** Undefined if the file failed to load. */
   readonly test: string | undefined;
   readonly message: string;
-  /** The first contract that did not hold in that test. */
+  /** The first contract that the test violated. */
   readonly contract: string | undefined;
 }
 

@@ -1,110 +1,110 @@
-/** A copy, and the process that runs its tests: one mutant after the other. */
+/** Runs mutants one at a time, in a sandbox with a long-lived vitest process. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { Sandbox } from './sandbox.ts';
 import type { Mutant } from './mutant.ts';
 import type { TrialResponse, TrialRequest, Trial } from './messages.ts';
 
-const session = fileURLToPath(new URL('vitest-process.ts', import.meta.url));
+const vitestProcessFile = fileURLToPath(new URL('vitest-process.ts', import.meta.url));
 const loader = new URL('../repo/build/run-sources.mjs', import.meta.url).href;
 
 export class MutantRunner {
-  readonly #copy: Sandbox;
-  readonly #answerMsMax: number;
+  readonly #sandbox: Sandbox;
+  readonly #trialTimeoutMs: number;
   #child: ChildProcess | undefined;
-  #changed: string[] = [];
+  #changedFiles: string[] = [];
 
-  constructor(root: string, answerMsMax: number) {
-    this.#copy = new Sandbox(root);
-    this.#answerMsMax = answerMsMax;
+  constructor(root: string, timeoutMs: number) {
+    this.#sandbox = new Sandbox(root);
+    this.#trialTimeoutMs = timeoutMs;
   }
 
-  /** Runs with the mutant in place; it is gone again afterwards. */
+  /** Applies the mutant for the duration of `run`. */
   async withMutant<T>(mutant: Mutant, run: () => Promise<T>): Promise<T> {
-    const undo = this.#copy.apply(mutant);
-    this.#changed.push(mutant.file);
+    const undo = this.#sandbox.apply(mutant);
+    this.#changedFiles.push(mutant.file);
     try {
       return await run();
     } finally {
       undo();
-      this.#changed.push(mutant.file);
+      this.#changedFiles.push(mutant.file);
     }
   }
 
-  /** Undefined if there was no answer in time. */
+  /** Resolves with undefined on timeout. */
   async runTrial(
     trial: Trial,
-    answerMsMax = this.#answerMsMax,
+    timeoutMs = this.#trialTimeoutMs,
   ): Promise<TrialResponse | undefined> {
-    const child = await this.#started();
-    const changedFiles = this.#changed.splice(0);
-    const told = next<TrialResponse>(child, answerMsMax);
+    const child = await this.#ensureStarted();
+    const changedFiles = this.#changedFiles.splice(0);
+    const pendingResponse = nextMessage<TrialResponse>(child, timeoutMs);
     child.send({ ...trial, changedFiles } satisfies TrialRequest);
-    const answer = await told;
-    if (answer === undefined) await this.#end();
-    return answer;
+    const response = await pendingResponse;
+    if (response === undefined) await this.#killProcess();
+    return response;
   }
 
   async close(): Promise<void> {
-    await this.#end();
-    this.#copy.remove();
+    await this.#killProcess();
+    this.#sandbox.remove();
   }
 
-  async #started(): Promise<ChildProcess> {
+  async #ensureStarted(): Promise<ChildProcess> {
     if (this.#child !== undefined) return this.#child;
     const execArgv = ['--conditions=@rsl/source', '--import', loader];
-    const { folder } = this.#copy;
-    // A group of its own, so that it ends with all that it has started, whatever that does.
-    const child = fork(session, [folder], {
+    const { folder } = this.#sandbox;
+    // A separate process group, so that one signal also kills hung test workers.
+    const child = fork(vitestProcessFile, [folder], {
       execArgv,
       cwd: folder,
-      env: environment(),
+      env: cleanEnvironment(),
       detached: true,
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     });
-    const ready = await next<'ready'>(child, startMsMax);
+    const ready = await nextMessage<'ready'>(child, startTimeoutMs);
     if (ready === undefined) throw new Error('vitest did not start');
     this.#child = child;
     return child;
   }
 
-  async #end(): Promise<void> {
+  async #killProcess(): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
     if (child?.pid === undefined || child.exitCode !== null) return;
-    const ended = new Promise((resolve) => child.once('exit', resolve));
+    const exited = new Promise((resolve) => child.once('exit', resolve));
     process.kill(-child.pid, 'SIGKILL');
-    await ended;
+    await exited;
   }
 }
 
-const startMsMax = 60_000;
+const startTimeoutMs = 60_000;
 
-/** Without what another vitest, or a choice of a build, has left there. */
-const environment = (): NodeJS.ProcessEnv =>
+/** Omits variables that an outer vitest or a build selection may have set. */
+const cleanEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(VITEST|RSL_|NODE_ENV$)/.test(name)),
   );
 
-/** The next message; undefined if none comes in time, an error if none will come. */
-function next<T>(child: ChildProcess, msMax: number): Promise<T | undefined> {
+/** Resolves with the next message, or undefined on timeout. Rejects if the process exits. */
+function nextMessage<T>(child: ChildProcess, timeoutMs: number): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
-    const settle = (): void => {
+    const cleanUp = (): void => {
       clearTimeout(timer);
       child.off('message', onMessage).off('exit', onExit);
     };
     const onMessage = (message: T): void => {
-      settle();
+      cleanUp();
       resolve(message);
     };
     const onExit = (): void => {
-      settle();
-      reject(new Error('the process that runs the tests has ended'));
+      cleanUp();
+      reject(new Error('the vitest process exited unexpectedly'));
     };
     const timer = setTimeout(() => {
-      settle();
+      cleanUp();
       resolve(undefined);
-    }, msMax);
+    }, timeoutMs);
     child.on('message', onMessage).on('exit', onExit);
   });
 }

@@ -1,4 +1,4 @@
-/** Tests the choice of mutants for CI. */
+/** Tests the selection of mutants for CI. */
 import { expect, test } from 'vitest';
 import { inFile } from './mutant.ts';
 import { selectRecentMutants } from './recent.ts';
@@ -11,7 +11,7 @@ const mutants = [
   ...inFile('untracked.ts', [], [edit('untracked')]),
 ];
 
-test('mutants are chosen by the latest change to their file or their killers', () => {
+test('selects mutants by the latest change to their source file or killers', () => {
   const changed = ['README.md', 'recent.ts', 'recent.test.ts', 'old.ts', 'recent.ts'];
   const names = selectRecentMutants(mutants, changed, 4).map(({ name }) => name);
   expect(names).toEqual(['untracked', 'recent 1', 'recent 2', 'recent killer']);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import type { Mutant } from './mutant.ts';
 
-/** Changed paths, newest first: uncommitted changes, then each commit's. Paths may repeat. */
+/** Lists changed paths, newest first, starting with uncommitted changes. Paths may repeat. */
 export function changedFiles(root: string): string[] {
   const git = (...args: string[]): string[] =>
     execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 }).split('\n');
@@ -10,14 +10,14 @@ export function changedFiles(root: string): string[] {
   return [...uncommitted, ...git('log', '--name-only', '--format=')].filter((path) => path !== '');
 }
 
-/** The `count` mutants whose source file or killer tests come first in `changed`. */
+/** Returns the `count` mutants whose source file or killers come first in `changed`. */
 export function selectRecentMutants(
   mutants: readonly Mutant[],
   changed: readonly string[],
   count: number,
 ): Mutant[] {
   const age = new Map([...new Set(changed)].map((path, i) => [path, i]));
-  // A file that git does not know yet is the newest of all.
+  // An untracked file counts as the newest.
   const ageOf = ({ file, killers }: Mutant): number =>
     Math.min(...[file, ...killers].map((path) => age.get(path) ?? -1));
   return mutants.toSorted((a, b) => ageOf(a) - ageOf(b)).slice(0, count);

@@ -1,4 +1,4 @@
-/** What became of the mutants: for a terminal, for docs/internals/mutants.md and for docs/internals/contracts.md. */
+/** Formats mutant verdicts for the terminal, and loads and saves results.json. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderMutantsDocument, type MutantRecord } from './document.ts';
@@ -8,23 +8,24 @@ import type { Kill, Verdict } from './verdict.ts';
 export const resultsFile = 'tools/mutants/results.json';
 export const documentFile = 'docs/internals/mutants.md';
 
-/** The contract that spoke first, or else the test. */
+/** Returns the first violated contract or, if there is none, the failed test. */
 export const formatKill = ({ contract, test }: Kill): string => contract ?? `“${test}”`;
 
 export function formatVerdict(verdict: Verdict): string {
   const { mutant, outcome, reason, contracts, plain, seeds, seconds } = verdict;
-  const took = `${seconds.toFixed(1)} s`;
-  const head = `${mutant.name} (${mutant.rule}) → `;
-  if (outcome === 'does not apply') return `${head}DOES NOT APPLY: ${reason}`;
-  const by = (death: Kill | undefined): string =>
-    death === undefined ? 'nobody' : formatKill(death);
+  const duration = `${seconds.toFixed(1)} s`;
+  const prefix = `${mutant.name} (${mutant.rule}) → `;
+  if (outcome === 'does not apply') return `${prefix}DOES NOT APPLY: ${reason}`;
+  const formatKiller = (kill: Kill | undefined): string =>
+    kill === undefined ? 'nothing' : formatKill(kill);
   if (outcome === 'killed') {
-    const bySeeds = seeds === undefined ? '' : `; seeds: ${seeds}`;
-    const others = `without contracts by ${by(plain)}${bySeeds}`;
-    return `${head}killed by ${by(contracts)}; ${others}, ${took}`;
+    const seedsNote = seeds === undefined ? '' : `; seeds: ${seeds}`;
+    const plainResult = `without contracts by ${formatKiller(plain)}${seedsNote}`;
+    return `${prefix}killed by ${formatKiller(contracts)}; ${plainResult}, ${duration}`;
   }
-  const tried = mutant.killers.join(', ');
-  return `${head}${outcome.toUpperCase()}: ${by(contracts)}; ${by(plain)}; of ${tried}, ${took}`;
+  const killerFiles = mutant.killers.join(', ');
+  const kills = `killed by ${formatKiller(contracts)}; without contracts by ${formatKiller(plain)}`;
+  return `${prefix}${outcome.toUpperCase()}: ${kills}; tried ${killerFiles}, ${duration}`;
 }
 
 export function summarizeVerdicts(
@@ -70,15 +71,17 @@ export function loadResults(root: string): MutantRecord[] {
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as MutantRecord[]) : [];
 }
 
-/** Puts these results in the place of earlier ones of the same mutants, in the list's order. */
+/** Merges the verdicts into results.json, in the order of `mutants`, and rewrites the document. */
 export function saveResults(
   verdicts: readonly Verdict[],
   mutants: readonly Mutant[],
   root: string,
 ): void {
-  const anew = new Set(verdicts.map(({ mutant }) => mutant.name));
-  const kept = loadResults(root).filter(({ mutant }) => !anew.has(mutant));
-  const byName = new Map([...kept, ...toRecords(verdicts)].map((one) => [one.mutant, one]));
+  const updatedNames = new Set(verdicts.map(({ mutant }) => mutant.name));
+  const retained = loadResults(root).filter(({ mutant }) => !updatedNames.has(mutant));
+  const byName = new Map(
+    [...retained, ...toRecords(verdicts)].map((record) => [record.mutant, record]),
+  );
   const results = mutants.flatMap(({ name }) => byName.get(name) ?? []);
   writeFileSync(join(root, resultsFile), `${JSON.stringify(results, null, 2)}\n`);
   writeFileSync(join(root, documentFile), renderMutantsDocument(results));

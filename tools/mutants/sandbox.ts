@@ -1,4 +1,4 @@
-/** The sources once more, in a folder of their own: what is broken there is broken for nobody. */
+/** A temporary copy of the sources that can be mutated without touching the working tree. */
 import {
   copyFileSync,
   cpSync,
@@ -15,16 +15,16 @@ import { type Mutant, applyMutant } from './mutant.ts';
 const sources = ['packages', 'apps', 'tools', 'docs', 'package.json', 'tsconfig.base.json'];
 const notCopied = new Set(['dist', 'coverage', '.turbo', 'mutants']);
 
-/** A test file that only copies have. */
+/** This test file and the next exist only in sandboxes. */
 export const fixedSeedsTestFile = 'packages/core/test/fixed-seeds.test.ts';
-/** Another: the seeds in which members change. */
-export const memberSeedsTestFile = 'packages/core/test/member-seeds.test.ts';
+/** Runs the simulator seeds with membership changes. */
+export const membershipSeedsTestFile = 'packages/core/test/membership-seeds.test.ts';
 
 export class Sandbox {
   readonly folder = mkdtempSync(join(tmpdir(), 'rsl-mutants-'));
 
   constructor(root: string) {
-    // Links between packages are relative, so they lead to the copy; what is installed is shared.
+    // Symlinks between packages are relative, so they stay in the copy. node_modules is shared.
     const filter = (from: string): boolean => !notCopied.has(basename(from));
     for (const source of sources) {
       const options = { recursive: true, verbatimSymlinks: true, filter };
@@ -35,12 +35,12 @@ export class Sandbox {
       join(import.meta.dirname, 'fixed-seeds.ts'),
       join(this.folder, fixedSeedsTestFile),
     );
-    const seeds = "import '../../../tools/simulate/member-seeds.ts';";
-    writeFileSync(join(this.folder, memberSeedsTestFile), seeds);
+    const seeds = "import '../../../tools/simulate/membership-seeds.ts';";
+    writeFileSync(join(this.folder, membershipSeedsTestFile), seeds);
     this.#recordContracts();
   }
 
-  /** Gives the way back. */
+  /** Returns a function that reverts the mutant. */
   apply(mutant: Mutant): () => void {
     const file = join(this.folder, mutant.file);
     const source = readFileSync(file, 'utf8');
@@ -52,10 +52,10 @@ export class Sandbox {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** A host ends quietly when a contract speaks: the copy remembers which was the first to. */
+  /** A replica catches contract violations, so record the first one where setup.ts can read it. */
   #recordContracts(): void {
     this.apply({
-      name: 'which contract was the first to speak',
+      name: 'record the first violated contract',
       rule: '',
       file: 'packages/contracts/src/index.ts',
       find: 'this.contract = contract;',

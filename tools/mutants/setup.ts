@@ -1,18 +1,15 @@
-// In each test file of a copy: the first contract that a test breaks goes with its result.
+/** Runs before each test file in a sandbox. Attaches the first violated contract to each result. */
 import { configureGlobal } from 'fast-check';
 import { afterEach, beforeEach } from 'vitest';
 
-// The same cases every time, and nobody needs the smallest one that kills.
+// Use a fixed seed for repeatable results, and skip shrinking because any failure is a kill.
 configureGlobal({ seed: 1, endOnFailure: true });
 
-interface Broken {
-  rslViolatedContract?: string | undefined;
-}
-const broken = globalThis as Broken;
+const globals = globalThis as { rslViolatedContract?: string | undefined };
 
 beforeEach(() => {
-  broken.rslViolatedContract = undefined;
+  globals.rslViolatedContract = undefined;
 });
 afterEach(({ task }) => {
-  Object.assign(task.meta, { broken: broken.rslViolatedContract });
+  Object.assign(task.meta, { violatedContract: globals.rslViolatedContract });
 });

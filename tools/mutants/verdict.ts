@@ -1,18 +1,17 @@
-/** Does a mutant die, of what, and with contracts as well as without? */
+/** Determines which test kills a mutant, both with and without contracts. */
 import { fixedSeedsTestFile } from './sandbox.ts';
 import type { MutantRecord } from './document.ts';
 import type { MutantRunner } from './mutant-runner.ts';
 import type { Mutant } from './mutant.ts';
 import type { Build, TestFailure, Trial } from './messages.ts';
 
-/** Of a test in a file, or of a contract that spoke in it first. */
+/** The test that failed, and the first contract that it violated, if any. */
 export interface Kill {
   readonly trial: Trial;
   readonly test: string;
   readonly contract: string | undefined;
 }
 
-/** As much of a lane as is asked here. */
 export type TrialRunner = Pick<MutantRunner, 'runTrial' | 'withMutant'>;
 
 export type MutantOutcome = 'killed' | 'survived' | 'timed out' | 'does not apply';
@@ -23,111 +22,124 @@ export interface Verdict {
   readonly reason: string | undefined;
   readonly contracts: Kill | undefined;
   readonly plain: Kill | undefined;
-  /** Whether a fixed range of seeds would have found it; undefined where they do not reach. */
+  /** Whether the fixed seeds found the mutant. Undefined if they were not run for it. */
   readonly seeds: 'found' | 'not found' | 'no answer' | undefined;
   readonly seconds: number;
 }
 
 export interface VerdictOptions {
-  /** The seeds are left out. */
+  /** Skips the simulator's fixed seeds. */
   readonly isKillersOnly?: boolean;
-  /** What killed it the last time is tried first, without the other tests of its file. */
-  readonly previous?: Earlier | undefined;
+  /** The tests that killed the mutant last time. They are tried first, each in isolation. */
+  readonly previous?: PreviousKillers | undefined;
 }
 
-type Earlier = Pick<MutantRecord, 'killer' | 'test' | 'plainKiller' | 'plainTest'>;
+type PreviousKillers = Pick<MutantRecord, 'killer' | 'test' | 'plainKiller' | 'plainTest'>;
 
 export async function testMutant(
   mutant: Mutant,
-  lane: TrialRunner,
+  runner: TrialRunner,
   { isKillersOnly = false, previous }: VerdictOptions = {},
 ): Promise<Verdict> {
   const startedMs = performance.now();
-  const told = (outcome: MutantOutcome, deaths: Partial<Verdict> = {}): Verdict => {
+  const createVerdict = (outcome: MutantOutcome, details: Partial<Verdict> = {}): Verdict => {
     const seconds = (performance.now() - startedMs) / 1_000;
-    const none = { reason: undefined, contracts: undefined, plain: undefined, seeds: undefined };
-    return { mutant, outcome, seconds, ...none, ...deaths };
+    const defaults = {
+      reason: undefined,
+      contracts: undefined,
+      plain: undefined,
+      seeds: undefined,
+    };
+    return { mutant, outcome, seconds, ...defaults, ...details };
   };
   try {
-    return await lane.withMutant(mutant, async () => {
-      const contracts = await deathOf(trialsOf(mutant, 'contracts', previous), lane);
-      const plain = await deathOf(trialsOf(mutant, 'plain', previous), lane);
-      const seeds = isKillersOnly ? undefined : await foundBySeeds(mutant, lane);
-      const deaths = { contracts: asDeath(contracts), plain: asDeath(plain), seeds };
-      const wrong = [contracts, plain].filter((each) => typeof each === 'string');
-      return told(wrong[0] ?? 'killed', deaths);
+    return await runner.withMutant(mutant, async () => {
+      const contracts = await findKill(planTrials(mutant, 'contracts', previous), runner);
+      const plain = await findKill(planTrials(mutant, 'plain', previous), runner);
+      const seeds = isKillersOnly ? undefined : await runFixedSeeds(mutant, runner);
+      const details = { contracts: asKill(contracts), plain: asKill(plain), seeds };
+      const failedOutcomes = [contracts, plain].filter((result) => typeof result === 'string');
+      return createVerdict(failedOutcomes[0] ?? 'killed', details);
     });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    return told('does not apply', { reason });
+    return createVerdict('does not apply', { reason });
   }
 }
 
-const asDeath = (death: Kill | MutantOutcome): Kill | undefined =>
-  typeof death === 'string' ? undefined : death;
+const asKill = (result: Kill | MutantOutcome): Kill | undefined =>
+  typeof result === 'string' ? undefined : result;
 
-function trialsOf({ killers }: Mutant, build: Build, earlier: Earlier | undefined): Trial[] {
-  const whole = killers.map((file) => ({ build, file }));
-  if (earlier === undefined) return whole;
+function planTrials(
+  { killers }: Mutant,
+  build: Build,
+  previous: PreviousKillers | undefined,
+): Trial[] {
+  const wholeFiles = killers.map((file) => ({ build, file }));
+  if (previous === undefined) return wholeFiles;
   const [file, only] =
-    build === 'plain' ? [earlier.plainKiller, earlier.plainTest] : [earlier.killer, earlier.test];
-  return killers.includes(file) ? [{ build, file, only }, ...whole] : whole;
+    build === 'plain'
+      ? [previous.plainKiller, previous.plainTest]
+      : [previous.killer, previous.test];
+  return killers.includes(file) ? [{ build, file, only }, ...wholeFiles] : wholeFiles;
 }
 
-async function deathOf(
+async function findKill(
   trials: readonly Trial[],
-  lane: TrialRunner,
+  runner: TrialRunner,
 ): Promise<Kill | 'survived' | 'timed out'> {
-  let alive: 'survived' | 'timed out' = 'survived';
+  let outcome: 'survived' | 'timed out' = 'survived';
   for (const trial of trials) {
-    const answer = await lane.runTrial(trial);
-    if (answer === undefined || isTimeOut(answer.failure)) alive = 'timed out';
-    else if (answer.failure !== undefined) return deathIn(trial, answer.failure);
+    const response = await runner.runTrial(trial);
+    if (response === undefined || isTimeout(response.failure)) outcome = 'timed out';
+    else if (response.failure !== undefined) return createKill(trial, response.failure);
   }
-  return alive;
+  return outcome;
 }
 
-/** What the simulator runs, apart from the network and the disk, which it has its own of. */
+/** The simulator runs these folders, but substitutes the network and the disk. */
 const isSimulated = ({ file }: Mutant): boolean =>
-  /^packages\/core\/src\/(paxos|engine|application|proposals|codec)\//.test(file);
+  /^packages\/core\/src\/(paxos|engine|application|proposals|metrics|codec)\//.test(file);
 
-async function foundBySeeds(mutant: Mutant, lane: TrialRunner): Promise<Verdict['seeds']> {
+async function runFixedSeeds(mutant: Mutant, runner: TrialRunner): Promise<Verdict['seeds']> {
   if (!isSimulated(mutant)) return undefined;
-  const answer = await lane.runTrial(seedsTrial, seedsMsMax);
-  if (answer === undefined) return 'no answer';
-  return answer.failure === undefined ? 'not found' : 'found';
+  const response = await runner.runTrial(seedsTrial, seedsTimeoutMs);
+  if (response === undefined) return 'no answer';
+  return response.failure === undefined ? 'not found' : 'found';
 }
 
 export const seedsTrial: Trial = { build: 'plain', file: fixedSeedsTestFile };
-const seedsMsMax = 4_000;
+const seedsTimeoutMs = 4_000;
 
-/** What does not compile is no mutant: anything would find it. */
-function deathIn(trial: Trial, { test, message, contract }: TestFailure): Kill {
-  if (test === undefined) throw new Error(`with it ${trial.file} does not load: ${message}`);
+/** A mutant that does not compile is invalid, because any test would kill it. */
+function createKill(trial: Trial, { test, message, contract }: TestFailure): Kill {
+  if (test === undefined) {
+    throw new Error(`the mutant stops ${trial.file} from loading: ${message}`);
+  }
   return { trial, test, contract };
 }
 
-/** Whoever waited in vain has not said what is wrong: that is no kill. */
-const isTimeOut = (failure: TestFailure | undefined): boolean =>
+/** A timeout does not show what is wrong, so it does not count as a kill. */
+const isTimeout = (failure: TestFailure | undefined): boolean =>
   failure !== undefined && / timed out in \d+ ?ms/.test(failure.message);
 
-/** What has killed these mutants, each once. */
+/** Returns the distinct trials that killed these mutants. */
 export function killingTrials(verdicts: readonly Verdict[]): Trial[] {
   const trials = verdicts.flatMap(({ contracts, plain }) =>
-    [contracts, plain].flatMap((death) => death?.trial ?? []),
+    [contracts, plain].flatMap((result) => result?.trial ?? []),
   );
   return [...new Map(trials.map((trial) => [JSON.stringify(trial), trial])).values()];
 }
 
-/** Says so if it fails, or takes too long, without any mutant: then it proves nothing. */
+/** Runs a trial without a mutant. Returns a message unless it passes, as a valid killer must. */
 export async function checkControlRun(
   trial: Trial,
-  lane: TrialRunner,
+  runner: TrialRunner,
 ): Promise<string | undefined> {
-  const which = `${trial.file}, ${trial.build}`;
-  const answer = await lane.runTrial(trial);
-  if (answer === undefined) return `${which}: no answer in time`;
-  const { failure, passed } = answer;
-  if (failure !== undefined) return `${which}: ${failure.test ?? 'the file'}: ${failure.message}`;
-  return passed === 0 ? `${which}: it has no test` : undefined;
+  const label = `${trial.file}, ${trial.build}`;
+  const response = await runner.runTrial(trial);
+  if (response === undefined) return `${label}: timed out`;
+  const { failure, passed } = response;
+  if (failure !== undefined) return `${label}: ${failure.test ?? 'the file'}: ${failure.message}`;
+  return passed === 0 ? `${label}: no test ran` : undefined;
 }

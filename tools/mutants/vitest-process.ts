@@ -1,9 +1,9 @@
-// The process of one lane: runs test files of a copy, as often as it is asked to, in one vitest.
+/** The child process of a MutantRunner. Runs sandbox test files on request in a single vitest. */
 import { join } from 'node:path';
 import { createVitest, type TestModule, type Vitest } from 'vitest/node';
 import type { TrialResponse, Build, TrialRequest } from './messages.ts';
 
-const places = [
+const packageNames = [
   'config-change',
   'core',
   'log-file',
@@ -15,78 +15,88 @@ const places = [
 const conditions = ['@rsl/source', 'module', 'node'];
 
 const [folder = ''] = process.argv.slice(2);
-const vitest = await start(folder);
-process.on('message', (question: TrialRequest) => {
-  void answer(question).then((told) => process.send?.(told));
+const vitest = await startVitest(folder);
+process.on('message', (request: TrialRequest) => {
+  void runTrial(request).then((response) => process.send?.(response));
 });
 process.on('disconnect', () => process.exit());
 process.send?.('ready');
 
-async function start(root: string): Promise<Vitest> {
+async function startVitest(root: string): Promise<Vitest> {
   const builds = ['contracts', 'plain'] as const;
-  const projects = builds.flatMap((build) => places.map((place) => projectOf(root, place, build)));
+  const projects = builds.flatMap((build) =>
+    packageNames.map((packageName) => createProject(root, packageName, build)),
+  );
   const silent = { reporters: [{}], watch: false, config: false as const };
-  const made = await createVitest('test', { root, projects, bail: 1, maxWorkers: 1, ...silent });
-  await made.standalone();
-  return made;
+  const instance = await createVitest('test', {
+    root,
+    projects,
+    bail: 1,
+    maxWorkers: 1,
+    ...silent,
+  });
+  await instance.standalone();
+  return instance;
 }
 
-function projectOf(root: string, place: string, build: Build) {
-  const folder = `${place === 'server' ? 'apps' : 'packages'}/${place}`;
+function createProject(root: string, packageName: string, build: Build) {
+  const folder = `${packageName === 'server' ? 'apps' : 'packages'}/${packageName}`;
   const include = ['src', 'test'].map((part) => `${folder}/${part}/**/*.test.ts`);
-  // A thread starts sooner than a process, but only the tests of core do with that; and the loader,
-  // which takes its time, is for tests that start threads themselves.
+  // Threads start faster than processes, but only the tests of core can run in one. The other
+  // packages' tests start worker threads, which need the slow TypeScript loader.
   const loader = ['--import', join(root, 'tools/repo/build/run-sources.mjs')];
-  const how =
-    place === 'core' ? { pool: 'threads' as const } : { pool: 'forks' as const, execArgv: loader };
+  const poolOptions =
+    packageName === 'core'
+      ? { pool: 'threads' as const }
+      : { pool: 'forks' as const, execArgv: loader };
   return {
     define: { CONTRACTS: String(build === 'contracts') },
     resolve: { conditions },
     ssr: { resolve: { conditions, externalConditions: conditions } },
     test: {
-      name: nameOf(place, build),
+      name: projectName(packageName, build),
       root,
       include,
-      // As in vitest.config.ts: tests are written for that.
+      // The tests rely on the same timeouts as in vitest.config.ts.
       testTimeout: 120_000,
       expect: { poll: { timeout: 20_000 } },
-      ...how,
+      ...poolOptions,
       setupFiles: [join(import.meta.dirname, 'setup.ts')],
     },
   };
 }
 
-function nameOf(place: string, build: Build): string {
-  return `${place} ${build}`;
+function projectName(packageName: string, build: Build): string {
+  return `${packageName} ${build}`;
 }
 
-async function answer({ build, file, only, changedFiles }: TrialRequest): Promise<TrialResponse> {
+async function runTrial({ build, file, only, changedFiles }: TrialRequest): Promise<TrialResponse> {
   for (const path of changedFiles) vitest.invalidateFile(join(folder, path));
-  const name = nameOf(file.split('/')[1] ?? '', build);
-  const asked = vitest
+  const name = projectName(file.split('/')[1] ?? '', build);
+  const specifications = vitest
     .getModuleSpecifications(join(folder, file))
     .filter(({ project }) => project.name === name);
-  if (asked.length === 0) throw new Error(`${file} is no test file`);
-  // The names of its suites stand before that of a test.
+  if (specifications.length === 0) throw new Error(`${file} is not a test file`);
+  // The pattern is matched against the full name, which starts with the names of the suites.
   if (only === undefined) vitest.resetGlobalTestNamePattern();
   else vitest.setGlobalTestNamePattern(new RegExp(`(^| )${only.replace(/\W/g, '\\$&')}$`));
-  // It gives what it ran earlier as well.
-  const { testModules } = await vitest.runTestSpecifications(asked);
+  // The result also includes the modules of earlier runs.
+  const { testModules } = await vitest.runTestSpecifications(specifications);
   const [module] = testModules.filter(
     ({ moduleId, project }) => moduleId === join(folder, file) && project.name === name,
   );
   if (module === undefined) throw new Error(`${file} did not run`);
-  return told(module);
+  return createResponse(module);
 }
 
-function told(module: TestModule): TrialResponse {
+function createResponse(module: TestModule): TrialResponse {
   const tests = [...module.children.allTests()];
   const passed = tests.filter((test) => test.result().state === 'passed').length;
   const failing = tests.find((test) => test.result().state === 'failed');
-  const [problem] = failing?.result().errors ?? module.errors();
-  const isSilent = failing === undefined && problem === undefined;
-  if (isSilent) return { passed, failure: undefined };
-  const { broken } = (failing?.meta() ?? {}) as { broken?: string };
-  const message = problem?.message ?? '';
-  return { passed, failure: { test: failing?.name, message, contract: broken } };
+  const [error] = failing?.result().errors ?? module.errors();
+  const hasPassed = failing === undefined && error === undefined;
+  if (hasPassed) return { passed, failure: undefined };
+  const { violatedContract } = (failing?.meta() ?? {}) as { violatedContract?: string };
+  const message = error?.message ?? '';
+  return { passed, failure: { test: failing?.name, message, contract: violatedContract } };
 }

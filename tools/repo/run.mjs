@@ -1,11 +1,13 @@
-// The entry point of every npm script. It needs only Node and npm: it fetches the pinned pnpm,
-// installs the locked dependencies, builds what the script needs, and runs the script.
+/**
+ * The entry point of every npm script. It needs only Node and npm: it fetches the pinned pnpm,
+ * installs the locked dependencies, builds what the script needs, and runs the script.
+ */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { stepsOf, UsageError } from './scripts.mjs';
+import { stepsFor, UsageError } from './scripts.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const progressIntervalMs = 5_000;
@@ -23,15 +25,15 @@ env = {
 };
 
 await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile']);
-for (const { setup, command, env: more } of steps) {
+for (const { setup, command, env: extraEnv } of steps) {
   if (setup !== undefined) await setUp(setup, command);
-  else exitOnFailure(await run(command, 'inherit', more));
+  else exitOnFailure(await run(command, 'inherit', extraEnv));
 }
 
 function parseCommandLine() {
   const [script = '', ...args] = process.argv.slice(2);
   try {
-    return stepsOf(script, args);
+    return stepsFor(script, args);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     console.error(error.message);
@@ -48,8 +50,8 @@ async function pathWithPnpm() {
 }
 
 /**
- * Runs a set-up step and returns its stdout. Progress goes to stderr, so that stdout belongs to the
- * script. The step's own output is shown only if it fails.
+ * Runs a setup step and returns its stdout. Progress goes to stderr, so that stdout contains only
+ * the script's output. The step's own output is shown only if it fails.
  */
 async function setUp(title, command) {
   console.error(`${title}...`);
@@ -72,9 +74,9 @@ function exitOnFailure({ code, wasInterrupted }) {
 }
 
 /** Waits for the command to exit, even after Ctrl-C, so that it can shut down cleanly. */
-function run([program, ...args], output, moreEnv = {}) {
+function run([program, ...args], output, extraEnv = {}) {
   const stdio = output === 'pipe' ? ['ignore', 'pipe', 'pipe'] : 'inherit';
-  const child = spawn(program, args, { cwd: root, env: { ...env, ...moreEnv }, stdio });
+  const child = spawn(program, args, { cwd: root, env: { ...env, ...extraEnv }, stdio });
   const result = { stdout: '', stderr: '', wasInterrupted: false };
   child.stdout?.on('data', (bytes) => (result.stdout += bytes));
   child.stderr?.on('data', (bytes) => (result.stderr += bytes));

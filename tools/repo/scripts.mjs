@@ -1,5 +1,7 @@
-// What each npm script runs. A step with a `setup` title prepares for the script and prints only
-// its progress; any other step owns the terminal.
+/**
+ * The steps of each npm script. A step with a `setup` title is preparation and prints only its
+ * progress. Any other step writes directly to the terminal.
+ */
 
 export class UsageError extends Error {}
 
@@ -13,7 +15,7 @@ const onBuild = (...args) => node(...loader, ...args);
 
 const turbo = (...args) => ['turbo', 'run', ...args, '--output-logs=errors-only'];
 const buildAll = { setup: 'Building all packages', command: turbo('build') };
-/** Everything that is needed to run the packages. Type declarations take most of a full build. */
+/** Builds everything needed to run the packages. Type declarations take most of a full build. */
 const buildCode = {
   setup: 'Building all packages, without type declarations',
   command: turbo('build:production', 'build:development', 'build:native'),
@@ -28,7 +30,7 @@ const stripTypesForGuests = node('tools/repo/build/warm-cache.mjs', 'tools/e2e',
 /** `npm run check -- <name>`: each check's description and steps. */
 const checks = {
   packages: {
-    about: 'the tarballs are complete, and production builds contain no contracts',
+    description: 'the tarballs are complete, and production builds contain no contracts',
     steps: () => [
       buildAll,
       node('tools/repo/packages/no-contracts.mjs'),
@@ -36,49 +38,52 @@ const checks = {
     ],
   },
   'quick-start': {
-    about: 'the programs in the READMEs run against packed tarballs',
+    description: 'the programs in the READMEs run against packed tarballs',
     steps: () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
   },
   examples: {
-    about: 'the examples compile and run against packed tarballs',
+    description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
   },
   'api-docs': {
-    about: 'every export is documented; writes the API reference to docs/api',
+    description: 'every export is documented; writes the API reference to docs/api',
     steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
   },
   contracts: {
-    about: 'the tests reach every contract; --write updates docs/internals/contracts.md',
+    description: 'the tests reach every contract; --write updates docs/internals/contracts.md',
     steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
   },
   coverage: {
-    about: 'unit tests cover 95 % of the branches in core/src/paxos',
+    description: 'unit tests cover 95% of the branches in core/src/paxos',
     steps: () => [buildCode, node('tools/repo/coverage/main.mjs')],
   },
   'nvm-model': {
-    about: 'the NVM log survives a crash at every point of a model of persistent memory',
+    description: 'the NVM log survives a crash at every point of a model of persistent memory',
     steps: (args) => [onSources('packages/log-nvm/test/crash-model/main.ts', ...args)],
   },
 };
 
 function check([name = '', ...args]) {
   if (Object.hasOwn(checks, name)) return checks[name].steps(args);
-  const list = Object.entries(checks).map(([each, { about }]) => `  ${each.padEnd(12)} ${about}`);
+  const list = Object.entries(checks).map(
+    ([checkName, { description }]) => `  ${checkName.padEnd(12)} ${description}`,
+  );
   const unknown = name === '' || name === '--help' ? [] : [`There is no check named "${name}".`];
   throw new UsageError([...unknown, 'usage: npm run check -- <name>', ...list].join('\n'));
 }
 
 function test(args) {
   const vitest = exec('vitest', 'run', ...args.filter((arg) => arg !== '--integration'));
-  if (args.includes('--integration'))
+  if (args.includes('--integration')) {
     return [buildCode, { ...vitest, env: { RSL_TIER: 'integration' } }];
+  }
   return (process.env.RSL_BUILD ?? 'source') === 'source' ? [vitest] : [buildCode, vitest];
 }
 
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
-  // This one needs the test fakes of transport-rdma, which are not published either.
+  // The message benchmark needs the test fakes of transport-rdma, which are not published either.
   if (args[0] === 'messages') {
     return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
   }
@@ -105,7 +110,7 @@ const scripts = {
 };
 
 /** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */
-export function stepsOf(script, args) {
+export function stepsFor(script, args) {
   if (Object.hasOwn(scripts, script)) return scripts[script](args);
   throw new UsageError(`usage: npm run ${Object.keys(scripts).join(' | ')}`);
 }

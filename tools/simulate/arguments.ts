@@ -1,3 +1,4 @@
+/** Parses the command line of `npm run simulate`. */
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -9,56 +10,58 @@ export interface SimulateArguments {
   readonly seeds: number;
   readonly firstSeed: number;
   readonly jobs: number;
-  /** Goes on with fresh seeds until so much time is over. */
+  /** Continues with fresh seeds until this many minutes have passed. */
   readonly minutes: number | undefined;
-  /** Where fresh seeds begin. */
   readonly firstFreshSeed: number;
   readonly seed: number | undefined;
   readonly overrides: Omit<SeedCase, 'seed'>;
   readonly trace: boolean;
   readonly shrink: boolean;
-  /** A seed that fails is told at once, and ends nothing. */
+  /** Report each failing seed and continue, instead of stopping at the first. */
   readonly keepGoing: boolean;
   readonly build: BuildName;
 }
 
-const longMs = 3_600_000;
+const longSoakMs = 3_600_000;
 
 const usage = `usage: npm run simulate -- [options]
-  --seeds N --first S   seeds S to S + N − 1; 100 from 1
-  --minutes M           these, and then fresh ones until M minutes are over
-  --fresh S             where fresh seeds begin; drawn and printed unless given
-  --seed S              this one only
-  --long                each group lives for up to an hour and more: see docs/guide/simulation.md
-  --crossing            each has saves, cuts, fetches, installs, crashes and bad snapshots, or fails
-  --with JSON           what is not left to the seed: see docs/guide/simulation.md
-  --trace               prints every frame, execution and fault; with --seed
-  --shrink              looks for a smaller case that fails the same way; with --seed
-  --keep-going          a seed that fails is printed, and the others still run
-  --jobs N              processes; as many as there are cores
-  --build NAME          source (the default), production or development`;
+  --seeds N            number of fixed seeds (default: 100)
+  --first S            first fixed seed (default: 1)
+  --minutes M          run for M minutes: fixed seeds for at most half of that, then fresh ones
+  --fresh S            first fresh seed (default: random)
+  --seed S             run only this seed
+  --long               simulate an hour or so per round (see docs/guide/simulation.md)
+  --cover-snapshots    fail a seed unless it exercises every part of the snapshot life cycle
+  --with JSON          override what the seed would choose (see docs/guide/simulation.md)
+  --trace              print every frame, execution and fault (requires --seed)
+  --shrink             search for a smaller case that fails the same way (requires --seed)
+  --keep-going         report failing seeds and continue
+  --jobs N             number of worker processes (default: one per core)
+  --build NAME         source (default), production or development`;
 
 export function parseArguments(): SimulateArguments {
-  const { values } = parse();
+  const { values } = parseOrExit();
   const { seed, minutes, build } = values;
   if (build !== 'source' && build !== 'production' && build !== 'development') {
-    return refuse('--build: source, production or development');
+    return exitWithUsage(`--build: expected source, production or development, got ${build}`);
   }
   if ((values.trace || values.shrink) && seed === undefined) {
-    return refuse('--trace and --shrink need --seed');
+    return exitWithUsage('--trace and --shrink require --seed');
   }
   return {
-    seeds: integer('seeds', values.seeds, 1),
-    firstSeed: integer('first', values.first, 0),
-    jobs: integer('jobs', values.jobs, 1),
-    minutes: minutes === undefined ? undefined : positive('minutes', minutes),
+    seeds: parseInteger('seeds', values.seeds, 1),
+    firstSeed: parseInteger('first', values.first, 0),
+    jobs: parseInteger('jobs', values.jobs, 1),
+    minutes: minutes === undefined ? undefined : parsePositive('minutes', minutes),
     firstFreshSeed:
-      values.fresh === undefined ? randomInt(2 ** 20, 2 ** 32) : integer('fresh', values.fresh, 0),
-    seed: seed === undefined ? undefined : integer('seed', seed, 0),
+      values.fresh === undefined
+        ? randomInt(2 ** 20, 2 ** 32)
+        : parseInteger('fresh', values.fresh, 0),
+    seed: seed === undefined ? undefined : parseInteger('seed', seed, 0),
     overrides: {
-      ...(values.long ? { soakMsMax: longMs } : {}),
-      ...(values.crossing ? { coverSnapshots: true } : {}),
-      ...given(values.with),
+      ...(values.long ? { soakMsMax: longSoakMs } : {}),
+      ...(values['cover-snapshots'] ? { coverSnapshots: true } : {}),
+      ...parseOverrides(values.with),
     },
     trace: values.trace,
     shrink: values.shrink,
@@ -67,11 +70,11 @@ export function parseArguments(): SimulateArguments {
   };
 }
 
-function parse(): ReturnType<typeof parseOptions> {
+function parseOrExit(): ReturnType<typeof parseOptions> {
   try {
     return parseOptions();
   } catch (error) {
-    return refuse((error as Error).message);
+    return exitWithUsage((error as Error).message);
   }
 }
 
@@ -85,7 +88,7 @@ const parseOptions = () =>
       fresh: { type: 'string' },
       seed: { type: 'string' },
       long: { type: 'boolean', default: false },
-      crossing: { type: 'boolean', default: false },
+      'cover-snapshots': { type: 'boolean', default: false },
       with: { type: 'string', default: '{}' },
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
@@ -94,26 +97,27 @@ const parseOptions = () =>
     },
   });
 
-function given(json: string): Omit<SeedCase, 'seed'> {
+function parseOverrides(json: string): Omit<SeedCase, 'seed'> {
   try {
     return JSON.parse(json) as Omit<SeedCase, 'seed'>;
   } catch {
-    return refuse(`--with: JSON, not ${json}`);
+    return exitWithUsage(`--with: expected JSON, got ${json}`);
   }
 }
 
-function integer(name: string, text: string, min: number): number {
+function parseInteger(name: string, text: string, min: number): number {
   const value = Number(text);
   if (Number.isSafeInteger(value) && value >= min) return value;
-  return refuse(`--${name}: an integer from ${min}, not ${text}`);
+  return exitWithUsage(`--${name}: expected an integer of at least ${min}, got ${text}`);
 }
 
-function positive(name: string, text: string): number {
+function parsePositive(name: string, text: string): number {
   const value = Number(text);
-  return Number.isFinite(value) && value > 0 ? value : refuse(`--${name}: not ${text}`);
+  if (Number.isFinite(value) && value > 0) return value;
+  return exitWithUsage(`--${name}: expected a positive number, got ${text}`);
 }
 
-function refuse(why: string): never {
-  console.error(`${why}\n${usage}`);
+function exitWithUsage(message: string): never {
+  console.error(`${message}\n${usage}`);
   process.exit(2);
 }

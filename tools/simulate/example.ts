@@ -1,4 +1,4 @@
-// A counter of one's own under crashes, cuts and bad disks: no two callers may get the same number.
+/** Tests a custom counter under simulated faults: no two callers may get the same total. */
 import assert from 'node:assert/strict';
 import { typed } from '@rsl/core';
 import { Simulation } from '@rsl/core/simulator';
@@ -6,7 +6,7 @@ import { Simulation } from '@rsl/core/simulator';
 const counter = () => {
   let total = 0;
   return typed<number, number, number>({
-    execute: (add) => (total += add),
+    execute: (amount) => (total += amount),
     snapshot: () => total,
     restore: (saved) => {
       total = saved;

@@ -1,3 +1,4 @@
+/** A workload of Redis commands against the server's state machine, checked for linearizability. */
 import {
   CheckFailedError,
   checkLinearizability,
@@ -8,30 +9,29 @@ import {
 } from '@rsl/core/simulator';
 import { Args } from '../../apps/server/src/args.ts';
 import { BundleWriter } from '../../apps/server/src/bundle/bundle-writer.ts';
-import { Cursor } from '../../apps/server/src/bundle/cursor.ts';
+import { Cursor } from '../../apps/server/src/encoding.ts';
 import { KeyValueMachine } from '../../apps/server/src/key-value-machine.ts';
 import { ReplyWriter } from '../../apps/server/src/resp/reply-writer.ts';
 import { Slab } from '../../apps/server/src/resp/slab.ts';
 import { type KeyInput, keyModel, type KeyOutput } from './key-value-model.ts';
 
-/** As in the logs: they never change. */
-const ids = { GET: 10, SET: 11, GETSET: 13, APPEND: 14, INCR: 20, DEL: 30 } as const;
+/** The command IDs of the server's log format, which are stable. */
+const commandIds = { GET: 10, SET: 11, GETSET: 13, APPEND: 14, INCR: 20, DEL: 30 } as const;
 const replyBytesMax = 1024 * 1024;
 
-/** A key is used for so long, so that no history is too long to be checked. */
+/** Keys are rotated this often, to keep each key's history short enough to check. */
 const keyAgeMs = 4_000;
 
 export const createKeyValueMachine = (): KeyValueMachine => new KeyValueMachine(replyBytesMax);
 
-/** A call that may still be answered. */
+/** An operation whose result is filled in later. */
 type Call = {
   -readonly [K in keyof Operation<KeyInput, KeyOutput>]: Operation<KeyInput, KeyOutput>[K];
 };
 
-/** Clients of a Redis server, what each was told and when: the history must be linearizable. */
 export class KeyValueClients {
   readonly #history = new Set<Call>();
-  /** Histories that were too tangled to be judged. */
+  /** The number of keys for which the checker exceeded its step limit. */
   inconclusive = 0;
 
   get operations(): number {
@@ -39,9 +39,9 @@ export class KeyValueClients {
   }
 
   readonly workload: Workload = async (turn) => {
-    const input = drawn(turn);
+    const input = randomInput(turn);
     const client = `${turn.client}@${turn.replica}`;
-    // As long as nobody has told its outcome, it is unknown: also at the end of the run.
+    // The outcome counts as unknown until a result arrives, even if the run ends first.
     const call: Call = {
       client,
       input,
@@ -55,24 +55,24 @@ export class KeyValueClients {
       call.endMs = turn.logicalTime;
     } catch (error) {
       const { outcome } = error as { readonly outcome?: string };
-      // A read that was not answered, or a command that was not executed, never happened.
+      // Failed reads and commands that did not execute have no effect.
       if (outcome === 'not-executed' || input.name === 'GET') this.#history.delete(call);
       throw error;
     }
   };
 
-  /** CheckFailedError unless every key behaved as one key of one server would. */
+  /** Throws a `CheckFailedError` if the history of any key is not linearizable. */
   check(): void {
-    const judged = checkLinearizability(keyModel, [...this.#history], {
+    const result = checkLinearizability(keyModel, [...this.#history], {
       objectOf: ({ key }) => key,
     });
-    if (judged.verdict === 'violation')
-      throw new CheckFailedError('safety', explainViolation(judged));
-    if (judged.verdict === 'unknown') this.inconclusive += judged.objects.length;
+    if (result.verdict === 'violation')
+      throw new CheckFailedError('safety', explainViolation(result));
+    if (result.verdict === 'unknown') this.inconclusive += result.objects.length;
   }
 }
 
-function drawn({ random, nowMs }: ClientTurn): KeyInput {
+function randomInput({ random, nowMs }: ClientTurn): KeyInput {
   const key = `${random.pick(['a', 'b', 'n'])}${Math.floor(nowMs / keyAgeMs)}`;
   const name = key.startsWith('n')
     ? random.pick(['GET', 'INCR', 'INCR', 'DEL'] as const)
@@ -85,7 +85,7 @@ async function write(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
   return Buffer.from(await turn.propose(bundleOf(input))).toString('latin1');
 }
 
-/** As the server does: a barrier, and then from the state. */
+/** Reads as the server does: a barrier, then a local read. */
 async function read(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
   const machine = turn.stateMachine as KeyValueMachine;
   await turn.read('linearizable');
@@ -97,15 +97,15 @@ async function read(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
 }
 
 function bundleOf({ name, key, value }: KeyInput): Uint8Array {
-  const words = name === 'GET' || name === 'DEL' || name === 'INCR' ? [key] : [key, value];
+  const operands = name === 'GET' || name === 'DEL' || name === 'INCR' ? [key] : [key, value];
   const args = new Args();
-  args.clear(Buffer.from(words.join(''), 'latin1'));
-  let at = 0;
-  for (const word of words) {
-    args.add(at, at + word.length);
-    at += word.length;
+  args.clear(Buffer.from(operands.join(''), 'latin1'));
+  let offset = 0;
+  for (const operand of operands) {
+    args.add(offset, offset + operand.length);
+    offset += operand.length;
   }
   const bundle = new BundleWriter(2, args.bytes.length + 16);
-  bundle.add(ids[name], args);
+  bundle.add(commandIds[name], args);
   return Uint8Array.from(bundle.bytes);
 }

@@ -1,3 +1,4 @@
+/** A sequential model of one Redis key, for the linearizability checker. */
 import type { SequentialModel } from '@rsl/core/simulator';
 
 /** One Redis command on one key. */
@@ -10,13 +11,12 @@ export interface KeyInput {
 /** The reply as RESP2 text. */
 export type KeyOutput = string;
 
-/** What the key holds; null if it does not exist. */
+/** The key's value, or null if it does not exist. */
 export type KeyState = string | null;
 
-const bulk = (text: KeyState): KeyOutput =>
+const bulkReply = (text: KeyState): KeyOutput =>
   text === null ? '$-1\r\n' : `$${text.length}\r\n${text}\r\n`;
 
-/** What one command does to one key, and what it answers. */
 export function applyCommand(
   state: KeyState,
   input: KeyInput,
@@ -24,15 +24,15 @@ export function applyCommand(
   const { name, value } = input;
   switch (name) {
     case 'GET':
-      return { reply: bulk(state), state };
+      return { reply: bulkReply(state), state };
     case 'SET':
       return { reply: '+OK\r\n', state: value };
     case 'APPEND': {
-      const longer = `${state ?? ''}${value}`;
-      return { reply: `:${longer.length}\r\n`, state: longer };
+      const appended = `${state ?? ''}${value}`;
+      return { reply: `:${appended.length}\r\n`, state: appended };
     }
     case 'GETSET':
-      return { reply: bulk(state), state: value };
+      return { reply: bulkReply(state), state: value };
     case 'INCR': {
       const sum = Number(state ?? '0') + 1;
       return { reply: `:${sum}\r\n`, state: String(sum) };
@@ -40,11 +40,10 @@ export function applyCommand(
     case 'DEL':
       return { reply: state === null ? ':0\r\n' : ':1\r\n', state: null };
     default:
-      throw new Error(`no model of ${String(name)}`);
+      throw new Error(`the model does not support ${String(name)}`);
   }
 }
 
-/** One key of a Redis server. */
 export const keyModel: SequentialModel<KeyState, KeyInput, KeyOutput> = {
   initial: null,
   step(state, input, output) {

@@ -1,6 +1,7 @@
-// Runs seeds of the simulator: production code on simulated time, network and disks. One seed, one
-// trace. The last line is JSON; a failure prints the seed, the step and the line that replays it.
-// Exit codes: 127 contract or crash, 128 liveness, 129 safety.
+/**
+ * Runs simulator seeds. Prints a JSON summary as the last line, or the command that replays a
+ * failure. Exit codes: 127 contract violation or crash, 128 liveness, 129 safety.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { type SimulateArguments, parseArguments } from './arguments.ts';
 import { ProcessPool } from './process-pool.ts';
@@ -10,36 +11,36 @@ import { formatScript, shrinkFailure } from './shrink.ts';
 import { summarize } from './summary.ts';
 
 const exitCodes = { contract: 127, liveness: 128, safety: 129 } as const;
-const scripts = new URL('../../packages/core/test/scripts/', import.meta.url);
+const scriptsFolder = new URL('../../packages/core/test/scripts/', import.meta.url);
 
-const given = parseArguments();
-const pool = new ProcessPool(given.trace ? 0 : given.jobs, given.build);
-process.exitCode = await main(given);
+const cliArgs = parseArguments();
+const pool = new ProcessPool(cliArgs.trace ? 0 : cliArgs.jobs, cliArgs.build);
+process.exitCode = await main(cliArgs);
 pool.close();
 
 async function main(args: SimulateArguments): Promise<number> {
   if (args.seed === undefined) return runMany(args);
-  const one: SeedCase = { ...args.overrides, seed: args.seed };
-  const outcome = args.trace
-    ? await runSeed(one, (line) => console.log(line))
-    : await pool.run(one);
-  if (outcome.failure === undefined) {
-    console.log(JSON.stringify(summarize([outcome])));
+  const seedCase: SeedCase = { ...args.overrides, seed: args.seed };
+  const result = args.trace
+    ? await runSeed(seedCase, (line) => console.log(line))
+    : await pool.run(seedCase);
+  if (result.failure === undefined) {
+    console.log(JSON.stringify(summarize([result])));
     return 0;
   }
-  return args.shrink ? shrink(outcome) : report(outcome);
+  return args.shrink ? shrink(result) : reportFailure(result);
 }
 
 async function runMany(args: SimulateArguments): Promise<number> {
   const startedMs = performance.now();
   const elapsedSeconds = (): number => (performance.now() - startedMs) / 1_000;
   const stop = new AbortController();
-  // What was run so far counts.
+  // On SIGTERM, finish the running seeds and print the summary.
   process.once('SIGTERM', () => stop.abort());
   let exitCode = 0;
   const { passed, seedRanges } = await runSeeds(args, {
-    run: (one) => pool.run(one),
-    onFailure: (outcome) => (exitCode = Math.max(exitCode, report(outcome))),
+    run: (seedCase) => pool.run(seedCase),
+    onFailure: (result) => (exitCode = Math.max(exitCode, reportFailure(result))),
     elapsedSeconds,
     signal: stop.signal,
   });
@@ -51,30 +52,30 @@ async function runMany(args: SimulateArguments): Promise<number> {
   console.log(
     `${seeds} seeds passed (${seedRanges}), with ${faults} faults and ${commands} commands.`,
   );
-  const figures = { which: seedRanges, seconds: Math.round(elapsedSeconds()), ...summary };
-  console.log(JSON.stringify({ ...figures, simulatedSecondsPerSecondAndJob: perSecond }));
+  const totals = { which: seedRanges, seconds: Math.round(elapsedSeconds()), ...summary };
+  console.log(JSON.stringify({ ...totals, simulatedSecondsPerSecondAndJob: perSecond }));
   return exitCode;
 }
 
 async function shrink(failed: SeedResult): Promise<number> {
-  const found = await shrinkFailure(
+  const smallest = await shrinkFailure(
     failed,
-    (one) => pool.run(one),
+    (seedCase) => pool.run(seedCase),
     (smaller) => console.log(`step ${smaller.failure?.step}: ${formatReplayCommand(smaller.case)}`),
   );
-  mkdirSync(scripts, { recursive: true });
-  const file = new URL(`seed-${failed.case.seed}.script`, scripts);
-  writeFileSync(file, formatScript(found));
+  mkdirSync(scriptsFolder, { recursive: true });
+  const file = new URL(`seed-${failed.case.seed}.script`, scriptsFolder);
+  writeFileSync(file, formatScript(smallest));
   console.log(`saved as ${file.pathname}`);
-  return report(found);
+  return reportFailure(smallest);
 }
 
-function report({ case: one, failure }: SeedResult): number {
+function reportFailure({ case: seedCase, failure }: SeedResult): number {
   if (failure === undefined) return 0;
   const { kind, message, step, atMs } = failure;
   console.error(
-    `seed ${one.seed}, step ${step}, ${(atMs / 1_000).toFixed(3)} s: ${kind}: ${message}`,
+    `seed ${seedCase.seed}, step ${step}, ${(atMs / 1_000).toFixed(3)} s: ${kind}: ${message}`,
   );
-  console.error(`replay: ${formatReplayCommand(one)}`);
+  console.error(`replay: ${formatReplayCommand(seedCase)}`);
   return exitCodes[kind];
 }

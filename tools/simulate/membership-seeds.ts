@@ -1,20 +1,29 @@
-// A test file of `npm run mutants -- --simulated`: members change all the time, frames are lost,
-// replicas are gone for good. Which seed notices a broken rule changes with the traces.
+/**
+ * Seeds with constant membership changes, frame loss and replica loss, which
+ * `npm run mutants -- --simulated` runs. Which seed catches a mutant depends on the traces.
+ */
+import type { FaultProfile } from '@rsl/core/simulator';
 import { test } from 'vitest';
 import { runSeed } from './run-seed.ts';
 
-const faults = { membershipChange: 3, replicaLoss: 3, wipe: 1, loss: 3, delay: 2 } as const;
+const faults = {
+  membershipChange: 3,
+  replicaLoss: 3,
+  wipe: 1,
+  loss: 3,
+  delay: 2,
+} satisfies Partial<FaultProfile>;
 
 for (let seed = 1; seed <= 12; seed += 1) {
   test(`seed ${seed}`, { timeout: 60_000 }, async () => {
-    const given = {
+    const seedCase = {
       seed,
       faults,
       machine: 'digest',
       durationMs: 10_000,
       safetyOnly: false,
     } as const;
-    const { failure } = await runSeed(given);
+    const { failure } = await runSeed(seedCase);
     if (failure !== undefined) throw new Error(failure.message);
   });
 }

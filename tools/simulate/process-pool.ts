@@ -1,3 +1,4 @@
+/** Runs seeds in a pool of child processes, one seed at a time in each. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { BuildName } from './arguments.ts';
@@ -13,12 +14,11 @@ const conditions: Readonly<Record<BuildName, readonly string[]>> = {
 };
 
 /**
- * A seed makes much garbage that dies young: with more room (in MiB), less of it is looked at; with
- * much more, it no longer stays in the processor's caches. Each core has a process of its own:
- * threads that help one of them to collect would only take from another. Nobody waits for a pause,
- * and the next seed needs the same code: all is collected seldom and at once, and no code with it.
+ * GC settings for throughput. Most garbage dies young, so a larger young generation helps until it
+ * outgrows the CPU caches. Every core already runs a process, so helper threads would only compete.
+ * Pauses do not matter, so full collections are rare and not incremental, and they retain bytecode.
  */
-const collection = [
+const gcFlags = [
   '--max-semi-space-size=16',
   '--single-threaded-gc',
   '--initial-old-space-size=512',
@@ -27,49 +27,48 @@ const collection = [
   '--no-flush-bytecode',
 ];
 
-/** As many processes as asked for, each with one case at a time, on one of the builds. */
 export class ProcessPool {
-  readonly #free: ChildProcess[];
-  readonly #all: readonly ChildProcess[];
+  readonly #idle: ChildProcess[];
+  readonly #children: readonly ChildProcess[];
   readonly #waiting: ((child: ChildProcess) => void)[] = [];
 
   constructor(jobs: number, build: BuildName) {
-    const execArgv = [...conditions[build], ...collection, '--import', loader];
-    this.#all = Array.from({ length: jobs }, () => fork(worker, { execArgv }));
-    this.#free = [...this.#all];
+    const execArgv = [...conditions[build], ...gcFlags, '--import', loader];
+    this.#children = Array.from({ length: jobs }, () => fork(worker, { execArgv }));
+    this.#idle = [...this.#children];
   }
 
-  async run(one: SeedCase): Promise<SeedResult> {
-    const child = await this.#take();
+  async run(seedCase: SeedCase): Promise<SeedResult> {
+    const child = await this.#acquire();
     try {
       return await new Promise<SeedResult>((resolve, reject) => {
         const onExit = (code: number | null): void =>
-          reject(new Error(`seed ${one.seed}: the process ended with code ${code}`));
+          reject(new Error(`seed ${seedCase.seed}: the worker exited with code ${code}`));
         child.once('exit', onExit);
-        child.once('message', (outcome: SeedResult) => {
+        child.once('message', (result: SeedResult) => {
           child.off('exit', onExit);
-          resolve(outcome);
+          resolve(result);
         });
-        child.send(one);
+        child.send(seedCase);
       });
     } finally {
-      this.#give(child);
+      this.#release(child);
     }
   }
 
   close(): void {
-    for (const child of this.#all) child.kill();
+    for (const child of this.#children) child.kill();
   }
 
-  #take(): Promise<ChildProcess> {
-    const child = this.#free.pop();
+  #acquire(): Promise<ChildProcess> {
+    const child = this.#idle.pop();
     if (child !== undefined) return Promise.resolve(child);
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #give(child: ChildProcess): void {
+  #release(child: ChildProcess): void {
     const next = this.#waiting.shift();
-    if (next === undefined) this.#free.push(child);
+    if (next === undefined) this.#idle.push(child);
     else next(child);
   }
 }

@@ -1,6 +1,7 @@
+/** Runs one seed with the snapshot and membership layers, and captures its report or failure. */
 import {
   CheckFailedError,
-  type FaultKind,
+  type FaultProfile,
   Simulation,
   type SimulationReport,
 } from '@rsl/core/simulator';
@@ -8,7 +9,7 @@ import { withSnapshotCoverage, missingCoverage } from './snapshot-coverage.ts';
 import { createRandomLayers } from './random-layers.ts';
 import { KeyValueClients, createKeyValueMachine } from './key-value-clients.ts';
 
-/** A seed, and what is not left to it. Survives JSON: it is what a replay line says. */
+/** A seed and its overrides. Serializable as JSON, for workers and replay commands. */
 export interface SeedCase {
   readonly seed: number;
   readonly machine?: 'digest' | 'key-value';
@@ -18,10 +19,10 @@ export interface SeedCase {
   readonly faultPhaseMs?: number;
   readonly soakMsMax?: number;
   readonly safetyOnly?: boolean;
-  /** See crossing.ts. */
+  /** See snapshot-coverage.ts. */
   readonly coverSnapshots?: boolean;
   readonly useWorker?: boolean;
-  readonly faults?: Partial<Record<FaultKind, 0 | 1 | 2 | 3>>;
+  readonly faults?: Partial<FaultProfile>;
 }
 
 export interface SeedFailure {
@@ -33,7 +34,7 @@ export interface SeedFailure {
 
 export interface SeedResult {
   readonly case: SeedCase;
-  /** As they were drawn or given. */
+  /** The settings in effect, whether overridden or chosen by the seed. */
   readonly resolved: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>>;
   readonly report?: SimulationReport;
   readonly operations: number;
@@ -42,21 +43,21 @@ export interface SeedResult {
 }
 
 /**
- * Every third seed runs the server's state machine, with histories that are checked. No key lives
- * long there: within hours there are so many that saving them takes most of the time.
+ * Every third seed runs the server's state machine. Soak runs do not: keys are rotated, so after
+ * hours there would be so many that saving them would dominate the run time.
  */
 const machineOf = ({ seed, machine, soakMsMax = 0 }: SeedCase): 'digest' | 'key-value' =>
   machine ?? (seed % 3 === 0 && soakMsMax === 0 ? 'key-value' : 'digest');
 
 export async function runSeed(
-  given: SeedCase,
+  seedCase: SeedCase,
   onTrace?: (line: string) => void,
 ): Promise<SeedResult> {
-  const machine = machineOf(given);
-  const { coverSnapshots = false, machine: _, ...options } = given;
+  const machine = machineOf(seedCase);
+  const { coverSnapshots = false, machine: _, ...options } = seedCase;
   const clients = new KeyValueClients();
   const simulation = new Simulation({
-    layers: createRandomLayers(given),
+    layers: createRandomLayers(seedCase),
     spares: 4,
     ...(coverSnapshots ? withSnapshotCoverage(options) : options),
     ...(machine === 'key-value'
@@ -65,31 +66,30 @@ export async function runSeed(
     ...(onTrace === undefined ? {} : { onTrace }),
   });
   const { faultProfile: faults, safetyOnly, processes, world } = simulation;
-  const resolved = { replicas: processes.length, faults, machine, safetyOnly: safetyOnly };
-  const told = (): Omit<SeedResult, 'report'> => {
+  const resolved = { replicas: processes.length, faults, machine, safetyOnly };
+  const baseResult = (): Omit<SeedResult, 'report'> => {
     const { operations, inconclusive } = clients;
-    return { case: given, resolved, operations, inconclusive };
+    return { case: seedCase, resolved, operations, inconclusive };
   };
   try {
     const report = await simulation.run();
     clients.check();
-    const lacking = coverSnapshots ? missingCoverage(report) : [];
-    if (lacking.length > 0)
-      throw new CheckFailedError('liveness', `none of: ${lacking.join(', ')}`);
-    return { ...told(), report };
+    const missing = coverSnapshots ? missingCoverage(report) : [];
+    if (missing.length > 0)
+      throw new CheckFailedError('liveness', `missing snapshot coverage: ${missing.join(', ')}`);
+    return { ...baseResult(), report };
   } catch (error) {
     const kind = error instanceof CheckFailedError ? error.kind : 'contract';
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return { ...told(), failure: { kind, message, step: world.steps, atMs: world.nowMs } };
+    return { ...baseResult(), failure: { kind, message, step: world.steps, atMs: world.nowMs } };
   }
 }
 
-/** Two failures are the same if they say the same, numbers aside. */
+/** Reduces a failure to its first line without numbers or quoted values, for comparison. */
 export const failureSignature = ({ kind, message }: SeedFailure): string =>
   `${kind}: ${(message.split('\n')[0] ?? '').replace(/\d+(\.\d+)*/g, '#').replace(/".*"/g, '…')}`;
 
-/** The line that replays it. */
 export function formatReplayCommand({ seed, ...rest }: SeedCase): string {
-  const given = Object.keys(rest).length === 0 ? '' : ` --with '${JSON.stringify(rest)}'`;
-  return `npm run simulate -- --seed ${seed}${given}`;
+  const overrides = Object.keys(rest).length === 0 ? '' : ` --with '${JSON.stringify(rest)}'`;
+  return `npm run simulate -- --seed ${seed}${overrides}`;
 }

@@ -1,14 +1,15 @@
+/** Tests of how a run chooses seeds and handles failures. */
 import { expect, test } from 'vitest';
 import { runSeeds, type RunSeedsOptions } from './run-seeds.ts';
 
-const drawn = { replicas: 3, faults: {}, machine: 'digest', safetyOnly: false } as const;
+const resolved = { replicas: 3, faults: {}, machine: 'digest', safetyOnly: false } as const;
 const failure = { kind: 'safety', message: 'lost', step: 1, atMs: 1 } as const;
 
-/** Seed 3 fails, and each takes a minute. */
-async function ran(wanted: Partial<RunSeedsOptions>) {
-  const told: number[] = [];
+/** Runs fake seeds that take a minute each. Seed 3 fails. */
+async function runFakeSeeds(options: Partial<RunSeedsOptions>) {
+  const failed: number[] = [];
   let seconds = 0;
-  const usual = {
+  const defaults = {
     firstSeed: 1,
     seeds: 4,
     firstFreshSeed: 70,
@@ -17,33 +18,35 @@ async function ran(wanted: Partial<RunSeedsOptions>) {
     keepGoing: false,
   };
   const { passed, seedRanges } = await runSeeds(
-    { ...usual, overrides: {}, ...wanted },
+    { ...defaults, overrides: {}, ...options },
     {
-      run: async (one) => {
+      run: async (seedCase) => {
         seconds += 60;
-        const outcome = { case: one, resolved: drawn, operations: 0, inconclusive: 0 };
-        return one.seed === 3 ? { ...outcome, failure } : outcome;
+        const result = { case: seedCase, resolved, operations: 0, inconclusive: 0 };
+        return seedCase.seed === 3 ? { ...result, failure } : result;
       },
-      onFailure: (outcome) => told.push(outcome.case.seed),
+      onFailure: (result) => failed.push(result.case.seed),
       elapsedSeconds: () => seconds,
       signal: new AbortController().signal,
     },
   );
-  return { held: passed.map((outcome) => outcome.case.seed), told, which: seedRanges };
+  return { passed: passed.map((result) => result.case.seed), failed, seedRanges };
 }
 
-test('the first seed that fails ends a run', async () => {
-  expect(await ran({})).toMatchObject({ held: [1, 2], told: [3] });
+test('stops at the first failing seed', async () => {
+  expect(await runFakeSeeds({})).toMatchObject({ passed: [1, 2], failed: [3] });
 });
 
-test('a run that keeps going names what failed, and does not count it', async () => {
-  expect(await ran({ keepGoing: true, minutes: 6, overrides: { soakMsMax: 1 } })).toEqual({
-    held: [1, 2, 4, 70, 71],
-    told: [3],
-    which: '1–4, 70–71, not 3, long',
+test('with keepGoing, reports a failing seed and excludes it from the results', async () => {
+  expect(await runFakeSeeds({ keepGoing: true, minutes: 6, overrides: { soakMsMax: 1 } })).toEqual({
+    passed: [1, 2, 4, 70, 71],
+    failed: [3],
+    seedRanges: '1–4, 70–71, not 3, long',
   });
 });
 
-test('fresh seeds have their turn though the fixed ones would take all the time', async () => {
-  expect((await ran({ firstSeed: 10, seeds: 200, minutes: 5 })).which).toBe('10–12, 70–71');
+test('reserves half of the time for fresh seeds', async () => {
+  expect((await runFakeSeeds({ firstSeed: 10, seeds: 200, minutes: 5 })).seedRanges).toBe(
+    '10–12, 70–71',
+  );
 });

@@ -1,3 +1,4 @@
+/** Schedules many seeds across parallel jobs. */
 import type { SimulateArguments } from './arguments.ts';
 import type { SeedCase, SeedResult } from './run-seed.ts';
 
@@ -7,49 +8,48 @@ export type RunSeedsOptions = Pick<
 >;
 
 export interface SeedRunner {
-  readonly run: (one: SeedCase) => Promise<SeedResult>;
-  /** As soon as it is known: a run may take hours. */
-  readonly onFailure: (outcome: SeedResult) => void;
-  /** Since the run began. */
+  readonly run: (seedCase: SeedCase) => Promise<SeedResult>;
+  /** Called immediately for each failure, because a run may take hours. */
+  readonly onFailure: (result: SeedResult) => void;
   readonly elapsedSeconds: () => number;
-  /** No further seed begins. */
+  /** Once aborted, no further seed starts. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Fixed seeds first, then fresh ones while there is time: at least half of it, however slow the
- * machine is. `which` names those that have held.
+ * Runs the fixed seeds, then fresh ones until the time is up. Fresh seeds get at least half of the
+ * time, however slow the machine is. `seedRanges` describes the seeds that passed.
  */
 export async function runSeeds(
-  wanted: RunSeedsOptions,
+  options: RunSeedsOptions,
   runner: SeedRunner,
 ): Promise<{ readonly passed: readonly SeedResult[]; readonly seedRanges: string }> {
-  const { firstSeed, firstFreshSeed, minutes, seeds } = wanted;
+  const { firstSeed, firstFreshSeed, minutes, seeds } = options;
   const passed: SeedResult[] = [];
   const failed: number[] = [];
-  const taken = { fixed: 0, fresh: 0 };
+  const started = { fixed: 0, fresh: 0 };
   const secondsMax = (minutes ?? Infinity) * 60;
   const hasMore = (): boolean => {
-    if (runner.signal.aborted || (failed.length > 0 && !wanted.keepGoing)) return false;
-    return minutes === undefined ? taken.fixed < seeds : runner.elapsedSeconds() < secondsMax;
+    if (runner.signal.aborted || (failed.length > 0 && !options.keepGoing)) return false;
+    return minutes === undefined ? started.fixed < seeds : runner.elapsedSeconds() < secondsMax;
   };
-  const lane = async (): Promise<void> => {
+  const runJob = async (): Promise<void> => {
     while (hasMore()) {
-      const isFixed = taken.fixed < seeds && runner.elapsedSeconds() <= secondsMax / 2;
-      const seed = isFixed ? firstSeed + taken.fixed++ : firstFreshSeed + taken.fresh++;
-      const outcome = await runner.run({ ...wanted.overrides, seed });
-      if (outcome.failure === undefined) passed.push(outcome);
+      const isFixed = started.fixed < seeds && runner.elapsedSeconds() <= secondsMax / 2;
+      const seed = isFixed ? firstSeed + started.fixed++ : firstFreshSeed + started.fresh++;
+      const result = await runner.run({ ...options.overrides, seed });
+      if (result.failure === undefined) passed.push(result);
       else {
         failed.push(seed);
-        runner.onFailure(outcome);
+        runner.onFailure(result);
       }
     }
   };
-  await Promise.all(Array.from({ length: wanted.jobs }, lane));
-  const words = [`${firstSeed}–${firstSeed + taken.fixed - 1}`];
-  if (taken.fresh > 0) words.push(`${firstFreshSeed}–${firstFreshSeed + taken.fresh - 1}`);
-  if (failed.length > 0) words.push(`not ${failed.toSorted((a, b) => a - b).join(' ')}`);
-  if (wanted.overrides.coverSnapshots === true) words.push('crossing');
-  if ((wanted.overrides.soakMsMax ?? 0) > 0) words.push('long');
-  return { passed, seedRanges: words.join(', ') };
+  await Promise.all(Array.from({ length: options.jobs }, runJob));
+  const parts = [`${firstSeed}–${firstSeed + started.fixed - 1}`];
+  if (started.fresh > 0) parts.push(`${firstFreshSeed}–${firstFreshSeed + started.fresh - 1}`);
+  if (failed.length > 0) parts.push(`not ${failed.toSorted((a, b) => a - b).join(' ')}`);
+  if (options.overrides.coverSnapshots === true) parts.push('cover-snapshots');
+  if ((options.overrides.soakMsMax ?? 0) > 0) parts.push('long');
+  return { passed, seedRanges: parts.join(', ') };
 }

@@ -1,50 +1,53 @@
+/** Shrinks a failing seed to a smaller case that fails the same way. */
 import { type SeedCase, type SeedResult, failureSignature } from './run-seed.ts';
 
-/** A seed decides too much to stay the same in a smaller world: so many others are tried. */
+/** Any change alters the whole trace, so each candidate is tried with several seeds. */
 const seedsTried = 12;
 
 /**
- * Looks for a smaller case that fails the same way: fewer kinds of faults, less of each, fewer
- * replicas and clients, a shorter run. Says what it has found whenever it has.
+ * Greedily removes faults, lowers their levels, removes replicas and clients, and shortens the run.
+ * Calls `onProgress` with each smaller failure.
  */
 export async function shrinkFailure(
   failed: SeedResult,
-  run: (one: SeedCase) => Promise<SeedResult>,
-  tell: (found: SeedResult) => void,
+  run: (seedCase: SeedCase) => Promise<SeedResult>,
+  onProgress: (smaller: SeedResult) => void,
 ): Promise<SeedResult> {
-  const what = failed.failure === undefined ? '' : failureSignature(failed.failure);
+  const signature = failed.failure === undefined ? '' : failureSignature(failed.failure);
   let best = failed;
   for (let smaller = true; smaller; ) {
     smaller = false;
     for (const candidate of candidatesOf(best)) {
-      const found = await firstThatFails(candidate, what, run);
-      if (found === undefined) continue;
-      best = found;
+      const failure = await earliestFailure(candidate, signature, run);
+      if (failure === undefined) continue;
+      best = failure;
       smaller = true;
-      tell(best);
+      onProgress(best);
       break;
     }
   }
   return best;
 }
 
-async function firstThatFails(
+async function earliestFailure(
   candidate: SeedCase,
-  what: string,
-  run: (one: SeedCase) => Promise<SeedResult>,
+  signature: string,
+  run: (seedCase: SeedCase) => Promise<SeedResult>,
 ): Promise<SeedResult | undefined> {
   const seeds = Array.from({ length: seedsTried }, (_, i) => candidate.seed + i * 1_000_003);
-  const outcomes = await Promise.all(seeds.map((seed) => run({ ...candidate, seed })));
-  const failing = outcomes.filter(({ failure }) => failure && failureSignature(failure) === what);
+  const results = await Promise.all(seeds.map((seed) => run({ ...candidate, seed })));
+  const failing = results.filter(
+    ({ failure }) => failure && failureSignature(failure) === signature,
+  );
   return failing.toSorted((a, b) => (a.failure?.step ?? 0) - (b.failure?.step ?? 0))[0];
 }
 
-/** One thing less each. */
-function* candidatesOf({ case: one, resolved, failure }: SeedResult): Generator<SeedCase> {
+/** Yields cases that are each smaller in one respect. */
+function* candidatesOf({ case: seedCase, resolved, failure }: SeedResult): Generator<SeedCase> {
   const { replicas, faults, machine, safetyOnly } = resolved;
-  const { clients = 4, durationMs } = one;
+  const { clients = 4, durationMs } = seedCase;
   const endMs = Math.ceil(failure?.atMs ?? 0);
-  const base: SeedCase = { ...one, replicas, faults, machine, safetyOnly, clients };
+  const base: SeedCase = { ...seedCase, replicas, faults, machine, safetyOnly, clients };
   const kinds = Object.entries(faults).filter(([, level]) => level > 0);
   for (const [kind] of kinds) yield { ...base, faults: { ...faults, [kind]: 0 } };
   if (replicas > 3) yield { ...base, replicas: 3 };
@@ -56,8 +59,8 @@ function* candidatesOf({ case: one, resolved, failure }: SeedResult): Generator<
   }
 }
 
-/** As a golden script; one of a key-value machine is played with digests there. */
-export function formatScript({ case: one, failure }: SeedResult): string {
+/** Formats the case as a golden script. Scripts always run on the digest machine. */
+export function formatScript({ case: seedCase, failure }: SeedResult): string {
   const message = (failure?.message ?? '').split('\n')[0];
-  return `# Seed ${one.seed}: ${message}\nsimulate ${JSON.stringify(one)}\n`;
+  return `# Seed ${seedCase.seed}: ${message}\nsimulate ${JSON.stringify(seedCase)}\n`;
 }

@@ -1,3 +1,4 @@
+/** Tests of the simulator tool and its documentation. */
 import { expect, test } from 'vitest';
 import * as source from '../repo/conventions/source-files.ts';
 import { applyCommand, keyModel } from './key-value-model.ts';
@@ -5,7 +6,7 @@ import { type SeedResult, runSeed, formatReplayCommand, failureSignature } from 
 import { formatScript, shrinkFailure } from './shrink.ts';
 import { summarize } from './summary.ts';
 
-test('docs/guide/simulation.md quotes the example as it is, and it runs', async () => {
+test('docs/guide/simulation.md quotes the example exactly, and the example runs', async () => {
   expect(source.read('docs/guide/simulation.md')).toContain(
     source.read('tools/simulate/example.ts'),
   );
@@ -18,7 +19,7 @@ test('docs/guide/simulation.md names every kind of fault', async () => {
   expect(Object.keys(faultKinds).filter((kind) => !document.includes(`\`${kind}\``))).toEqual([]);
 });
 
-test('a key of the model is a key of Redis', () => {
+test('the key model replies as Redis does', () => {
   const set = { name: 'SET', key: 'a', value: 'x' } as const;
   const get = { name: 'GET', key: 'a', value: '' } as const;
   expect(applyCommand(null, get)).toEqual({ reply: '$-1\r\n', state: null });
@@ -26,15 +27,15 @@ test('a key of the model is a key of Redis', () => {
   expect(keyModel.step('x', get, '$1\r\ny\r\n')).toEqual({ ok: false, state: 'x' });
 });
 
-test('the server’s state machine holds in a seed', async () => {
-  const outcome = await runSeed({ seed: 3, durationMs: 5_000, faultPhaseMs: 3_000 });
-  expect(outcome).toMatchObject({ resolved: { machine: 'key-value' }, inconclusive: 0 });
-  expect(outcome.failure).toBeUndefined();
-  expect(outcome.operations).toBeGreaterThan(20);
-  expect(summarize([outcome])).toMatchObject({ seeds: 1, inconclusive: 0 });
+test("the server's state machine passes a seed", async () => {
+  const result = await runSeed({ seed: 3, durationMs: 5_000, faultPhaseMs: 3_000 });
+  expect(result).toMatchObject({ resolved: { machine: 'key-value' }, inconclusive: 0 });
+  expect(result.failure).toBeUndefined();
+  expect(result.operations).toBeGreaterThan(20);
+  expect(summarize([result])).toMatchObject({ seeds: 1, inconclusive: 0 });
 });
 
-const failing = (seed: number, crash: 0 | 1 | 2 | 3, pause: 0 | 1): SeedResult => ({
+const failingResult = (seed: number, crash: 0 | 1 | 2 | 3, pause: 0 | 1): SeedResult => ({
   case: { seed, faults: { crash, pause }, clients: 1, durationMs: 1, machine: 'digest' },
   resolved: { replicas: 3, faults: { crash, pause }, machine: 'digest', safetyOnly: false },
   operations: 0,
@@ -42,21 +43,21 @@ const failing = (seed: number, crash: 0 | 1 | 2 | 3, pause: 0 | 1): SeedResult =
   failure: { kind: 'safety', message: `slot ${seed} is lost`, step: seed, atMs: seed },
 });
 
-test('a failing case is shrunk to what it needs', async () => {
-  // Only crashes are needed here, and the slot that is lost is another one each time.
+test('shrinking keeps only the faults that the failure needs', async () => {
+  // The failure needs only crashes, and its message names a different slot for each seed.
   const run = async ({ seed, faults }: SeedResult['case']): Promise<SeedResult> => {
-    const outcome = failing(seed, faults?.crash ?? 0, 0);
-    const { failure: _, ...held } = outcome;
-    return (faults?.crash ?? 0) > 0 ? outcome : held;
+    const result = failingResult(seed, faults?.crash ?? 0, 0);
+    const { failure: _, ...passing } = result;
+    return (faults?.crash ?? 0) > 0 ? result : passing;
   };
-  const small = await shrinkFailure(failing(7, 3, 1), run, () => {});
+  const small = await shrinkFailure(failingResult(7, 3, 1), run, () => {});
   expect(small.resolved.faults).toEqual({ crash: 1, pause: 0 });
   expect(formatScript(small)).toContain('# Seed 7: slot 7 is lost\nsimulate {"seed":7');
   expect(formatReplayCommand({ seed: 7 })).toBe('npm run simulate -- --seed 7');
 });
 
-test('failures are the same if only their numbers differ', () => {
-  const { failure: a } = failing(7, 1, 0);
-  const { failure: b } = failing(8, 1, 0);
+test('failures that differ only in numbers have the same signature', () => {
+  const { failure: a } = failingResult(7, 1, 0);
+  const { failure: b } = failingResult(8, 1, 0);
   expect(a && failureSignature(a)).toBe(b && failureSignature(b));
 });

@@ -1,7 +1,7 @@
-/** Seeds in each of which saves, cuts, fetches, installs, crashes and bad media all happen. */
-import type { SimulationOptions, SimulationReport } from '@rsl/core/simulator';
+/** Implements `--cover-snapshots`, which makes every seed exercise the snapshot life cycle. */
+import type { FaultProfile, SimulationOptions, SimulationReport } from '@rsl/core/simulator';
 
-/** On in each of them; the other kinds are drawn as ever. */
+/** The seed still chooses the levels of all other faults. */
 const faults = {
   crash: 2,
   isolate: 2,
@@ -9,25 +9,21 @@ const faults = {
   snapshotDiskFull: 1,
   snapshotLoss: 1,
   snapshotCorruption: 3,
-} as const;
+} satisfies Partial<FaultProfile>;
 
-/** What has not happened yet. */
+/** Returns the required events that have not happened yet. */
 export function missingCoverage(report: SimulationReport): string[] {
-  const { faultHits: _, ...happened } = report.snapshots;
-  const counts = Object.entries({ ...happened, crashes: report.faults['crash'] ?? 0 });
+  const { faultHits: _, ...snapshotCounts } = report.snapshots;
+  const counts = Object.entries({ ...snapshotCounts, crashes: report.faults['crash'] ?? 0 });
   return counts.filter(([, count]) => count === 0).map(([name]) => name);
 }
 
-/** The same seed, which goes on until nothing is lacking. What is given stays. */
+/** Enables the faults above and extends the run until coverage is complete. `options` wins. */
 export const withSnapshotCoverage = (
-  given: Omit<SimulationOptions, 'faults'> & Faults,
+  options: Omit<SimulationOptions, 'faults'> & { readonly faults?: Partial<FaultProfile> },
 ): SimulationOptions => ({
   safetyOnly: false,
-  ...given,
-  faults: { ...faults, ...given.faults },
+  ...options,
+  faults: { ...faults, ...options.faults },
   canStop: (report) => missingCoverage(report).length === 0,
 });
-
-interface Faults {
-  readonly faults?: Exclude<SimulationOptions['faults'], 'none'>;
-}

@@ -1,3 +1,4 @@
+/** Aggregates the reports of many seeds. */
 import { crc32 } from 'node:zlib';
 import { frameFaultKinds, type SimulationReport } from '@rsl/core/simulator';
 import type { SeedResult } from './run-seed.ts';
@@ -7,10 +8,17 @@ export interface MinAndMedian {
   readonly median: number;
 }
 
-const happenings = ['saves', 'truncations', 'fetches', 'installs', 'loads', 'quarantined'] as const;
-type Happening = (typeof happenings)[number];
+const snapshotEvents = [
+  'saves',
+  'truncations',
+  'fetches',
+  'installs',
+  'loads',
+  'quarantined',
+] as const;
+type SnapshotEvent = (typeof snapshotEvents)[number];
 
-/** What many seeds were worth together. */
+/** Per-seed statistics exclude seeds that checked only safety. */
 export interface RunSummary {
   readonly seeds: number;
   readonly safetyOnly: number;
@@ -21,35 +29,35 @@ export interface RunSummary {
   readonly notExecuted: number;
   readonly reads: number;
   readonly retried: number;
-  /** How often a replica was found asleep. */
+  /** How many times a replica was sampled as quiescent. */
   readonly quiescentSamples: number;
-  /** How many configurations there were, by the number of their voters. */
+  /** The number of configurations, by voter count. */
   readonly configurations: Readonly<Record<string, number>>;
   readonly frames: number;
   readonly operations: number;
   readonly inconclusive: number;
-  /** Of each seed within what a group bears. */
   readonly secondsPerSeed: MinAndMedian;
   readonly commandsPerSeed: MinAndMedian;
   readonly faultsPerSeed: MinAndMedian;
   readonly faults: Readonly<Record<string, number>>;
-  /** Of each seed within what a group bears: what became of snapshots, and what they met. */
-  readonly snapshots: Readonly<Record<Happening, MinAndMedian & { readonly seedsWithout: number }>>;
+  readonly snapshots: Readonly<
+    Record<SnapshotEvent, MinAndMedian & { readonly seedsWithout: number }>
+  >;
   readonly snapshotFaultHits: Readonly<Record<string, number>>;
-  /** Of the seeds in their order. */
+  /** Combines the trace hashes in seed order. */
   readonly traceHash: string;
 }
 
-/** All of these have a report. */
-export function summarize(outcomes: readonly SeedResult[]): RunSummary {
-  const inOrder = [...outcomes].sort((a, b) => a.case.seed - b.case.seed);
-  const reports = inOrder.flatMap(({ report }) => (report === undefined ? [] : [report]));
-  const borne = reports.filter(({ safetyOnly }) => !safetyOnly);
+/** Every result must be of a seed that passed. */
+export function summarize(results: readonly SeedResult[]): RunSummary {
+  const sorted = [...results].sort((a, b) => a.case.seed - b.case.seed);
+  const reports = sorted.flatMap(({ report }) => (report === undefined ? [] : [report]));
+  const liveReports = reports.filter(({ safetyOnly }) => !safetyOnly);
   let hash = 0;
   for (const report of reports) hash = crc32(report.traceHash, hash);
   return {
     seeds: reports.length,
-    safetyOnly: reports.length - borne.length,
+    safetyOnly: reports.length - liveReports.length,
     simulatedSeconds: Math.round(sum(reports.map((r) => r.simulatedMs)) / 1_000),
     commands: sum(reports.map((r) => r.executed)),
     acknowledged: sum(reports.map((r) => r.acknowledged)),
@@ -58,40 +66,43 @@ export function summarize(outcomes: readonly SeedResult[]): RunSummary {
     reads: sum(reports.map((r) => r.reads)),
     retried: sum(reports.map((r) => r.retried)),
     quiescentSamples: sum(reports.map((r) => r.quiescentSamples)),
-    configurations: added(reports.flatMap((r) => r.voterCounts.map((size) => ({ [size]: 1 })))),
+    configurations: mergeCounts(
+      reports.flatMap((r) => r.voterCounts.map((size) => ({ [size]: 1 }))),
+    ),
     frames: sum(reports.map((r) => r.frames)),
-    operations: sum(outcomes.map((o) => o.operations)),
-    inconclusive: sum(outcomes.map((o) => o.inconclusive)),
-    secondsPerSeed: spreadOf(borne.map((r) => Math.floor(r.simulatedMs / 1_000))),
-    commandsPerSeed: spreadOf(borne.map((r) => r.executed)),
-    faultsPerSeed: spreadOf(borne.map((r) => eventsIn(r.faults))),
-    faults: added(reports.map((r) => r.faults)),
-    snapshots: snapshotsIn(borne),
-    snapshotFaultHits: added(reports.map((r) => r.snapshots.faultHits)),
+    operations: sum(results.map((r) => r.operations)),
+    inconclusive: sum(results.map((r) => r.inconclusive)),
+    secondsPerSeed: minAndMedian(liveReports.map((r) => Math.floor(r.simulatedMs / 1_000))),
+    commandsPerSeed: minAndMedian(liveReports.map((r) => r.executed)),
+    faultsPerSeed: minAndMedian(liveReports.map((r) => countFaultEvents(r.faults))),
+    faults: mergeCounts(reports.map((r) => r.faults)),
+    snapshots: summarizeSnapshots(liveReports),
+    snapshotFaultHits: mergeCounts(reports.map((r) => r.snapshots.faultHits)),
     traceHash: hash.toString(16).padStart(8, '0'),
   };
 }
 
-function snapshotsIn(reports: readonly SimulationReport[]): RunSummary['snapshots'] {
-  const spreads = happenings.map((what) => {
-    const counts = reports.map(({ snapshots }) => snapshots[what]);
+function summarizeSnapshots(reports: readonly SimulationReport[]): RunSummary['snapshots'] {
+  const entries = snapshotEvents.map((event) => {
+    const counts = reports.map(({ snapshots }) => snapshots[event]);
     const seedsWithout = counts.filter((count) => count === 0).length;
-    return [what, { ...spreadOf(counts), seedsWithout }] as const;
+    return [event, { ...minAndMedian(counts), seedsWithout }] as const;
   });
-  return Object.fromEntries(spreads) as RunSummary['snapshots'];
+  return Object.fromEntries(entries) as RunSummary['snapshots'];
 }
 
-/** By their names, in order. */
-function added(counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {
-  const all: Record<string, number> = {};
-  for (const each of counts) {
-    for (const [name, count] of Object.entries(each)) all[name] = (all[name] ?? 0) + count;
+/** Sums counters by name, and sorts the names. */
+function mergeCounts(counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {
+  const totals: Record<string, number> = {};
+  for (const counters of counts) {
+    for (const [name, count] of Object.entries(counters))
+      totals[name] = (totals[name] ?? 0) + count;
   }
-  return Object.fromEntries(Object.entries(all).sort(([a], [b]) => a.localeCompare(b)));
+  return Object.fromEntries(Object.entries(totals).sort(([a], [b]) => a.localeCompare(b)));
 }
 
-/** Faults that are events of their own, not those of single frames. */
-function eventsIn(faults: Readonly<Record<string, number>>): number {
+/** Counts faults, except those that affect single frames. */
+function countFaultEvents(faults: Readonly<Record<string, number>>): number {
   const events = Object.entries(faults).filter(
     ([kind]) => !frameFaultKinds.some((f) => f === kind),
   );
@@ -100,7 +111,7 @@ function eventsIn(faults: Readonly<Record<string, number>>): number {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
-function spreadOf(numbers: readonly number[]): MinAndMedian {
-  const inOrder = [...numbers].sort((a, b) => a - b);
-  return { min: inOrder[0] ?? 0, median: inOrder[Math.floor(inOrder.length / 2)] ?? 0 };
+function minAndMedian(numbers: readonly number[]): MinAndMedian {
+  const sorted = [...numbers].sort((a, b) => a - b);
+  return { min: sorted[0] ?? 0, median: sorted[Math.floor(sorted.length / 2)] ?? 0 };
 }

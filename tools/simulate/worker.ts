@@ -1,17 +1,17 @@
-// One process of the pool: runs the cases that it is given, one at a time.
+/** A worker process of the pool. Runs the seeds that it receives, one at a time. */
 import { type SeedCase, type SeedResult, runSeed } from './run-seed.ts';
 
-process.on('message', (one: SeedCase) => {
-  void judged(one).then((outcome) => process.send?.(outcome));
+process.on('message', (seedCase: SeedCase) => {
+  void runWithStackOnFailure(seedCase).then((result) => process.send?.(result));
 });
 
-/** Errors are answers here, and nobody reads their stacks: only what fails runs again with them. */
-async function judged(one: SeedCase): Promise<SeedResult> {
+/** Stack traces are costly and errors are routine, so only a failing seed is rerun with them. */
+async function runWithStackOnFailure(seedCase: SeedCase): Promise<SeedResult> {
   Error.stackTraceLimit = 0;
-  const outcome = await runSeed(one);
-  if (outcome.failure === undefined) return outcome;
+  const result = await runSeed(seedCase);
+  if (result.failure === undefined) return result;
   Error.stackTraceLimit = 20;
-  const again = await runSeed(one);
-  return again.failure === undefined ? outcome : again;
+  const rerun = await runSeed(seedCase);
+  return rerun.failure === undefined ? result : rerun;
 }
 process.on('disconnect', () => process.exit());

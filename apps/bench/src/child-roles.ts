@@ -1,4 +1,4 @@
-/** What `rsl-bench child <role>` runs. Each child loads only the code of its own role. */
+/** The entry points of `rsl-bench child <role>`. A child loads only the code of its role. */
 import { serveRpc } from './child.ts';
 
 export async function runChild(role: string | undefined, setupJson = '{}'): Promise<void> {
@@ -27,6 +27,6 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
     case 'groups':
       return serveRpc((await import('./scenarios/groups/main.ts')).childFunctions);
     default:
-      throw new Error(`there is no child role named ${role}`);
+      throw new Error(`unknown child role: ${role}`);
   }
 }

@@ -10,8 +10,8 @@ export const childCommand = 'child';
 export const programPath = (): string => realpathSync(process.argv[1] ?? '');
 
 /**
- * V8 counts buffers against a heap that is almost empty, and would collect it several times a
- * second without this flag. See "Memory" in docs/guide/operations.md.
+ * Without this flag, V8 counts buffers against an almost empty heap and runs a full GC several
+ * times per second. See "Memory" in docs/guide/operations.md.
  */
 const largeOldSpace = '--initial-old-space-size=512';
 
@@ -46,21 +46,21 @@ export class ChildRpc<F extends object> {
       {
         post: (message: object) => {
           if (this.#exitError !== undefined) throw this.#exitError;
-          // A send fails only if the child is gone, and its exit then rejects the call.
+          // A send fails only if the child has exited, and the exit handler rejects the call.
           child.send(message, () => {});
         },
         on: (receive) => void child.on('message', receive),
-        deserialize: (reply: Reply<Failure>) => ({
+        deserialize: (reply: Reply<WireError>) => ({
           ...reply,
-          e: reply.e && errorOf(reply.e, role),
+          e: reply.e && toError(reply.e, role),
         }),
         // Filling or saving a large state takes longer than the default of one minute.
         timeout: -1,
       },
     );
     this.#exited = new Promise((resolve) => {
-      const fail = (what: string): void => {
-        const error = new Error(`the ${role} process (pid ${child.pid}) ${what}`);
+      const fail = (outcome: string): void => {
+        const error = new Error(`the ${role} process (pid ${child.pid}) ${outcome}`);
         this.#exitError = error;
         void this.rpc.$rejectPendingCalls(({ reject }) => reject(error));
         resolve();
@@ -86,7 +86,7 @@ export function serveRpc(functions: object): void {
   createBirpc<object, object>(functions, {
     post: (message: object) => void process.send?.(message),
     on: (receive) => void process.on('message', receive),
-    serialize: (reply: Reply<unknown>) => ({ ...reply, e: reply.e && failureOf(reply.e) }),
+    serialize: (reply: Reply<unknown>) => ({ ...reply, e: reply.e && serializeError(reply.e) }),
     bind: 'functions',
   });
   process.on('disconnect', () => process.exit(0));
@@ -100,19 +100,19 @@ interface Reply<E> {
 }
 
 /** Structured cloning drops an error's `code`, so errors cross the channel in this form. */
-interface Failure {
+interface WireError {
   readonly text: string;
   readonly code?: string;
 }
 
-function failureOf(error: unknown): Failure {
+function serializeError(error: unknown): WireError {
   if (!(error instanceof Error)) return { text: String(error) };
   const { code } = error as { code?: unknown };
   if (typeof code !== 'string' || !code.startsWith('RSL_')) return { text: `${error.stack}` };
   return { text: error.message, code };
 }
 
-function errorOf({ code, text }: Failure, role: string): Error {
+function toError({ code, text }: WireError, role: string): Error {
   if (code === undefined) return new Error(`${role}: ${text}`);
   return Object.assign(new Error(text), { code });
 }

@@ -1,11 +1,12 @@
+/** Controls the client processes that generate the load, and merges their results. */
 import { join } from 'node:path';
 import { ChildRpc } from './child.ts';
 import { LatencyHistogram } from './load/latency-histogram.ts';
-import type { ClientTrace } from './tracing/spans.ts';
+import { roundTo, sum } from './math.ts';
 import type { ClientFunctions } from './processes/client.ts';
+import type { ClientTrace } from './tracing/spans.ts';
 import type { Measurement, Workload } from './workload.ts';
 
-/** The processes that make the load, as if they were one. */
 export class ClientPool {
   readonly #workload: Workload;
   readonly #children: readonly ChildRpc<ClientFunctions>[];
@@ -15,79 +16,77 @@ export class ClientPool {
     this.#children = Array.from({ length: workload.clients }, () => new ChildRpc('client'));
   }
 
-  /** Resolves once commands are on their way. */
+  /** Resolves once the load is running. */
   async start(addresses: readonly string[]): Promise<void> {
     const workload = this.#workload;
-    await this.#each((child, i) => child.rpc.start({ addresses, workload, index: i }));
+    await this.#callAll((child, i) => child.rpc.start({ addresses, workload, index: i }));
   }
 
   async resetStats(): Promise<void> {
-    await this.#each((child) => child.rpc.resetStats());
+    await this.#callAll((child) => child.rpc.resetStats());
   }
 
-  /** Since `begin`. */
+  /** Covers the time since `resetStats`. */
   async measurement(): Promise<Measurement> {
-    return mergeMeasurements(await this.#each((child) => child.rpc.measurement()));
+    return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
   }
 
-  /** Since the last such call, which costs next to nothing. */
+  /** Returns commands per second since the previous call. Much cheaper than `measurement`. */
   async sampleThroughput(): Promise<number> {
-    return sum(await this.#each((child) => child.rpc.sampleThroughput()));
+    return sum(await this.#callAll((child) => child.rpc.sampleThroughput()));
   }
 
   async startTracing(): Promise<void> {
-    await this.#each((child) => child.rpc.startTracing());
+    await this.#callAll((child) => child.rpc.startTracing());
   }
 
-  /** Ends that. */
   async stopTracing(): Promise<ClientTrace> {
-    const views = await this.#each((child) => child.rpc.stopTracing());
+    const traces = await this.#callAll((child) => child.rpc.stopTracing());
     return {
-      commands: views.flatMap(({ commands }) => commands),
-      gcPauses: views.flatMap(({ gcPauses }) => gcPauses),
+      commands: traces.flatMap(({ commands }) => commands),
+      gcPauses: traces.flatMap(({ gcPauses }) => gcPauses),
     };
   }
 
   async beginProfile(): Promise<void> {
-    await this.#each((child) => child.rpc.beginProfile());
+    await this.#callAll((child) => child.rpc.beginProfile());
   }
 
   async endProfile(directory: string): Promise<void> {
-    await this.#each((child, i) => {
+    await this.#callAll((child, i) => {
       const name = this.#children.length === 1 ? 'client' : `client-${i + 1}`;
       return child.rpc.endProfile(join(directory, `${name}.cpuprofile`));
     });
   }
 
-  /** Leaves nothing in the group. Gives how many keys had another value than they must have. */
+  /** Stops the load and deletes its keys. Returns the number of keys that had a wrong value. */
   async finish(): Promise<number> {
-    return sum(await this.#each((child) => child.rpc.finish()));
+    return sum(await this.#callAll((child) => child.rpc.finish()));
   }
 
   async kill(): Promise<void> {
-    await this.#each((child) => child.kill());
+    await this.#callAll((child) => child.kill());
   }
 
-  #each<T>(ask: (child: ChildRpc<ClientFunctions>, i: number) => Promise<T>): Promise<T[]> {
-    return Promise.all(this.#children.map(ask));
+  #callAll<T>(call: (child: ChildRpc<ClientFunctions>, i: number) => Promise<T>): Promise<T[]> {
+    return Promise.all(this.#children.map(call));
   }
 }
 
-/** Over the longest of their times, which differ by the turn of a process: never too fast. */
-export function mergeMeasurements(all: readonly Measurement[]): Measurement {
-  const tenthsCount = Math.min(...all.map(({ completedPer100Ms }) => completedPer100Ms.length));
+/** The durations differ slightly. Using the longest ensures that throughput is not overstated. */
+export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
+  const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
+  const totalCores = sum(parts.map(({ cores }) => cores));
   return {
-    ms: Math.max(...all.map(({ ms }) => ms)),
-    done: sum(all.map(({ done }) => done)),
-    errors: sum(all.map(({ errors }) => errors)),
-    firstError: all.find(({ firstError }) => firstError !== undefined)?.firstError,
-    completedPer100Ms: Array.from({ length: tenthsCount }, (_, i) =>
-      sum(all.map(({ completedPer100Ms }) => completedPer100Ms[i] ?? 0)),
+    ms: Math.max(...parts.map(({ ms }) => ms)),
+    completed: sum(parts.map(({ completed }) => completed)),
+    errors: sum(parts.map(({ errors }) => errors)),
+    firstError: parts.find(({ firstError }) => firstError !== undefined)?.firstError,
+    completedPer100Ms: Array.from({ length }, (_, i) =>
+      sum(parts.map(({ completedPer100Ms }) => completedPer100Ms[i] ?? 0)),
     ),
-    latencies: LatencyHistogram.merge(all.map(({ latencies }) => latencies)).encoded,
-    offeredPerSecond: sum(all.map(({ offeredPerSecond = 0 }) => offeredPerSecond)),
-    cores: Number(sum(all.map(({ cores }) => cores)).toFixed(2)),
+    latencies: LatencyHistogram.merge(parts.map(({ latencies }) => latencies)).encoded,
+    offeredPerSecond: sum(parts.map(({ offeredPerSecond = 0 }) => offeredPerSecond)),
+    cores: roundTo(totalCores, 2),
   };
 }
-
-const sum = (of: readonly number[]): number => of.reduce((all, one) => all + one, 0);

@@ -1,4 +1,5 @@
-/** Processor time of this process, all of its threads. */
+/** Measures the CPU time of this process, including all of its threads. */
+
 export interface CpuSample {
   readonly atMs: number;
   readonly usage: NodeJS.CpuUsage;
@@ -6,8 +7,8 @@ export interface CpuSample {
 
 export const sampleCpu = (): CpuSample => ({ atMs: performance.now(), usage: process.cpuUsage() });
 
-/** Seconds of processor time for each second that has passed. */
-export function coresUsedSince({ atMs, usage }: CpuSample): number {
+/** Returns the average number of busy cores: CPU time divided by elapsed time. */
+export function coresUsedSince({ atMs, usage }: CpuSample, decimals = 2): number {
   const { system, user } = process.cpuUsage(usage);
-  return Number(((system + user) / 1_000 / (performance.now() - atMs)).toFixed(2));
+  return Number(((system + user) / 1_000 / (performance.now() - atMs)).toFixed(decimals));
 }

@@ -1,10 +1,10 @@
+/** Measures an `rsl-server` group that is already running. Only the clients are started here. */
 import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientPool } from './client-pool.ts';
 import type { GroupMeasurement } from './local-group.ts';
 import type { ExternalGroupOptions, Workload } from './workload.ts';
 
-/** A group of `rsl-server` that somebody else has started: only its clients are ours. */
 export class ExternalGroup {
   readonly #workload: Workload;
   readonly #server: ExternalGroupOptions;
@@ -16,23 +16,24 @@ export class ExternalGroup {
     this.#clients = new ClientPool(workload);
   }
 
-  /** Resolves once commands are on their way. */
+  /** Resolves once the load is running. */
   async start(): Promise<void> {
     await this.#clients.start(this.#server.addresses).catch((error: Error) => {
-      error.message += `; --group takes what rsl-server has as --session-listen, --group-name its --group`;
+      error.message +=
+        '; --group and --group-name must match --session-listen and --group of rsl-server';
       throw error;
     });
   }
 
-  /** What replicas take for it can be seen from inside only. */
+  /** The replicas' own metrics, CPU time and memory are not visible to clients. */
   async measure(): Promise<GroupMeasurement> {
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
-    const seen = await this.#clients.measurement();
-    return { ...seen, leader: undefined, replicaCores: [], memoryMiB: [] };
+    const measurement = await this.#clients.measurement();
+    return { ...measurement, leader: undefined, replicaCores: [], memoryMiB: [] };
   }
 
-  /** One more measurement, which counts for nothing, with a profile of each client process. */
+  /** Profiles each client process during an extra run, whose results are discarded. */
   async profile(directory: string): Promise<void> {
     mkdirSync(directory, { recursive: true });
     await this.#clients.beginProfile();
@@ -40,11 +41,11 @@ export class ExternalGroup {
     await this.#clients.endProfile(directory);
   }
 
-  /** Ends the load, makes sure that the group has what was written, and removes it. */
+  /** Stops the load, then verifies and deletes the keys that it wrote. */
   async finish(): Promise<void> {
-    const wrong = await this.#clients.finish();
+    const mismatches = await this.#clients.finish();
     await this.kill();
-    if (wrong > 0) throw new Error(`${wrong} keys did not have the value that was written last`);
+    if (mismatches > 0) throw new Error(`${mismatches} keys did not have their last written value`);
   }
 
   async kill(): Promise<void> {

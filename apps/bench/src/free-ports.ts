@@ -6,7 +6,7 @@ import getPort, { portNumbers } from 'get-port';
 const firstPort = 10_000;
 const lastPort = 32_767;
 
-/** No port is returned twice by this process. */
+/** Never returns the same port twice in one process. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {

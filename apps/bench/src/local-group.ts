@@ -1,3 +1,4 @@
+/** Starts and measures a group on this machine, with replicas and clients in child processes. */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,31 +7,27 @@ import type { ReplicaMetrics } from '@rsl/core';
 import { ChildRpc } from './child.ts';
 import { ClientPool } from './client-pool.ts';
 import { freePorts } from './free-ports.ts';
-import { throughputSampleMs } from './tracing/overhead.ts';
-import type { GroupTrace } from './tracing/explain.ts';
-import type { RecordedTrace } from './tracing/tracer.ts';
-import type { ClientTrace } from './tracing/spans.ts';
 import type { BenchReplicaStatus } from './processes/bench-replica.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
+import type { GroupTrace } from './tracing/explain.ts';
+import { throughputSampleMs } from './tracing/overhead.ts';
 import { waitFor } from './wait-for.ts';
 import type { Measurement, Workload } from './workload.ts';
 
-const settledMsMax = 30_000;
+const convergenceTimeoutMs = 30_000;
 
-/** One measurement of a group. */
 export interface GroupMeasurement extends Measurement {
-  /** Of each process with replicas, the leader’s first. */
+  /** The average number of busy cores of each replica process, leader first. */
   readonly replicaCores: readonly number[];
-  /** MiB that each of them holds at the end, in the same order. */
+  /** The resident memory of each replica process at the end of the run, leader first. */
   readonly memoryMiB: readonly number[];
-  /** What the leader has measured by itself meanwhile. */
+  /** The leader's own metrics for the run. */
   readonly leader: ReplicaMetrics | undefined;
 }
 
-/** A group of replicas, each in a process or all in one, and its clients in others. */
 export class LocalGroup {
   readonly #workload: Workload;
-  /** In the order of their replicas. */
+  /** In order of replica ID. */
   readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
   readonly #clients: ClientPool;
 
@@ -41,7 +38,7 @@ export class LocalGroup {
     this.#clients = new ClientPool(workload);
   }
 
-  /** Resolves once commands are on their way. */
+  /** Resolves once the load is running. */
   async start(directory: string): Promise<void> {
     const workload = this.#workload;
     const listen = (await freePorts(workload.replicas)).map((port) => `${workload.host}:${port}`);
@@ -50,9 +47,8 @@ export class LocalGroup {
       listen.map((address, i) => {
         const folder = join(directory, `${i + 1}`);
         mkdirSync(folder, { recursive: true });
-        const process = this.#processes[i % this.#processes.length] as ChildRpc<ReplicaFunctions>;
-        const setup = { id: i + 1, folder, listen: address, sharedKey, workload };
-        return process.rpc.open(setup);
+        const child = this.#processes[i % this.#processes.length] as ChildRpc<ReplicaFunctions>;
+        return child.rpc.open({ id: i + 1, folder, listen: address, sharedKey, workload });
       }),
     );
     const members = listen.map((address, i) => ({
@@ -64,112 +60,116 @@ export class LocalGroup {
   }
 
   async measure(): Promise<GroupMeasurement> {
-    await this.#each((process) => process.rpc.resetStats());
+    await this.#callAll((child) => child.rpc.resetStats());
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
-    const seen = await this.#clients.measurement();
-    const cores = await this.#each((process) => process.rpc.coresUsed());
-    const memory = await this.#each((process) => process.rpc.residentMiB());
-    const leaderAt = await this.#leaderAt();
-    const leader = (await this.#each((process) => process.rpc.metrics())).flat()[leaderAt];
-    const leaderFirst = (of: readonly number[]): number[] => [
-      ...of.slice(leaderAt, leaderAt + 1),
-      ...of.toSpliced(leaderAt, 1),
+    const measurement = await this.#clients.measurement();
+    const cores = await this.#callAll((child) => child.rpc.coresUsed());
+    const memory = await this.#callAll((child) => child.rpc.residentMiB());
+    const leaderIndex = await this.#findLeaderIndex();
+    const leader = (await this.#callAll((child) => child.rpc.metrics())).flat()[leaderIndex];
+    const leaderFirst = (values: readonly number[]): number[] => [
+      ...values.slice(leaderIndex, leaderIndex + 1),
+      ...values.toSpliced(leaderIndex, 1),
     ];
-    return { ...seen, leader, replicaCores: leaderFirst(cores), memoryMiB: leaderFirst(memory) };
+    return {
+      ...measurement,
+      leader,
+      replicaCores: leaderFirst(cores),
+      memoryMiB: leaderFirst(memory),
+    };
   }
 
-  /** One more measurement: what happened to each slot, and to some commands. */
+  /** Runs the workload once with tracing enabled. */
   async trace(): Promise<GroupTrace> {
-    await this.#each((process) => process.rpc.resetStats());
-    await this.#beginWatching();
+    await this.#callAll((child) => child.rpc.resetStats());
+    await this.#startTracing();
     await sleep(this.#workload.measureMs);
-    const metrics = (await this.#each((process) => process.rpc.metrics())).flat();
-    const [clients, marked] = await this.#endWatching();
-    const leaderAt = await this.#leaderAt();
-    const replicas = marked.flat().map((one, i) => {
-      return { ...one, id: i + 1, isLeader: i === leaderAt, metrics: metrics[i] as ReplicaMetrics };
+    const metrics = (await this.#callAll((child) => child.rpc.metrics())).flat();
+    const [clients, traces] = await this.#stopTracing();
+    const leaderIndex = await this.#findLeaderIndex();
+    const replicas = traces.flat().map((trace, i) => {
+      const isLeader = i === leaderIndex;
+      return { ...trace, id: i + 1, isLeader, metrics: metrics[i] as ReplicaMetrics };
     });
     return { replicas, clients };
   }
 
-  /** Commands a second for a moment, while it is looked at or not. */
+  /** Returns commands per second over one short sample, with or without tracing. */
   async sampleThroughput(isTraced: boolean): Promise<number> {
-    if (isTraced) await this.#beginWatching();
+    if (isTraced) await this.#startTracing();
     await this.#clients.sampleThroughput();
     await sleep(throughputSampleMs);
     const perSecond = await this.#clients.sampleThroughput();
-    if (isTraced) await this.#endWatching();
+    if (isTraced) await this.#stopTracing();
     return perSecond;
   }
 
-  /** One more measurement, which counts for nothing, with a profile of each process. */
+  /** Profiles each process during an extra run, whose results are discarded. */
   async profile(directory: string): Promise<void> {
     mkdirSync(directory, { recursive: true });
-    const leaderAt = await this.#leaderAt();
+    const leaderIndex = await this.#findLeaderIndex();
     const fileOf = (i: number): string => {
-      const own = i === leaderAt ? 'leader' : `follower-${i + 1}`;
-      return join(directory, `${this.#workload.processes === 'one' ? 'replicas' : own}.cpuprofile`);
+      const role = i === leaderIndex ? 'leader' : `follower-${i + 1}`;
+      const name = this.#workload.processes === 'one' ? 'replicas' : role;
+      return join(directory, `${name}.cpuprofile`);
     };
     await Promise.all([
       this.#clients.beginProfile(),
-      this.#each((process) => process.rpc.beginProfile()),
+      this.#callAll((child) => child.rpc.beginProfile()),
     ]);
     await sleep(this.#workload.measureMs);
     await Promise.all([
       this.#clients.endProfile(directory),
-      this.#each((process, i) => process.rpc.endProfile(fileOf(i))),
+      this.#callAll((child, i) => child.rpc.endProfile(fileOf(i))),
     ]);
   }
 
-  /** Ends the load, and makes sure that all replicas are in the same state. */
+  /** Stops the load and checks that all replicas reach the same state. */
   async finish(): Promise<void> {
     await this.#clients.kill();
     try {
       let states: string[] = [];
-      const agree = async (): Promise<boolean> => {
-        states = (await this.#moments()).map(({ count, sum }) => `${count} ${sum}`);
+      const haveConverged = async (): Promise<boolean> => {
+        states = (await this.#fetchStatuses()).map(({ count, sum }) => `${count} ${sum}`);
         return new Set(states).size === 1;
       };
-      const what = (): string => `the replicas to reach the same state: ${states.join(', ')}`;
-      await waitFor(what, agree, { intervalMs: 50, timeoutMs: settledMsMax });
+      const describe = (): string => `the replicas to reach the same state: ${states.join(', ')}`;
+      await waitFor(describe, haveConverged, { intervalMs: 50, timeoutMs: convergenceTimeoutMs });
     } finally {
       await this.kill();
     }
   }
 
   async kill(): Promise<void> {
-    await Promise.all([this.#clients.kill(), this.#each((process) => process.kill())]);
+    await Promise.all([this.#clients.kill(), this.#callAll((child) => child.kill())]);
   }
 
-  async #beginWatching(): Promise<void> {
+  async #startTracing(): Promise<void> {
     await Promise.all([
       this.#clients.startTracing(),
-      this.#each((process) => process.rpc.startTracing()),
+      this.#callAll((child) => child.rpc.startTracing()),
     ]);
   }
 
-  #endWatching(): Promise<[ClientTrace, (readonly RecordedTrace[])[]]> {
+  #stopTracing() {
     return Promise.all([
       this.#clients.stopTracing(),
-      this.#each((process) => process.rpc.stopTracing()),
+      this.#callAll((child) => child.rpc.stopTracing()),
     ]);
   }
 
-  async #moments(): Promise<BenchReplicaStatus[]> {
-    return (await this.#each((process) => process.rpc.statuses())).flat();
+  async #fetchStatuses(): Promise<BenchReplicaStatus[]> {
+    return (await this.#callAll((child) => child.rpc.statuses())).flat();
   }
 
-  /** Its place among all replicas; the first one between two leaders. */
-  async #leaderAt(): Promise<number> {
-    const moments = await this.#moments();
-    return Math.max(
-      0,
-      moments.findIndex(({ isLeader }) => isLeader),
-    );
+  /** Returns 0 while there is no leader. */
+  async #findLeaderIndex(): Promise<number> {
+    const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
+    return Math.max(0, index);
   }
 
-  #each<T>(ask: (process: ChildRpc<ReplicaFunctions>, i: number) => Promise<T>): Promise<T[]> {
-    return Promise.all(this.#processes.map(ask));
+  #callAll<T>(call: (child: ChildRpc<ReplicaFunctions>, i: number) => Promise<T>): Promise<T[]> {
+    return Promise.all(this.#processes.map(call));
   }
 }

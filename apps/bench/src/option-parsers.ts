@@ -1,18 +1,22 @@
-/** Parsers for numeric command-line options. */
-import { InvalidArgumentError } from 'commander';
+/** Parsers for command-line options. */
+import { InvalidArgumentError, Option } from 'commander';
 
-export const integerParser =
-  (from: number, through: number) =>
-  (text: string): number => {
+export function integerParser(min: number, max: number): (text: string) => number {
+  return (text) => {
     const value = Number(text);
-    if (Number.isSafeInteger(value) && value >= from && value <= through) return value;
-    throw new InvalidArgumentError(`an integer from ${from} to ${through} is needed.`);
+    if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
   };
+}
 
-export const decimalParser =
-  (from: number, through: number) =>
-  (text: string): number => {
+export function decimalParser(min: number, max: number): (text: string) => number {
+  return (text) => {
     const value = Number(text);
-    if (value >= from && value <= through) return value;
-    throw new InvalidArgumentError(`a number from ${from} to ${through} is needed.`);
+    if (value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected a number from ${min} to ${max}.`);
   };
+}
+
+/** Creates an option that accepts one of `choices` and defaults to the first. */
+export const choiceOption = (flags: string, description: string, choices: string[]): Option =>
+  new Option(flags, description).choices(choices).default(choices[0]);

@@ -1,37 +1,55 @@
+/** Prints benchmark results as human-readable tables. */
 import type { Distribution, ReplicaMetrics } from '@rsl/core';
-import type { RunStats, WorkloadSummary } from './summary.ts';
+import type { Comparison } from './compare.ts';
+import type { WorkloadSummary } from './summary.ts';
+import type { LatencyBreakdown } from './tracing/explain.ts';
 
-/** For people: the runs, the yardstick, and what they come to. */
 export function printSummary(summary: WorkloadSummary): void {
-  const { commandsPerSecond, errors, firstError, leader, runs, baseline } = summary;
-  const { p50Us, p99Us } = summary;
-  console.table({
-    ...Object.fromEntries(runs.map((one, i) => [`run ${i + 1}`, withoutTenths(one)])),
-    ...Object.fromEntries(
-      baseline.map((one, i) => [`yardstick ${i === 0 ? 'before' : 'after'}`, one]),
-    ),
-  });
-  if (leader !== undefined) console.table(stagesOf(leader));
+  const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
+  const rows = [
+    // The timeline has too many entries for a table.
+    ...runs.map(({ completedPer100Ms: _, ...stats }, i) => [`run ${i + 1}`, stats]),
+    ...baseline.map((stats, i) => [`baseline ${i === 0 ? 'before' : 'after'}`, stats]),
+  ];
+  console.table(Object.fromEntries(rows) as object);
+  if (leader !== undefined) printLeaderMetrics(leader);
   const rate = commandsPerSecond.toLocaleString('en');
   console.log(`${rate} commands/s, p50 ${p50Us} µs, p99 ${p99Us} µs; ${errors} errors`);
-  if (summary.baselineRatio === undefined) console.log('no yardstick: the replicas are elsewhere');
-  else console.log(`${summary.baselineRatio} of what the bare pipeline does`);
-  if (firstError !== undefined) console.log(`the first error: ${firstError}`);
+  if (summary.baselineRatio === undefined) console.log('no baseline for an external group');
+  else console.log(`throughput relative to the baseline: ${summary.baselineRatio}`);
+  if (firstError !== undefined) console.log(`first error: ${firstError}`);
 }
 
-/** They are too many for a table. */
-const withoutTenths = (run: RunStats): object =>
-  Object.fromEntries(Object.entries(run).filter(([name]) => name !== 'completedPer100Ms'));
+function printLeaderMetrics(leader: ReplicaMetrics): void {
+  const toRow = ({ count, max, p50, p99 }: Distribution): unknown => ({ count, p50, p99, max });
+  console.table({
+    'proposal to decision (µs)': toRow(leader.decideUs),
+    'append and fsync (µs)': toRow(leader.appendUs),
+    'execution per slot (µs)': toRow(leader.executeUs),
+    'event loop delay (µs)': toRow(leader.turnDelayUs),
+    'commands per batch': toRow(leader.batchCommands),
+    'bytes per batch': toRow(leader.batchBytes),
+  });
+}
 
-/** Where time goes at the leader, and how large its batches are. */
-function stagesOf(leader: ReplicaMetrics): Record<string, unknown> {
-  const of = ({ count, max, p50, p99 }: Distribution): unknown => ({ count, p50, p99, max });
-  return {
-    'a slot until it is decided, µs': of(leader.decideUs),
-    'an append until it is durable, µs': of(leader.appendUs),
-    'a slot in the state machine, µs': of(leader.executeUs),
-    'how late a tick is, µs': of(leader.turnDelayUs),
-    'commands of a batch': of(leader.batchCommands),
-    'bytes of a batch': of(leader.batchBytes),
-  };
+export function printBreakdown({ overhead, gauges, longestStage, stages }: LatencyBreakdown): void {
+  console.table(stages);
+  console.table(gauges);
+  if (longestStage === undefined) console.log('no command was fully traced; increase --seconds');
+  else console.log(`longest stage: ${longestStage.name} (${longestStage.percent}% of latency)`);
+  if (overhead === undefined) return;
+  const { marginPercent, pairs, percent } = overhead;
+  console.log(`tracing overhead: ${percent} ± ${marginPercent}% of throughput (${pairs} pairs)`);
+}
+
+export function printComparison(comparison: Comparison): void {
+  const { errors, p50Ratio, program, rounds, throughputRatio } = comparison;
+  const rows = rounds.flatMap(({ ours, theirs }, i) => [
+    [`${i + 1} rsl`, ours],
+    [`${i + 1} other`, theirs],
+  ]);
+  console.table(Object.fromEntries(rows) as object);
+  console.log(`other program: ${program.join(' ')}`);
+  console.log(`rsl relative to the other program: throughput ${throughputRatio}, p50 ${p50Ratio}`);
+  if (errors > 0) console.log(`${errors} commands failed`);
 }

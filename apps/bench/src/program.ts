@@ -1,14 +1,15 @@
+/** Defines the command line of `rsl-bench`, and validates its options before anything starts. */
 import { isIPv4 } from 'node:net';
-import { Command, InvalidArgumentError, Option } from 'commander';
 import { sessionLimits } from '@rsl/core';
 import { defaultClientLimits } from '@rsl/core/client';
-import type { CompareOptions } from './compare/compare.ts';
-import { decimalParser, integerParser } from './option-parsers.ts';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import type { CompareOptions } from './compare.ts';
+import { choiceOption, decimalParser, integerParser } from './option-parsers.ts';
 import type { RunOptions } from './run.ts';
 import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
-import { readLevels, type ExternalGroupOptions, sessionsFor, type Workload } from './workload.ts';
+import { type ExternalGroupOptions, readLevels, sessionsFor, type Workload } from './workload.ts';
 
-interface Given {
+interface Flags {
   readonly replicas: string;
   readonly payload: number;
   readonly inFlight: number;
@@ -37,145 +38,122 @@ interface Given {
   readonly preset?: keyof typeof presets;
 }
 
-/** What becomes of the figures. */
+/** Options for reporting the results. */
 export interface OutputOptions {
   readonly json: boolean;
-  /** Where a page with charts is put. */
+  /** The path of the HTML report. */
   readonly html: string | undefined;
-  /** Also measured with so many commands in flight. */
+  /** Additional `--in-flight` values to measure for the report. */
   readonly curve: readonly number[];
-  /** Less than this of what the machine could do is a failure. */
+  /** The minimum acceptable throughput, as a fraction of the baseline. */
   readonly ratioMin: number;
 }
 
 export interface ExplainOutputOptions {
   readonly json: boolean;
-  readonly trace: string | undefined;
-  /** So many turns with and without looking, to see what it costs. */
+  readonly traceFile: string | undefined;
+  /** The number of traced and untraced sample pairs for measuring the overhead of tracing. */
   readonly overheadPairs: number | undefined;
 }
 
 export interface CliActions {
-  run(this: void, settings: RunOptions, output: OutputOptions): Promise<void>;
-  explain(this: void, settings: RunOptions, output: ExplainOutputOptions): Promise<void>;
-  compare(this: void, settings: CompareOptions, json: boolean): Promise<void>;
+  run(this: void, options: RunOptions, output: OutputOptions): Promise<void>;
+  explain(this: void, options: RunOptions, output: ExplainOutputOptions): Promise<void>;
+  compare(this: void, options: CompareOptions, json: boolean): Promise<void>;
   readonly scenario: RunScenario;
 }
 
-/** The command line; parsing it throws a CommanderError. */
 export function createProgram({ compare, explain, run, scenario }: CliActions): Command {
   const bench = new Command('rsl-bench')
-    .description('Measures a group of replicas, against what the machine could do at that minute.')
+    .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
-  withWorkload(bench)
-    .option('--runs <n>', 'the one in the middle speaks for all', integerParser(1, 101), 5)
-    .option('--profile <path>', 'where a CPU profile of each process is put, after the runs')
-    .addOption(new Option('--preset <name>', 'what else it begins with').choices(presetNames))
-    .option('--ratio-min <n>', 'exit with code 3 below this ratio to the bare pipeline', fraction)
-    .option('--html <file>', 'where a page with charts is put')
-    .option('--curve <numbers>', 'also in flight, for the page, such as 1,64,1024', integers)
-    .action((said: Given, command: Command) => {
-      const isSaid = command.getOptionValueSource('inFlight') !== 'default';
-      const given =
-        isSaid || said.preset === undefined ? said : { ...said, ...presets[said.preset] };
-      const { curve = [], html, json = false, ratioMin = 0 } = given;
-      if (curve.length > 0 && html === undefined) command.error('error: --curve: needs --html');
-      return run(settingsOf(given, command), { curve, html, json, ratioMin });
-    });
-  withWorkload(bench.command('explain'))
-    .description('Says where the time of a command goes.')
-    .option('--trace <file>', 'where events are put, for chrome://tracing')
+  addWorkloadOptions(bench)
+    .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
+    .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
+    .addOption(new Option('--preset <name>', 'named set of defaults').choices(Object.keys(presets)))
+    .option('--ratio-min <n>', 'exit with code 3 below this fraction of the baseline', parseRatio)
+    .option('--html <file>', 'write a report with charts')
     .option(
-      '--overhead <pairs>',
-      'of short turns with and without looking',
-      integerParser(2, 10_000),
+      '--curve <numbers>',
+      'more --in-flight values for --html, such as 1,64,1024',
+      parseCurve,
     )
-    .action((given: Given & { trace?: string; overhead?: number }, command: Command) => {
-      if (given.group !== undefined) command.error('error: --group: only own replicas are seen');
-      if (given.isolation === 'thread') command.error('error: --isolation: only inline is seen');
-      if (given.reads !== undefined) command.error('error: --reads: only commands are followed');
-      if (given.overhead !== undefined && given.rate !== undefined) {
-        command.error('error: --overhead: not with --rate, where as many are done either way');
-      }
-      const { overhead: overheadPairs, json = false, trace } = given;
-      return explain(settingsOf(given, command), { overheadPairs, json, trace });
+    .action((parsed: Flags, command: Command) => {
+      const isExplicit = command.getOptionValueSource('inFlight') !== 'default';
+      const preset = isExplicit || parsed.preset === undefined ? {} : presets[parsed.preset];
+      const flags: Flags = { ...parsed, ...preset };
+      const { curve = [], html, json = false, ratioMin = 0 } = flags;
+      if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
+      return run(toRunOptions(flags, command), { curve, html, json, ratioMin });
     });
-  withWorkload(bench.command('compare'))
-    .description('Measures a group and another program in turn.')
-    .argument('<program...>', 'ends with a line of JSON: ops_per_s, p50_us, p99_us')
-    .option('--rounds <n>', 'of one after the other', integerParser(1, 101), 3)
+  addWorkloadOptions(bench.command('explain'))
+    .description('Breaks down the latency of a command by stage.')
+    .option('--trace <file>', 'write trace events for chrome://tracing')
+    .option('--overhead <pairs>', 'sample pairs for measuring overhead', integerParser(2, 10_000))
+    .action((flags: Flags & { trace?: string; overhead?: number }, command: Command) => {
+      const reject = (flag: string) => command.error(`error: explain does not support ${flag}`);
+      if (flags.group !== undefined) reject('--group');
+      if (flags.isolation === 'thread') reject('--isolation thread');
+      if (flags.reads !== undefined) reject('--reads');
+      // At a fixed rate, throughput is the same with and without tracing.
+      if (flags.overhead !== undefined && flags.rate !== undefined) {
+        reject('--overhead with --rate');
+      }
+      const { overhead: overheadPairs, json = false, trace: traceFile } = flags;
+      return explain(toRunOptions(flags, command), { overheadPairs, json, traceFile });
+    });
+  addWorkloadOptions(bench.command('compare'))
+    .description('Measures a group and another program in alternation.')
+    .argument('<program...>', 'must print a JSON line with ops_per_s, p50_us and p99_us')
+    .option('--rounds <n>', 'number of measurements of each side', integerParser(1, 101), 3)
     .passThroughOptions()
-    .action((words: string[], given: Given & { rounds: number }, command: Command) => {
-      const { directory, workload } = settingsOf(given, command);
-      const { json, rounds } = given;
-      return compare({ directory, program: words, rounds, workload }, json === true);
+    .action((program: string[], flags: Flags & { rounds: number }, command: Command) => {
+      const { directory, workload } = toRunOptions(flags, command);
+      return compare({ directory, program, rounds: flags.rounds, workload }, flags.json === true);
     });
   addScenarios(bench, scenario);
   return bench;
 }
 
-/** What a name stands for, unless it is said otherwise. */
+/** Explicit options override a preset. */
 const presets = {
-  /** As many durable commands a second as three replicas can do. */
+  /** The maximum durable throughput of three replicas. */
   headline: { inFlight: 8_192 },
 } as const;
-const presetNames = Object.keys(presets);
 
-/** What is measured, and how long. */
-function withWorkload(command: Command): Command {
+function addWorkloadOptions(command: Command): Command {
+  const transports = ['tcp', 'memory', 'rdma'];
   return command
+    .addOption(choiceOption('--replicas <n>', 'voting members', ['1', '3', '5', '7']).default('3'))
+    .option('--payload <bytes>', 'size of each command', integerParser(8, 1_048_576), 64)
+    .option('--in-flight <n>', 'commands in flight (closed loop)', integerParser(1, 65_536), 1_024)
+    .option('--rate <n>', 'commands per second (open loop)', integerParser(1, 10_000_000))
+    .addOption(new Option('--reads <level>', 'send queries, not commands').choices(readLevels))
+    .addOption(choiceOption('--store <kind>', 'log storage', ['file', 'unsynced', 'memory']))
+    .option('--log <nvm:path>', 'store the logs in a directory on persistent memory', parseNvmPath)
+    .option('--assume-pmem', 'treat the --log directory as persistent memory without checking')
+    .addOption(choiceOption('--isolation <kind>', 'where the protocol runs', ['inline', 'thread']))
     .addOption(
-      new Option('--replicas <n>', 'voting members').choices(['1', '3', '5', '7']).default('3'),
+      choiceOption('--processes <kind>', 'one per replica, or one for all', ['each', 'one']),
     )
-    .option('--payload <bytes>', 'of one command', integerParser(8, 1_048_576), 64)
-    .option('--in-flight <n>', 'commands on their way at any time', integerParser(1, 65_536), 1_024)
-    .option(
-      '--rate <n>',
-      'commands that are due every second, instead',
-      integerParser(1, 10_000_000),
-    )
+    .addOption(choiceOption('--transport <kind>', 'transport between replicas', transports))
+    .option('--rdma-address <ip>', 'IP address of the local RDMA device', parseIpAddress)
     .addOption(
-      new Option('--reads <level>', 'queries in the place of commands').choices([...readLevels]),
+      new Option('--group <addresses>', '--session-listen addresses of a running rsl-server group')
+        .argParser(parseAddresses)
+        .conflicts(localOnlyOptions),
     )
-    .addOption(
-      new Option('--store <kind>', 'of the logs')
-        .choices(['file', 'unsynced', 'memory'])
-        .default('file'),
-    )
-    .option('--log <nvm:path>', 'on persistent memory, in that directory, instead', nvmDirectory)
-    .option('--assume-pmem', 'that directory is taken for it, whatever it is')
-    .addOption(
-      new Option('--isolation <kind>', 'where the protocol runs')
-        .choices(['inline', 'thread'])
-        .default('inline'),
-    )
-    .addOption(
-      new Option('--processes <kind>', 'one for each replica, or one for all')
-        .choices(['each', 'one'])
-        .default('each'),
-    )
-    .addOption(
-      new Option('--transport <kind>', 'between replicas')
-        .choices(['tcp', 'memory', 'rdma'])
-        .default('tcp'),
-    )
-    .option('--rdma-address <ip>', 'of the RDMA device of this machine', ipAddress)
-    .addOption(
-      new Option('--group <addresses>', 'of rsl-server, that runs already: its --session-listen')
-        .argParser(addresses)
-        .conflicts(ownGroupOnly),
-    )
-    .option('--group-name <name>', 'of that group', 'default')
-    .option('--clients <n>', 'processes that share the load', integerParser(1, 64), 1)
-    .option('--sessions <n>', 'of each of them, each with a connection', integerParser(1, 256))
-    .option('--warm-up <seconds>', 'before anything counts', integerParser(0, 3_600), 10)
-    .option('--seconds <n>', 'of one run', decimalParser(0.1, 86_400), 3)
-    .option('--directory <path>', 'where logs are made, and removed again')
-    .option('--json', 'the last line is JSON');
+    .option('--group-name <name>', 'name of the group at those addresses', 'default')
+    .option('--clients <n>', 'number of client processes', integerParser(1, 64), 1)
+    .option('--sessions <n>', 'sessions (connections) per client process', integerParser(1, 256))
+    .option('--warm-up <seconds>', 'duration of the warm-up', integerParser(0, 3_600), 10)
+    .option('--seconds <n>', 'duration of each run', decimalParser(0.1, 86_400), 3)
+    .option('--directory <path>', 'parent directory for the temporary logs')
+    .option('--json', 'print the results as JSON on the last line');
 }
 
-/** What says how replicas are started, or is about this machine. */
-const ownGroupOnly = [
+/** These options apply only to a group that rsl-bench starts, so they conflict with `--group`. */
+const localOnlyOptions = [
   'replicas',
   'store',
   'log',
@@ -188,103 +166,94 @@ const ownGroupOnly = [
   'ratioMin',
 ];
 
-/** What no client would take is said before anything starts. */
-function settingsOf(given: Given, command: Command): RunOptions {
-  const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = given;
-  const { clients, runs = 1 } = given;
-  const server = serverOf(given, runs);
-  const replicas = server?.addresses.length ?? Number(given.replicas);
-  // Where every replica may be asked, each is.
+function toRunOptions(flags: Flags, command: Command): RunOptions {
+  const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = flags;
+  const { clients, runs = 1 } = flags;
+  const server = externalGroupOf(flags, runs);
+  const replicas = server?.addresses.length ?? Number(flags.replicas);
+  // Reads that any replica can serve are spread over all replicas.
   const sessionsMin = reads === undefined || reads === 'linearizable' ? 1 : replicas;
   const workload = {
     inFlight,
     isolation,
     payloadBytes,
-    store: log === undefined ? given.store : 'nvm',
-    assumesPmem: given.assumePmem ?? false,
+    store: log === undefined ? flags.store : 'nvm',
+    assumesPmem: flags.assumePmem ?? false,
     reads,
     replicas,
-    processes: given.processes,
-    transport: given.transport,
-    host: given.rdmaAddress ?? '127.0.0.1',
+    processes: flags.processes,
+    transport: flags.transport,
+    host: flags.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
     clients,
-    sessions: given.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
-    warmUpMs: 1_000 * given.warmUp,
-    measureMs: Math.round(1_000 * given.seconds),
+    sessions: flags.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
+    warmUpMs: 1_000 * flags.warmUp,
+    measureMs: Math.round(1_000 * flags.seconds),
     ...(server === undefined ? {} : { server }),
   };
-  const why = transportProblemOf(given) ?? problemOf(workload);
-  if (why !== undefined) command.error(`error: ${why}`);
-  return { workload, runs, directory: log ?? directory, profile: given.profile };
+  const problem = checkTransport(flags) ?? checkWorkload(workload);
+  if (problem !== undefined) command.error(`error: ${problem}`);
+  return { workload, runs, directory: log ?? directory, profile: flags.profile };
 }
 
-/** What is written to it lasts for longer than all runs, and then goes. */
-function serverOf(
-  { group, groupName, seconds, warmUp }: Given,
-  runs: number,
-): ExternalGroupOptions | undefined {
-  if (group === undefined) return undefined;
-  const ttlMs = 60_000 + Math.ceil(2_000 * (warmUp + (runs + 1) * seconds));
-  return { name: groupName, addresses: group, ttlMs };
+function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
+  if (flags.group === undefined) return undefined;
+  // The keys must outlast all runs: twice the expected duration, plus a minute.
+  const ttlMs = 60_000 + Math.ceil(2_000 * (flags.warmUp + (runs + 1) * flags.seconds));
+  return { name: flags.groupName, addresses: flags.group, ttlMs };
 }
 
-function transportProblemOf({
-  isolation,
-  processes,
-  rdmaAddress,
-  replicas,
-  transport,
-}: Given): string | undefined {
+function checkTransport(flags: Flags): string | undefined {
+  const { isolation, processes, rdmaAddress, replicas, transport } = flags;
   if ((transport === 'rdma') !== (rdmaAddress !== undefined)) {
-    return '--transport: rdma and --rdma-address go together';
+    return '--transport rdma and --rdma-address must be used together';
   }
   if (transport !== 'memory') return undefined;
-  if (processes !== 'one' && replicas !== '1') return '--transport: memory needs --processes one';
-  return isolation === 'thread' ? '--transport: memory needs --isolation inline' : undefined;
+  if (processes !== 'one' && replicas !== '1') return '--transport memory requires --processes one';
+  return isolation === 'thread' ? '--transport memory requires --isolation inline' : undefined;
 }
 
-function problemOf(workload: Workload): string | undefined {
+function checkWorkload(workload: Workload): string | undefined {
   const { clients, inFlight, payloadBytes, perSecond, server, sessions } = workload;
   if (server !== undefined && payloadBytes > serverValueBytesMax) {
-    return `--payload: with --group ${serverValueBytesMax} at most`;
+    return `--payload must be at most ${serverValueBytesMax} with --group`;
   }
-  if (clients > (perSecond ?? inFlight)) return '--clients: more than there are commands for';
+  if (clients > (perSecond ?? inFlight)) return '--clients must not exceed --in-flight or --rate';
   if (perSecond !== undefined) return undefined;
   const { sessionWindowMax } = sessionLimits;
   const { pendingBytesMax } = defaultClientLimits;
   if (inFlight > clients * sessions * sessionWindowMax) {
-    return `--sessions: each has ${sessionWindowMax} commands on their way at most`;
+    return `a session allows at most ${sessionWindowMax} commands in flight; increase --sessions`;
   }
   const inFlightMax = clients * Math.floor(pendingBytesMax / payloadBytes);
   if (inFlight <= inFlightMax) return undefined;
-  return `--in-flight: with this --payload ${inFlightMax} at most`;
+  return `--in-flight must be at most ${inFlightMax} with --payload ${payloadBytes}`;
 }
 
-/** With its key and the command around it, it is one that a group takes. */
+/** Allows for the key and the rest of the SET command within the group's command size limit. */
 const serverValueBytesMax = 1_000_000;
 
-const ipAddress = (text: string): string => {
+const parseIpAddress = (text: string): string => {
   if (isIPv4(text)) return text;
-  throw new InvalidArgumentError('an address such as 10.9.0.1 is needed.');
+  throw new InvalidArgumentError('Expected an IPv4 address, such as 10.9.0.1.');
 };
 
-const addresses = (text: string): string[] => {
-  const all = text.split(',');
-  if (all.length <= 64 && all.every((each) => /^[^\s/]+:\d{1,5}$/.test(each))) return all;
-  throw new InvalidArgumentError('HOST:PORT,… is needed, 64 at most.');
+const parseAddresses = (text: string): string[] => {
+  const list = text.split(',');
+  if (list.length <= 64 && list.every((address) => /^[^\s/]+:\d{1,5}$/.test(address))) return list;
+  throw new InvalidArgumentError('Expected up to 64 comma-separated HOST:PORT addresses.');
 };
 
-const nvmDirectory = (text: string): string => {
+const parseNvmPath = (text: string): string => {
   const [, path] = /^nvm:(.+)$/.exec(text) ?? [];
   if (path !== undefined) return path;
-  throw new InvalidArgumentError('nvm:PATH is needed; for other logs there is --store.');
+  throw new InvalidArgumentError('Expected nvm:PATH. Use --store for other kinds of log.');
 };
 
-const fraction = (text: string): number => {
+const parseRatio = (text: string): number => {
   const value = Number(text);
   if (value > 0 && value <= 1) return value;
-  throw new InvalidArgumentError('a number above 0, 1 at most, is needed.');
+  throw new InvalidArgumentError('Expected a number above 0 and at most 1.');
 };
 
-const integers = (text: string): number[] => text.split(',').map(integerParser(1, 65_536));
+const parseCurve = (text: string): number[] => text.split(',').map(integerParser(1, 65_536));

@@ -1,43 +1,42 @@
+/** Runs a workload from start to finish: starts the group, warms up, measures and cleans up. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type GroupMeasurement, LocalGroup } from './local-group.ts';
-import { type TracingOverhead, measureOverhead } from './tracing/overhead.ts';
-import type { GroupTrace } from './tracing/explain.ts';
-import { ExternalGroup } from './external-group.ts';
-import { type CurvePoint, computeStats, type WorkloadSummary, summarizeRuns } from './summary.ts';
-import { sessionsFor, type Workload } from './workload.ts';
 import { measureBaseline } from './baseline/baseline.ts';
+import { ExternalGroup } from './external-group.ts';
+import { type GroupMeasurement, LocalGroup } from './local-group.ts';
+import { type CurvePoint, computeStats, summarizeRuns, type WorkloadSummary } from './summary.ts';
+import type { GroupTrace } from './tracing/explain.ts';
+import { measureOverhead, type TracingOverhead } from './tracing/overhead.ts';
+import { sessionsFor, type Workload } from './workload.ts';
 
 export interface RunOptions {
   readonly workload: Workload;
   readonly runs: number;
-  /** Where logs are; a new directory in it is removed at the end. */
+  /** The parent of the temporary directory for the logs. */
   readonly directory: string | undefined;
-  /** Where profiles of all processes are put, if they are wanted. */
+  /** The directory for CPU profiles, if they were requested. */
   readonly profile: string | undefined;
 }
 
-/**
- * Measures one workload, with the yardstick before and after; without one if the replicas are
- * elsewhere, for it says nothing of other machines.
- */
-export async function runWorkload(settings: RunOptions): Promise<WorkloadSummary> {
-  const { directory, workload } = settings;
-  if (workload.server !== undefined)
-    return summarizeRuns(workload, await measured(settings, ''), []);
-  return inFolder(directory, async (folder) => {
-    if (workload.transport === 'rdma') await tryOut(workload, join(folder, 'tried'));
+/** Measures the baseline before and after, unless the group runs on other machines. */
+export async function runWorkload(options: RunOptions): Promise<WorkloadSummary> {
+  const { directory, workload } = options;
+  if (workload.server !== undefined) {
+    return summarizeRuns(workload, await measureRuns(options, ''), []);
+  }
+  return withTempDir(directory, async (folder) => {
+    if (workload.transport === 'rdma') await checkGroupStarts(workload, join(folder, 'probe'));
     const before = await measureBaseline(workload, folder);
-    const seen = await measured(settings, folder);
+    const measurements = await measureRuns(options, folder);
     const after = await measureBaseline(workload, folder);
-    return summarizeRuns(workload, seen, [before, after]);
+    return summarizeRuns(workload, measurements, [before, after]);
   });
 }
 
-/** That a device is not there is said before the yardstick takes its time. */
-async function tryOut(workload: Workload, folder: string): Promise<void> {
+/** Reports a missing RDMA device early, before time is spent on the baseline. */
+async function checkGroupStarts(workload: Workload, folder: string): Promise<void> {
   const group = new LocalGroup(workload);
   try {
     await group.start(folder);
@@ -46,65 +45,55 @@ async function tryOut(workload: Workload, folder: string): Promise<void> {
   }
 }
 
-/**
- * Where time goes: a group of its own, looked at for as long as a measurement lasts. Then, if
- * `overheadPairs` are wanted, what looking costs.
- */
+/** Traces one run, and then measures the overhead of tracing if `overheadPairs` is set. */
 export function traceWorkload(
   { directory, workload }: RunOptions,
   overheadPairs: number | undefined,
 ): Promise<{ readonly trace: GroupTrace; readonly overhead: TracingOverhead | undefined }> {
-  return inFolder(directory, async (folder) => {
+  return withTempDir(directory, async (folder) => {
     const group = new LocalGroup({ ...workload, isTraced: true });
     try {
       await group.start(folder);
       await sleep(workload.warmUpMs);
-      const watched = await group.trace();
-      const turn = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
-      const cost =
-        overheadPairs === undefined ? undefined : await measureOverhead(overheadPairs, turn);
+      const trace = await group.trace();
+      const sample = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
+      const overhead = overheadPairs ? await measureOverhead(overheadPairs, sample) : undefined;
       await group.finish();
-      return { trace: watched, overhead: cost };
+      return { trace, overhead };
     } finally {
       await group.kill();
     }
   });
 }
 
-/** The same with other numbers of commands in flight, once each. */
+/** Measures the workload once for each of `inFlightValues`. */
 export async function measureCurve(
   workload: Workload,
-  numbers: readonly number[],
+  inFlightValues: readonly number[],
   directory: string | undefined,
 ): Promise<CurvePoint[]> {
   const points: CurvePoint[] = [];
-  for (const inFlight of numbers) {
+  for (const inFlight of inFlightValues) {
     const clients = Math.min(workload.clients, inFlight);
     const sessions = sessionsFor(inFlight / clients);
-    const seen = await measureOnce(
-      { ...workload, inFlight, clients, sessions, perSecond: undefined },
-      directory,
-    );
-    points.push({ inFlight, ...computeStats(seen) });
+    const variant = { ...workload, inFlight, clients, sessions, perSecond: undefined };
+    points.push({ inFlight, ...computeStats(await measureOnce(variant, directory)) });
   }
   return points;
 }
 
-/** A group of its own, measured once, and nothing beside. */
-export function measureOnce(
+/** Measures a single run, without a baseline. */
+export async function measureOnce(
   workload: Workload,
   directory: string | undefined,
 ): Promise<GroupMeasurement> {
-  const settings = { workload, runs: 1, directory, profile: undefined };
-  return inFolder(directory, async (folder) => {
-    const [seen] = await measured(settings, folder);
-    if (seen === undefined) throw new Error('nothing was measured');
-    return seen;
-  });
+  const options = { workload, runs: 1, directory, profile: undefined };
+  const [measurement] = await withTempDir(directory, (folder) => measureRuns(options, folder));
+  return measurement as GroupMeasurement;
 }
 
-/** A new one, which is gone afterwards, also if this process is asked to end. */
-async function inFolder<T>(
+/** The directory is deleted afterwards, even on SIGINT or SIGTERM. */
+async function withTempDir<T>(
   directory: string | undefined,
   use: (folder: string) => Promise<T>,
 ): Promise<T> {
@@ -127,21 +116,19 @@ async function inFolder<T>(
   }
 }
 
-async function measured(
-  { profile, runs, workload }: RunOptions,
-  folder: string,
-): Promise<GroupMeasurement[]> {
+async function measureRuns(options: RunOptions, folder: string): Promise<GroupMeasurement[]> {
+  const { profile, runs, workload } = options;
   const { server } = workload;
   const group =
     server === undefined ? new LocalGroup(workload) : new ExternalGroup(workload, server);
   try {
     await group.start(folder);
     await sleep(workload.warmUpMs);
-    const seen: GroupMeasurement[] = [];
-    for (let i = 0; i < runs; i += 1) seen.push(await group.measure());
+    const measurements: GroupMeasurement[] = [];
+    for (let i = 0; i < runs; i += 1) measurements.push(await group.measure());
     if (profile !== undefined) await group.profile(profile);
     await group.finish();
-    return seen;
+    return measurements;
   } finally {
     await group.kill();
   }

@@ -1,10 +1,11 @@
+/** Summarizes the runs of a workload. The summary is what `--json` prints. */
 import { cpus } from 'node:os';
 import type { ReplicaMetrics } from '@rsl/core';
 import { LatencyHistogram } from './load/latency-histogram.ts';
 import type { GroupMeasurement } from './local-group.ts';
+import { mean, roundTo, sum } from './math.ts';
 import type { Measurement, Workload } from './workload.ts';
 
-/** Of one measurement; `Us` is microseconds. */
 export interface PerformanceStats {
   readonly commandsPerSecond: number;
   readonly p50Us: number;
@@ -17,82 +18,82 @@ export interface RunStats extends PerformanceStats {
   /** The rate at which all clients together scheduled commands. Zero without `--rate`. */
   readonly offeredPerSecond: number;
   readonly clientCores: number;
+  /** `cores` and `memoryMiB` have one entry per replica process, leader first. */
   readonly cores: readonly number[];
-  /** Of each replica’s process, the leader’s first. */
   readonly memoryMiB: readonly number[];
-  /** Answered in each tenth of a second. */
   readonly completedPer100Ms: readonly number[];
 }
 
-/** A measurement with another number of commands in flight. */
+/** One point of the latency/throughput curve. */
 export interface CurvePoint extends PerformanceStats {
   readonly inFlight: number;
 }
 
-/** So many percent of all commands took so long at most. */
 export interface Percentile {
   readonly percent: number;
   readonly us: number;
-  /** Nothing without a yardstick. */
   readonly baselineUs?: number;
 }
 
 const percents = [50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99];
 
+/** The inherited fields are those of the run with the median throughput. */
 export interface WorkloadSummary extends PerformanceStats {
   readonly workload: Workload;
-  /** Lowest and highest of the runs. */
+  /** The lowest and highest throughput of any run. */
   readonly throughputRange: readonly [number, number];
   readonly errors: number;
   readonly firstError?: string;
   readonly runs: readonly RunStats[];
-  /** Of all runs, against both yardsticks. */
+  /** Latency over all runs, and over both baseline measurements. */
   readonly percentiles: readonly Percentile[];
-  /** What the leader measured by itself in the run in the middle. */
+  /** The leader's own metrics for the median run. */
   readonly leader: ReplicaMetrics | undefined;
-  /** Before and after; none if the replicas are elsewhere. */
+  /** Measured before and after the runs. Empty for an external group. */
   readonly baseline: readonly PerformanceStats[];
-  /** The median against the mean of both yardsticks. */
+  /** The median throughput divided by the mean throughput of the baseline. */
   readonly baselineRatio?: number;
   readonly machine: { readonly node: string; readonly processors: string };
 }
 
-export function computeStats({ done, latencies, ms }: Measurement): PerformanceStats {
-  const all = LatencyHistogram.merge([latencies]);
+export function describeMachine(): WorkloadSummary['machine'] {
+  return { node: process.version, processors: `${cpus().length} × ${cpus()[0]?.model}` };
+}
+
+export function computeStats({ completed, latencies, ms }: Measurement): PerformanceStats {
+  const histogram = LatencyHistogram.merge([latencies]);
   return {
-    commandsPerSecond: Math.round((1_000 * done) / ms),
-    p50Us: all.percentile(50),
-    p99Us: all.percentile(99),
-    p999Us: all.percentile(99.9),
-    maxUs: all.max,
+    commandsPerSecond: Math.round((1_000 * completed) / ms),
+    p50Us: histogram.percentile(50),
+    p99Us: histogram.percentile(99),
+    p999Us: histogram.percentile(99.9),
+    maxUs: histogram.max,
   };
 }
 
-/** The run in the middle speaks for all of them. */
 export function summarizeRuns(
   workload: Workload,
-  seen: readonly GroupMeasurement[],
-  bare: readonly Measurement[],
+  results: readonly GroupMeasurement[],
+  baselines: readonly Measurement[],
 ): WorkloadSummary {
-  const runs = seen.map((one) => {
-    return {
-      ...computeStats(one),
-      offeredPerSecond: Math.round(one.offeredPerSecond ?? 0),
-      clientCores: one.cores,
-      cores: one.replicaCores,
-      memoryMiB: one.memoryMiB,
-      completedPer100Ms: one.completedPer100Ms,
-    };
-  });
+  const runs = results.map((run) => ({
+    ...computeStats(run),
+    offeredPerSecond: Math.round(run.offeredPerSecond ?? 0),
+    clientCores: run.cores,
+    cores: run.replicaCores,
+    memoryMiB: run.memoryMiB,
+    completedPer100Ms: run.completedPer100Ms,
+  }));
   const sorted = runs.toSorted((a, b) => a.commandsPerSecond - b.commandsPerSecond);
   const [lowest, highest] = [sorted[0], sorted.at(-1)];
   const median = sorted[Math.floor(sorted.length / 2)];
   if (lowest === undefined || highest === undefined || median === undefined) {
-    throw new Error('nothing was measured');
+    throw new Error('expected at least one run');
   }
-  const baseline = bare.map(computeStats);
+  const baseline = baselines.map(computeStats);
   const { commandsPerSecond, maxUs, p50Us, p999Us, p99Us } = median;
-  const firstError = seen.find((one) => one.firstError !== undefined)?.firstError;
+  const ratio = commandsPerSecond / mean(baseline.map((stats) => stats.commandsPerSecond));
+  const firstError = results.find((run) => run.firstError !== undefined)?.firstError;
   return {
     commandsPerSecond,
     p50Us,
@@ -101,35 +102,26 @@ export function summarizeRuns(
     maxUs,
     workload,
     throughputRange: [lowest.commandsPerSecond, highest.commandsPerSecond],
-    errors: seen.reduce((sum, one) => sum + one.errors, 0),
+    errors: sum(results.map((run) => run.errors)),
     ...(firstError === undefined ? {} : { firstError }),
     runs,
-    percentiles: percentilesOf(seen, bare),
-    leader: seen[runs.indexOf(median)]?.leader,
+    percentiles: computePercentiles(results, baselines),
+    leader: results[runs.indexOf(median)]?.leader,
     baseline,
-    ...ratioTo(baseline, commandsPerSecond),
-    machine: { node: process.version, processors: `${cpus().length} × ${cpus()[0]?.model}` },
+    ...(baseline.length === 0 ? {} : { baselineRatio: roundTo(ratio, 3) }),
+    machine: describeMachine(),
   };
 }
 
-function ratioTo(
-  yardstick: readonly PerformanceStats[],
-  commandsPerSecond: number,
-): Pick<WorkloadSummary, 'baselineRatio'> {
-  if (yardstick.length === 0) return {};
-  const could = yardstick.reduce((sum, one) => sum + one.commandsPerSecond, 0) / yardstick.length;
-  return { baselineRatio: Number((commandsPerSecond / could).toFixed(3)) };
+function computePercentiles(
+  results: readonly Measurement[],
+  baselines: readonly Measurement[],
+): Percentile[] {
+  const group = LatencyHistogram.merge(results.map(({ latencies }) => latencies));
+  const baseline = LatencyHistogram.merge(baselines.map(({ latencies }) => latencies));
+  return percents.map((percent) => ({
+    percent,
+    us: group.percentile(percent),
+    ...(baselines.length === 0 ? {} : { baselineUs: baseline.percentile(percent) }),
+  }));
 }
-
-function percentilesOf(seen: readonly Measurement[], bare: readonly Measurement[]): Percentile[] {
-  const ours = latenciesOf(seen);
-  if (bare.length === 0)
-    return percents.map((percent) => ({ percent, us: ours.percentile(percent) }));
-  const yardstick = latenciesOf(bare);
-  return percents.map((percent) => {
-    return { percent, us: ours.percentile(percent), baselineUs: yardstick.percentile(percent) };
-  });
-}
-
-const latenciesOf = (seen: readonly Measurement[]): LatencyHistogram =>
-  LatencyHistogram.merge(seen.map((one) => one.latencies));

@@ -1,4 +1,5 @@
 /** The outcome of a benchmark, and the exit code that reports it. */
+
 export interface Verdict {
   /** No command failed, and no bound on memory or disk space was exceeded. */
   readonly isCorrect: boolean;
@@ -6,7 +7,7 @@ export interface Verdict {
   readonly isFast: boolean;
 }
 
-/** 0 on success, 1 if something was wrong, 3 if the run was correct but missed a speed target. */
+/** 0 on success, 1 if the run was incorrect, 3 if it was correct but missed a speed target. */
 export function exitCodeOf({ isCorrect, isFast }: Verdict): 0 | 1 | 3 {
   if (!isCorrect) return 1;
   return isFast ? 0 : 3;

@@ -1,73 +1,72 @@
+/** The description of a workload and the result of measuring it, shared by all processes. */
 import { sessionLimits } from '@rsl/core';
 
-/** How new what is read must be; `at-least`: what its client has read before, on any replica. */
+/** With `at-least`, any replica may reply, but never with older data than the client has read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
 
-/** A group that runs already, of `rsl-server` with `--session-listen`. */
+/** A running group of `rsl-server` processes that were started with `--session-listen`. */
 export interface ExternalGroupOptions {
   readonly name: string;
   readonly addresses: readonly string[];
-  /** What is written there goes by itself after so long. */
+  /** The lifetime of the keys that the benchmark writes. */
   readonly ttlMs: number;
 }
 
-/** What is measured. */
 export interface Workload {
   readonly replicas: number;
-  /** Between replicas; clients always come over TCP. */
+  /** The transport between replicas. Clients always use TCP. */
   readonly transport: 'memory' | 'rdma' | 'tcp';
-  /** Of this machine, where replicas listen. */
+  /** The local address on which the replicas listen. */
   readonly host: string;
-  /** Each replica in a process of its own, or all of them in one; clients never. */
+  /** One process per replica, or one for all replicas. Clients always run separately. */
   readonly processes: 'each' | 'one';
-  /** `unsynced`: in files too, but the machine may lose what is acknowledged. */
+  /** `unsynced` writes files without fsync, so a machine crash may lose acknowledged commands. */
   readonly store: 'file' | 'unsynced' | 'memory' | 'nvm';
-  /** Logs are taken to be on persistent memory, wherever they are. */
+  /** Treats the log directory as persistent memory without checking. */
   readonly assumesPmem: boolean;
   readonly isolation: 'inline' | 'thread';
-  /** Questions of that level in the place of commands. */
+  /** If set, clients send queries at this consistency level instead of commands. */
   readonly reads: (typeof readLevels)[number] | undefined;
-  /** Of one command: 8 bytes at least. */
+  /** The size of each command, at least 8. */
   readonly payloadBytes: number;
-  /** Commands on their way at any time; not with a rate. */
+  /** The number of commands that a closed loop keeps in flight. */
   readonly inFlight: number;
-  /** Commands that are due every second, whatever becomes of them. */
+  /** If set, the load is an open loop at this rate instead. */
   readonly perSecond: number | undefined;
-  /** Processes that share the load. */
+  /** The number of client processes. */
   readonly clients: number;
-  /** Sessions that each of them has: each has a connection of its own. */
+  /** Sessions per client process. Each session has a separate connection. */
   readonly sessions: number;
-  /** What happens to each slot is marked, if somebody wants to see it; not on another thread. */
+  /** Wraps the replicas' ports for tracing. Requires inline isolation. */
   readonly isTraced?: boolean;
-  /** Not a group of our own: what speaks of replicas means nothing then. */
+  /** If set, no replicas are started, and the fields that configure them are ignored. */
   readonly server?: ExternalGroupOptions;
   readonly warmUpMs: number;
   readonly measureMs: number;
 }
 
-/** As few as may have so many commands on their way. */
+/** The minimum number of sessions that can keep `inFlight` commands in flight. */
 export const sessionsFor = (inFlight: number): number =>
   Math.ceil(inFlight / sessionLimits.sessionWindowMax);
 
-/** What number `i` of so many has of `all`: whole, and together they have all of it. */
-export const shareOf = (all: number, i: number, count: number): number =>
-  Math.floor((all + i) / count);
+/** Splits `total` into `count` integer shares, and returns share `i`. */
+export const shareOf = (total: number, i: number, count: number): number =>
+  Math.floor((total + i) / count);
 
 export const defaultGroupName = 'measured';
 
-/** What clients saw while a measurement was on. */
+/** What the clients recorded during one run. */
 export interface Measurement {
   readonly ms: number;
-  /** Answered, each with the result that it must have. */
-  readonly done: number;
+  /** The number of commands that returned the expected result. */
+  readonly completed: number;
   readonly errors: number;
   readonly firstError: string | undefined;
-  /** The rate at which commands were scheduled, answered or not. Zero without `--rate`. */
+  /** The rate at which commands were scheduled, completed or not. Zero without `--rate`. */
   readonly offeredPerSecond?: number;
-  /** Answered in each tenth of a second. */
   readonly completedPer100Ms: readonly number[];
-  /** See `Latencies.packed`. */
+  /** A serialized `LatencyHistogram`. */
   readonly latencies: string;
-  /** Seconds of processor time for each second that passed. */
+  /** The average number of cores that the clients used. */
   readonly cores: number;
 }

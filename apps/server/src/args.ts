@@ -1,27 +1,29 @@
+/** Zero-copy access to the arguments of a command. */
+
 const noBytes = Buffer.alloc(0);
-const spansKept = 64;
+const initialSpans = 64;
 
 /**
- * The arguments of one command, as spans of somebody else's bytes: nothing is copied until a text
- * is asked for. Texts are latin1 strings, one character for each byte, so that any bytes survive.
+ * The arguments of one command, as ranges of a borrowed buffer. Nothing is copied until a string is
+ * requested. Strings are latin1 (one character per byte), so binary data round-trips.
  */
 export class Args {
   bytes: Buffer = noBytes;
   count = 0;
-  #spans = new Int32Array(2 * spansKept);
+  #spans = new Int32Array(2 * initialSpans);
 
-  /** Forgets the arguments; the next ones are spans of these bytes. */
+  /** Removes all arguments. Those added next refer to `bytes`. */
   clear(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;
-    if (this.#spans.length > 1_024 * spansKept) this.#spans = new Int32Array(2 * spansKept);
+    if (this.#spans.length > 1_024 * initialSpans) this.#spans = new Int32Array(2 * initialSpans);
   }
 
   add(start: number, end: number): void {
-    const at = 2 * this.count++;
-    if (at === this.#spans.length) this.#grow();
-    this.#spans[at] = start;
-    this.#spans[at + 1] = end;
+    const index = 2 * this.count++;
+    if (index === this.#spans.length) this.#grow();
+    this.#spans[index] = start;
+    this.#spans[index + 1] = end;
   }
 
   start(i: number): number {
@@ -40,22 +42,21 @@ export class Args {
     return this.bytes.toString('latin1', this.start(i), this.end(i));
   }
 
-  /** All texts from the i-th on. */
   texts(from: number): string[] {
     const texts: string[] = [];
     for (let i = from; i < this.count; i++) texts.push(this.text(i));
     return texts;
   }
 
-  /** Whether argument i is this word (given in capitals), however it is capitalised. */
+  /** Whether argument `i` equals the upper-case `word`, ignoring case. */
   is(i: number, word: string): boolean {
     return i < this.count && equalsIgnoreCase(this.bytes, this.start(i), this.end(i), word);
   }
 
-  /** The same bytes have moved down by so much, to another buffer. */
-  rebase(bytes: Buffer, by: number): void {
+  /** Switches to a buffer in which the same data starts `shift` bytes earlier. */
+  rebase(bytes: Buffer, shift: number): void {
     this.bytes = bytes;
-    for (let at = 0; at < 2 * this.count; at++) this.#spans[at] = (this.#spans[at] as number) - by;
+    for (let i = 0; i < 2 * this.count; i++) this.#spans[i] = (this.#spans[i] as number) - shift;
   }
 
   #grow(): void {
@@ -65,7 +66,7 @@ export class Args {
   }
 }
 
-/** Whether these bytes are this word (given in capitals), however they are capitalised. */
+/** Whether the byte range equals the upper-case ASCII `word`, ignoring case. */
 export function equalsIgnoreCase(
   bytes: Uint8Array,
   start: number,
@@ -75,8 +76,8 @@ export function equalsIgnoreCase(
   if (end - start !== word.length) return false;
   for (let i = 0; i < word.length; i++) {
     const byte = bytes[start + i] as number;
-    const isSmallLetter = byte >= 0x61 && byte <= 0x7a;
-    if ((isSmallLetter ? byte - 0x20 : byte) !== word.charCodeAt(i)) return false;
+    const isLowerCase = byte >= 0x61 && byte <= 0x7a;
+    if ((isLowerCase ? byte - 0x20 : byte) !== word.charCodeAt(i)) return false;
   }
   return true;
 }

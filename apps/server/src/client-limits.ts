@@ -1,29 +1,29 @@
+/** Limits on the memory and time that Redis clients can make this process spend. */
+
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Every bound on what clients may make this process hold. */
 export const defaultClientLimits = {
-  /** Connections at a time; one more is told so and closed. */
+  /** Further connections receive an error and are closed. */
   connectionsMax: 4_096,
-  /** One command as it comes in; a transaction's queue; the keys that a connection watches. */
+  /** Limits a command and a queued transaction. Watched keys may use a quarter of it. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,
-  /** A command typed as a line. */
   inlineBytesMax: 64 * KiB,
-  /** Writes in a row are proposed together up to here; reads in a row are read together. */
+  /** Consecutive writes, or consecutive reads, are bundled up to this size. */
   bundleBytesMax: 64 * KiB,
-  /** Of one connection; beyond, its socket is not read. */
+  /** Per connection. At either of these two limits, the server stops reading the socket. */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 1 * MiB,
-  /** Half commands and pending commands of all connections together. */
+  /** Partial and pending commands, summed over all connections. */
   bufferedBytesMax: 256 * MiB,
-  /** Replies that a connection has not taken; beyond, nothing more is executed for it. */
+  /** Execution pauses for a connection whose unsent replies exceed this size. */
   outputPauseBytes: 1 * MiB,
-  /** One reply; a larger one closes the connection. */
+  /** A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
-  /** A client that leaves half a command, or its replies, for so long is closed. */
+  /** Closes a client that stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
-  /** How long a command is tried. */
+  /** How long a command is retried. */
   timeoutMs: 10_000,
 } as const;
 

@@ -1,7 +1,8 @@
+/** The key-value store as a replicated state machine. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
-import { Cursor, MalformedError } from './bundle/cursor.ts';
 import { executeNext } from './bundle/execute.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
+import { Cursor, MalformedError } from './encoding.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
 import { Slab } from './resp/slab.ts';
@@ -10,31 +11,27 @@ import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
 
 /**
- * Of the replies of one bundle. Sessions keep them, as a part of the state: so it is the same for
- * everybody who executes the log, now and later, and no option (P9).
+ * The size limit for the replies of one bundle. Sessions cache results in the replicated state, so
+ * this limit, like the text of every reply, must be the same on all replicas and across versions.
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
-/** Nobody waits for it, or the replies were larger than may be kept. */
+/** The result when it is not needed on this replica, or exceeds `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
-/**
- * The keys and values as a replicated state machine. A command of the log is a bundle; its result
- * is RESP, ready to be sent, or empty if it became larger than 64 MiB.
- */
+/** Each command in the log is a bundle, and its result is the RESP-encoded replies. */
 export class KeyValueMachine implements StateMachine {
   #keyspace = new Keyspace();
   readonly #cursor = new Cursor();
   readonly #writer: ReplyWriter;
-  readonly #answers: ReplyWriter;
+  readonly #queryWriter: ReplyWriter;
 
-  /** `answerBytesMax`: of one query. */
-  constructor(answerBytesMax: number, slab = new Slab()) {
+  constructor(queryReplyBytesMax: number, slab = new Slab()) {
     this.#writer = new ReplyWriter(slab, resultBytesMax);
-    this.#answers = new ReplyWriter(slab, answerBytesMax);
+    this.#queryWriter = new ReplyWriter(slab, queryReplyBytesMax);
   }
 
-  /** What this replica has. Only to be read. */
+  /** Callers must not modify it. */
   get keyspace(): Keyspace {
     return this.#keyspace;
   }
@@ -43,34 +40,34 @@ export class KeyValueMachine implements StateMachine {
     this.#keyspace.advanceTime(batch.timeMs);
     for (let i = 0; i < batch.count; i++) {
       this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
-      results.push(results.isWanted(i) ? this.#heard() : this.#unheard());
+      results.push(results.isWanted(i) ? this.#executeWithResult() : this.#executeWithoutResult());
     }
   }
 
-  /** Executes the next command of a bundle that only reads. */
+  /** Executes the next command of a read-only bundle. */
   read(cursor: Cursor, reply: ReplySink): void {
     executeNext(cursor, this.#keyspace, reply);
   }
 
-  /** A bundle of a client elsewhere that only reads; its replies one after the other, as RESP. */
-  query(question: Uint8Array): Uint8Array {
-    const cursor = new Cursor().reset(question, 0, question.length);
+  /** Executes a read-only bundle from a session client, and returns its RESP-encoded replies. */
+  query(bundle: Uint8Array): Uint8Array {
+    const cursor = new Cursor().reset(bundle, 0, bundle.length);
     const version = cursor.readByte() === 3 ? 3 : 2;
-    if (!isReadOnlyBundle(cursor)) throw new Error('a query only reads; propose what does more');
-    const answers = this.#answers;
-    answers.version = version;
+    if (!isReadOnlyBundle(cursor)) throw new Error('a query must be read-only; propose it instead');
+    const writer = this.#queryWriter;
+    writer.version = version;
     cursor.offset = 1;
     try {
-      while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, answers);
-      if (answers.overflowed) throw new Error('the reply is larger than --max-output-bytes');
-      return answers.take();
+      while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, writer);
+      if (writer.overflowed) throw new Error('the reply is larger than --max-output-bytes');
+      return writer.take();
     } catch (error) {
-      answers.clear();
+      writer.clear();
       throw error;
     }
   }
 
-  /** What one batch left over is due in the next moment. */
+  /** The next expiry. Expired keys that the last batch did not get to are due in 1 ms. */
   wakeAtMs(): number | undefined {
     const { expiries, timeMs } = this.#keyspace;
     const first = expiries.first;
@@ -85,19 +82,19 @@ export class KeyValueMachine implements StateMachine {
     this.#keyspace = await loadKeyspace(chunks);
   }
 
-  #heard(): Uint8Array {
+  #executeWithResult(): Uint8Array {
     this.#executeBundle(this.#writer);
     if (!this.#writer.overflowed) return this.#writer.take();
     this.#writer.clear();
     return noResult;
   }
 
-  #unheard(): Uint8Array {
+  #executeWithoutResult(): Uint8Array {
     this.#executeBundle(nullReplySink);
     return noResult;
   }
 
-  /** Clients elsewhere propose any bytes; what is no bundle is answered the same way everywhere. */
+  /** Session clients can propose arbitrary bytes. Every replica returns the same error for them. */
   #executeBundle(reply: ReplySink): void {
     const cursor = this.#cursor;
     try {

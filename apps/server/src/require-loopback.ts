@@ -1,18 +1,16 @@
+/** Rejects non-loopback listen addresses, because traffic is unencrypted and unauthenticated. */
 import { InvalidOptionError } from '@rsl/core';
 import { formatAddress, type HostPort, isLoopback } from '@rsl/transport-tcp';
 
-/** Refuses an address that other machines can reach, as nothing on it is protected yet. */
 export function requireLoopback(
   option: '--client' | '--session-listen' | '--listen',
   address: HostPort,
 ): void {
   if (isLoopback(address.host)) return;
-  const what = option === '--listen' ? 'frames' : 'commands';
   throw new InvalidOptionError(
     option,
-    `${formatAddress(address)} can be reached from other machines, and ${what} travel without ` +
-      'encryption or proof of identity. On a network that you trust whole, say so with ' +
-      '--allow-plaintext; otherwise listen on loopback and put a tunnel (WireGuard, TLS proxy) ' +
-      'in front',
+    `${formatAddress(address)} can be reached from other machines, but traffic is neither ` +
+      'encrypted nor authenticated. On a fully trusted network, pass --allow-plaintext; ' +
+      'otherwise listen on loopback and use a tunnel (WireGuard or a TLS proxy)',
   );
 }

@@ -1,16 +1,16 @@
+/** The version of this package, and the Redis version whose commands and replies it follows. */
 import { readFileSync } from 'node:fs';
 
-/** Ours, and the version of Redis whose commands and texts we keep to. */
-export const serverVersion = { rsl: ownVersion(), redis: '7.0.15' };
+export const serverVersion = { rsl: readPackageVersion(), redis: '7.0.15' };
 
-/** The package's manifest is two or three folders up, from source and from a build. */
-function ownVersion(): string {
+/** package.json is one directory up in the source tree, and two up in a build. */
+function readPackageVersion(): string {
   for (const path of ['../package.json', '../../package.json']) {
     try {
       const manifest: unknown = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
       if (isManifest(manifest) && manifest.name === '@rsl/server') return manifest.version;
     } catch {
-      // Not there: the next one is.
+      // Try the next path.
     }
   }
   return '0.0.0';

@@ -1,3 +1,4 @@
+/** Malformed input, slow clients and resource limits must not affect other clients. */
 import { afterEach, expect, test } from 'vitest';
 import type { ClientLimits } from '../src/client-limits.ts';
 import type { RedisClient } from './redis-client.ts';
@@ -9,12 +10,12 @@ let server: ServerUnderTest | undefined;
 
 afterEach(() => server?.close());
 
-async function started(limits: Partial<ClientLimits> = {}): Promise<RedisClient> {
+async function startAndConnect(limits: Partial<ClientLimits> = {}): Promise<RedisClient> {
   server = await ServerUnderTest.start(limits);
   return await server.client();
 }
 
-/** Another client is served as if nothing had happened, and nothing is held for the first. */
+/** Asserts that a new client is served normally and that no input remains buffered. */
 async function expectServing(): Promise<void> {
   const client = await server?.client();
   expect(await client?.call('SET', 'still', 'here')).toBe('OK');
@@ -22,8 +23,8 @@ async function expectServing(): Promise<void> {
   client?.close();
 }
 
-test('what is no RESP is answered once, in its turn, and ends the connection', async () => {
-  const client = await started();
+test('replies to invalid RESP with one error, after earlier replies, and closes', async () => {
+  const client = await startAndConnect();
   client.send(Buffer.concat([encodeRequest('SET', 'a', 1), encodeRequest('GET', 'a')]));
   client.send('*1\r\n!garbage\r\nPING\r\n');
   expect(await client.replies(4)).toEqual([
@@ -35,22 +36,22 @@ test('what is no RESP is answered once, in its turn, and ends the connection', a
   await expectServing();
 });
 
-test('a command that is too large is refused before it has been sent', async () => {
-  const client = await started({ commandBytesMax: 10_000 });
+test('rejects an oversized command without waiting for the rest of it', async () => {
+  const client = await startAndConnect({ commandBytesMax: 10_000 });
   client.send('*3\r\n$3\r\nSET\r\n$1\r\na\r\n$10001\r\n');
   expect(await client.reply()).toEqual(respError('ERR Protocol error: invalid bulk length'));
   await client.waitForClose();
 
-  const many = await server?.client();
-  many?.send(encodeRequest('MSET', 'a', 'x'.repeat(6_000), 'b', 'x'.repeat(6_000)));
-  expect(await many?.reply()).toEqual(
+  const second = await server?.client();
+  second?.send(encodeRequest('MSET', 'a', 'x'.repeat(6_000), 'b', 'x'.repeat(6_000)));
+  expect(await second?.reply()).toEqual(
     respError('ERR Protocol error: a command may have at most 10000 bytes'),
   );
   await expectServing();
 });
 
-test('a transaction or a set of watched keys cannot grow without end either', async () => {
-  const client = await started({ commandBytesMax: 10_000 });
+test('limits the size of a transaction and of the watched keys', async () => {
+  const client = await startAndConnect({ commandBytesMax: 10_000 });
   const value = 'x'.repeat(4_000);
   expect(
     await client.pipeline(
@@ -71,8 +72,8 @@ test('a transaction or a set of watched keys cannot grow without end either', as
   ]);
 });
 
-test('one client too many is told so and closed', async () => {
-  const client = await started({ connectionsMax: 1 });
+test('rejects a connection above the connection limit with an error', async () => {
+  const client = await startAndConnect({ connectionsMax: 1 });
   expect(await client.call('PING')).toBe('PONG');
   const second = await server?.client();
   expect(await second?.reply()).toEqual(respError('ERR max number of clients reached'));
@@ -83,30 +84,30 @@ test('one client too many is told so and closed', async () => {
   await expectServing();
 });
 
-test('half a command and then silence is closed after a while', async () => {
-  const client = await started({ stallMs: 150 });
+test('closes a connection that stalls in the middle of a command', async () => {
+  const client = await startAndConnect({ stallMs: 150 });
   const idle = await server?.client();
   client.send('*3\r\n$3\r\nSET\r\n$1\r\na\r\n$5\r\nhe');
   await client.waitForClose();
-  // A client that only has nothing to say is left alone.
+  // An idle connection stays open.
   expect(await idle?.call('PING')).toBe('PONG');
   expect(server?.server.counters.closed).toBe(1);
   await expectServing();
 });
 
-test('a command that waits for the group is not taken for silence', async () => {
-  const client = await started({ stallMs: 60 });
+test('does not treat a client that is waiting for the replica as stalled', async () => {
+  const client = await startAndConnect({ stallMs: 60 });
   server?.replica.pause();
   client.send('set a 1\r\n');
-  const quiet = await server?.client();
-  quiet?.send('half');
-  await quiet?.waitForClose();
+  const stalled = await server?.client();
+  stalled?.send('half');
+  await stalled?.waitForClose();
   server?.replica.resume();
   expect(await client.reply()).toBe('OK');
 });
 
-test('a client that never reads is paused, and closed after a while', async () => {
-  const client = await started({ stallMs: 300, outputPauseBytes: 64 * 1024 });
+test('pauses and eventually closes a client that never reads its replies', async () => {
+  const client = await startAndConnect({ stallMs: 300, outputPauseBytes: 64 * 1024 });
   await client.call('SET', 'a', 'x'.repeat(100_000));
   client.socket.pause();
   const request = encodeRequest('GET', 'a');
@@ -117,8 +118,8 @@ test('a client that never reads is paused, and closed after a while', async () =
   await expectServing();
 });
 
-test('a client that reads slowly gets everything', async () => {
-  const client = await started({ outputPauseBytes: 64 * 1024 });
+test('delivers every reply to a client that reads slowly', async () => {
+  const client = await startAndConnect({ outputPauseBytes: 64 * 1024 });
   const value = 'x'.repeat(100_000);
   await client.call('SET', 'a', value);
   client.send(Buffer.concat(new Array<Buffer>(200).fill(encodeRequest('GET', 'a'))));
@@ -128,8 +129,8 @@ test('a client that reads slowly gets everything', async () => {
   expect(replies.at(-1)).toBe(100);
 });
 
-test('a client that sends more than can be executed is not read any more', async () => {
-  const client = await started({ pendingCommandsMax: 100 });
+test('stops reading from a client that has too many pending commands', async () => {
+  const client = await startAndConnect({ pendingCommandsMax: 100 });
   server?.replica.pause();
   client.send('incr a\r\n'.repeat(10_000));
   await expect.poll(() => server?.server.counters.commands).toBe(100);
@@ -137,8 +138,8 @@ test('a client that sends more than can be executed is not read any more', async
   expect((await client.replies(10_000)).at(-1)).toBe(10_000);
 });
 
-test('a reply that is too large closes the connection, also that of a transaction', async () => {
-  const client = await started({ outputBytesMax: 100_000 });
+test('closes the connection if the reply to a command or transaction is too large', async () => {
+  const client = await startAndConnect({ outputBytesMax: 100_000 });
   for (let i = 0; i < 20; i++) await client.call('RPUSH', 'l', 'x'.repeat(10_000));
   client.send(encodeRequest('LRANGE', 'l', 0, -1));
   await client.waitForClose();
@@ -151,13 +152,13 @@ test('a reply that is too large closes the connection, also that of a transactio
   expect(await third?.call('LRANGE', 'l', 0, 2)).toHaveLength(3);
 });
 
-test('all connections together may hold so much and no more', async () => {
-  const first = await started({ bufferedBytesMax: 300_000 });
-  const half = `*2\r\n$4\r\nECHO\r\n$200000\r\n${'x'.repeat(180_000)}`;
-  first.send(half);
+test('limits the total bytes buffered across all connections', async () => {
+  const first = await startAndConnect({ bufferedBytesMax: 300_000 });
+  const partialCommand = `*2\r\n$4\r\nECHO\r\n$200000\r\n${'x'.repeat(180_000)}`;
+  first.send(partialCommand);
   await expect.poll(() => server?.server.counters.bufferedBytes).toBeGreaterThan(180_000);
   const second = await server?.client();
-  second?.send(half);
+  second?.send(partialCommand);
   expect(await second?.reply()).toMatchObject({
     text: expect.stringMatching(/^RSL_OVERLOADED .* more than the 300000 /),
   });
@@ -166,16 +167,16 @@ test('all connections together may hold so much and no more', async () => {
   await expectServing();
 });
 
-test('a browser that was led here gets nothing executed', async () => {
-  const client = await started();
+test('executes nothing from an HTTP request, such as a browser would send', async () => {
+  const client = await startAndConnect();
   client.send('POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nSET a 1\r\n');
   await client.waitForClose();
   expect(server?.machine.keyspace.size).toBe(0);
   await expectServing();
 });
 
-test('a connection that is reset in the middle of everything leaves nothing behind', async () => {
-  const client = await started();
+test('releases everything when a connection is reset with commands in flight', async () => {
+  const client = await startAndConnect();
   server?.replica.pause();
   client.send('watch a\r\nmulti\r\nset a 1\r\nexec\r\nset b 2\r\nget b\r\n*3\r\n$3\r\nSE');
   await expect.poll(() => server?.server.counters.commands).toBe(6);

@@ -1,9 +1,8 @@
+/** Runs popular client libraries, which send several setup commands when they connect. */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ServerUnderTest } from './server-under-test.ts';
-
-// What people really use: both clients say a lot before the first command of their user.
 
 let server: ServerUnderTest;
 
@@ -13,7 +12,7 @@ beforeEach(async () => {
 
 afterEach(() => server.close());
 
-test('ioredis', async () => {
+test('works with ioredis', async () => {
   const redis = new Redis({ port: server.port, host: '127.0.0.1', connectionName: 'test' });
   expect(await redis.set('a', '1', 'EX', 100)).toBe('OK');
   expect(await redis.incrby('a', 41)).toBe(42);
@@ -22,8 +21,8 @@ test('ioredis', async () => {
   expect(await redis.smembers('none')).toEqual([]);
   expect(await redis.getBuffer('a')).toEqual(Buffer.from('42'));
 
-  const piped = redis.pipeline().rpush('l', 'a', 'b').lpop('l').llen('l').get('l');
-  expect((await piped.exec())?.map(([error, value]) => error?.message ?? value)).toEqual([
+  const pipeline = redis.pipeline().rpush('l', 'a', 'b').lpop('l').llen('l').get('l');
+  expect((await pipeline.exec())?.map(([error, value]) => error?.message ?? value)).toEqual([
     2,
     'a',
     1,
@@ -40,7 +39,7 @@ test('ioredis', async () => {
   await redis.quit();
 });
 
-test.each([2, 3] as const)('node-redis with RESP%i', async (RESP) => {
+test.each([2, 3] as const)('works with node-redis over RESP%i', async (RESP) => {
   const url = `redis://127.0.0.1:${server.port}`;
   const client = createClient({ url, RESP });
   await client.connect();

@@ -1,3 +1,4 @@
+/** Replication as Redis clients see it, on three replicas in this process. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Cluster } from './cluster.ts';
 import type { RedisClient } from './redis-client.ts';
@@ -16,7 +17,7 @@ beforeEach(async () => {
 
 afterAll(() => cluster.destroy());
 
-test('what one replica has acknowledged, every other one reads', async () => {
+test('a write acknowledged by one replica is visible on all replicas', async () => {
   for (const [i, writer] of clients.entries()) {
     expect(await writer.call('SET', 'a', `from ${i}`)).toBe('OK');
     const reads = await Promise.all(clients.map((reader) => reader.call('GET', 'a')));
@@ -24,7 +25,7 @@ test('what one replica has acknowledged, every other one reads', async () => {
   }
 });
 
-test('a slot that was seen at one replica is waited for at another', async () => {
+test('a read with AT-LEAST waits for a slot that another replica reported', async () => {
   for (const [i, writer] of clients.entries()) {
     await writer.call('SET', 'a', `from ${i}`);
     const slot = Number(await writer.call('RSL.SLOT'));
@@ -36,49 +37,54 @@ test('a slot that was seen at one replica is waited for at another', async () =>
   }
 });
 
-test('what three clients count in pipelines is counted once each', async () => {
-  const each = 2_000;
-  const increments = new Array<['INCR', string]>(each).fill(['INCR', 'n']);
+test('pipelined increments from three clients each execute once, in order', async () => {
+  const perClient = 2_000;
+  const increments = new Array<['INCR', string]>(perClient).fill(['INCR', 'n']);
   const replies = await Promise.all(clients.map((client) => client.pipeline(...increments)));
-  expect(new Set(replies.flat()).size).toBe(3 * each);
-  for (const own of replies) {
-    expect(own.every((value, i) => i === 0 || Number(value) > Number(own[i - 1]))).toBe(true);
+  expect(new Set(replies.flat()).size).toBe(3 * perClient);
+  for (const clientReplies of replies) {
+    expect(
+      clientReplies.every((value, i) => i === 0 || Number(value) > Number(clientReplies[i - 1])),
+    ).toBe(true);
   }
-  expect(await clients[0]?.call('GET', 'n')).toBe(String(3 * each));
+  expect(await clients[0]?.call('GET', 'n')).toBe(String(3 * perClient));
 });
 
-test('WATCH sees what was changed through another replica', async () => {
-  const [one, other] = clients;
-  await one?.call('WATCH', 'a');
+test('WATCH detects a change made through another replica', async () => {
+  const [watcher, other] = clients;
+  await watcher?.call('WATCH', 'a');
   await other?.call('SET', 'a', 'theirs');
-  expect(await one?.pipeline(['MULTI'], ['SET', 'a', 'mine'], ['EXEC'])).toEqual([
+  expect(await watcher?.pipeline(['MULTI'], ['SET', 'a', 'mine'], ['EXEC'])).toEqual([
     'OK',
     'QUEUED',
     null,
   ]);
-  expect(await one?.call('GET', 'a')).toBe('theirs');
+  expect(await watcher?.call('GET', 'a')).toBe('theirs');
 });
 
-test('a key expires on every replica although nobody writes', async () => {
+test('a key expires on every replica even if there are no further writes', async () => {
   await clients[0]?.call('SET', 'a', 1, 'PX', 150);
   const sizes = (): number[] => cluster.ids.map((id) => cluster.node(id).machine.keyspace.size);
   await expect.poll(sizes).toEqual([0, 0, 0]);
 });
 
-test('when the leader is gone the others go on, and it comes back with all there is', async () => {
+test('the group survives the loss of its leader, which catches up after a restart', async () => {
   await expect.poll(() => cluster.leader()).toBeDefined();
   await clients[0]?.call('SET', 'a', 'before');
   const leader = cluster.leader() ?? 1;
   await cluster.stopOne(leader);
-  const rest = clients.filter((_, i) => i + 1 !== leader);
-  expect(await rest[0]?.pipeline(['SET', 'b', 'after'], ['GET', 'a'])).toEqual(['OK', 'before']);
+  const survivors = clients.filter((_, i) => i + 1 !== leader);
+  expect(await survivors[0]?.pipeline(['SET', 'b', 'after'], ['GET', 'a'])).toEqual([
+    'OK',
+    'before',
+  ]);
 
   await cluster.startOne(leader);
-  const back = await cluster.client(leader);
-  expect(await back.call('MGET', 'a', 'b')).toEqual(['before', 'after']);
+  const restarted = await cluster.client(leader);
+  expect(await restarted.call('MGET', 'a', 'b')).toEqual(['before', 'after']);
 });
 
-test('a cluster that was stopped comes back with its data', async () => {
+test('the data survives a restart of all replicas', async () => {
   await clients[0]?.pipeline(
     ['SET', 'a', 1, 'EX', 1_000],
     ['RPUSH', 'l', 'x', 'y'],

@@ -1,3 +1,4 @@
+/** Three servers in this process, with real files and sockets. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,20 +11,20 @@ import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { freePort } from './free-port.ts';
 import { RedisClient } from './redis-client.ts';
 
-interface Running {
+interface ClusterNode {
   readonly machine: KeyValueMachine;
   readonly replica: Replica;
   readonly server: RespServer;
 }
 
-/** How the replicas of all clusters of a test file run: set by `test/threads`. */
+/** Applies to every cluster in a test file. `integration/threads.test.ts` overrides it. */
 export const clusterOptions: { isolation: 'inline' | 'thread' } = { isolation: 'inline' };
 
-/** Three replicas in this process with real files and real sockets; ids from 1. */
+/** The replica IDs are 1, 2 and 3. */
 export class Cluster {
   readonly #folder: string;
   readonly #members: readonly PeerAddress[];
-  readonly #running = new Map<number, Running>();
+  readonly #running = new Map<number, ClusterNode>();
 
   static async start(): Promise<Cluster> {
     const folder = mkdtempSync(join(tmpdir(), 'rsl-cluster-'));
@@ -47,13 +48,13 @@ export class Cluster {
     return [...this.#running.keys()];
   }
 
-  node(id: number): Running {
+  node(id: number): ClusterNode {
     const running = this.#running.get(id);
-    if (running === undefined) throw new Error(`replica ${id} does not run`);
+    if (running === undefined) throw new Error(`replica ${id} is not running`);
     return running;
   }
 
-  /** Undefined while nobody leads. */
+  /** Undefined while there is no leader. */
   leader(): number | undefined {
     return this.ids.find((id) => this.node(id).replica.status().state === 'leader');
   }

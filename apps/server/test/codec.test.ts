@@ -1,10 +1,10 @@
+/** The codecs that session clients use, connected directly to the state machine. */
 import { bytesCodec, type Command, textCodec } from '@rsl/server/codec';
 import { expect, test } from 'vitest';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { FakeReplica } from './fake-replica.ts';
 
-/** What clients elsewhere use, and the state machine, with nothing between them. */
-function stage(replyBytesMax = 1_000_000) {
+function setUp(replyBytesMax = 1_000_000) {
   const machine = new KeyValueMachine(replyBytesMax);
   const replica = new FakeReplica(machine);
   const propose = async (command: Command, codec = textCodec) =>
@@ -14,8 +14,8 @@ function stage(replyBytesMax = 1_000_000) {
   return { machine, propose, query, replica };
 }
 
-test('a command is words, and a reply what they say in JavaScript', async () => {
-  const { propose } = stage();
+test('encodes commands from arrays and decodes replies to JavaScript values', async () => {
+  const { propose } = setUp();
   expect(await propose(['SET', 'greeting', 'grüß dich'])).toBe('OK');
   expect(await propose(['get', 'greeting'])).toBe('grüß dich');
   expect(await propose(['GET', 'nothing'])).toBeNull();
@@ -26,15 +26,15 @@ test('a command is words, and a reply what they say in JavaScript', async () => 
   expect(await propose(['INCR', 'n'])).toBe(9_223_372_036_854_775_807n);
 });
 
-test('any bytes survive', async () => {
-  const { propose } = stage();
+test('round-trips arbitrary bytes', async () => {
+  const { propose } = setUp();
   const bytes = Buffer.from([0, 0x0d, 0x0a, 0xff, 0xc3]);
   await propose(['SET', bytes, bytes]);
   expect(await propose(['GET', bytes], bytesCodec)).toEqual(bytes);
 });
 
-test('several commands execute in one place, and each has its reply', async () => {
-  const { propose, query } = stage();
+test('executes a transaction atomically and returns a reply for each command', async () => {
+  const { propose, query } = setUp();
   const multi = [
     ['INCR', 'a'],
     ['LPUSH', 'a', 'x'],
@@ -45,29 +45,29 @@ test('several commands execute in one place, and each has its reply', async () =
   expect(query({ multi: [['GET', 'a'], ['GET', 'b'], ['PING']] })).toEqual(['1', '1', 'PONG']);
 });
 
-test('an error of the state machine is told as what it is', async () => {
-  const { propose, query } = stage();
+test('turns an error reply into an application error', async () => {
+  const { propose, query } = setUp();
   await propose(['SET', 'text', 'x']);
   const notAnInteger = { code: 'RSL_APPLICATION', outcome: 'executed', applicationCode: 'ERR' };
   await expect(propose(['INCR', 'text'])).rejects.toMatchObject(notAnInteger);
   expect(() => query(['LLEN', 'text'])).toThrow('Operation against a key');
 });
 
-test('what is no command is refused before it is sent', () => {
-  for (const [command, why] of [
-    [['NOSUCH', 'a'], "'NOSUCH' is none on keys"],
-    [[], "'' is none on keys"],
+test('rejects an invalid command before sending it', () => {
+  for (const [command, message] of [
+    [['NOSUCH', 'a'], "unsupported command 'NOSUCH'"],
+    [[], "unsupported command ''"],
     [['GET'], 'get does not take 0 arguments'],
     [{ multi: [['INCR', 'a', 'b']] }, 'incr does not take 2 arguments'],
   ] satisfies [Command, string][]) {
-    const refused = expect.objectContaining({ code: 'RSL_INVALID_OPTION' }) as Error;
-    expect(() => textCodec.encodeCommand(command)).toThrow(refused);
-    expect(() => textCodec.encodeCommand(command)).toThrow(why);
+    const invalidOption = expect.objectContaining({ code: 'RSL_INVALID_OPTION' }) as Error;
+    expect(() => textCodec.encodeCommand(command)).toThrow(invalidOption);
+    expect(() => textCodec.encodeCommand(command)).toThrow(message);
   }
 });
 
-test('a query changes nothing, whoever has encoded it', () => {
-  const { machine, query } = stage();
+test('both the codec and the state machine reject a query that is not read-only', () => {
+  const { machine, query } = setUp();
   for (const command of [
     ['INCR', 'a'],
     ['TTL', 'a'],
@@ -80,13 +80,13 @@ test('a query changes nothing, whoever has encoded it', () => {
   ]) {
     expect(() => query(command as Command)).toThrow('propose it');
     const bytes = textCodec.encodeCommand(command as Command);
-    expect(() => machine.query(bytes)).toThrow('a query only reads');
+    expect(() => machine.query(bytes)).toThrow('a query must be read-only');
   }
   expect(query(['GET', 'a'])).toBeNull();
 });
 
-test('bytes that are no bundle harm nobody', async () => {
-  const { machine, query, replica } = stage();
+test('the state machine survives a malformed bundle', async () => {
+  const { machine, query, replica } = setUp();
   for (const bytes of [[], [2, 5], [2, 3, 1, 0, 9], [3, 2, 200, 1], [2, 1, 0]]) {
     const result = Buffer.from(await replica.propose(Uint8Array.from(bytes)));
     expect(String(result)).toMatch(/^(\*9\r\n)?-ERR the log holds |^$/);
@@ -95,20 +95,20 @@ test('bytes that are no bundle harm nobody', async () => {
   expect(query(['PING'])).toBe('PONG');
 });
 
-test('a reply that is too large is not told, and said to be gone', async () => {
-  const { propose, query } = stage(100);
+test('an oversized reply fails a query, or a command with RSL_RESULT_GONE', async () => {
+  const { propose, query } = setUp(100);
   await propose(['SET', 'a', 'x'.repeat(200)]);
-  // Of a command it is a part of the state: no option of one replica may bound it.
+  // Command results are replicated state, so a per-replica option must not limit their size.
   expect(await propose(['GET', 'a'])).toHaveLength(200);
-  const gone = { code: 'RSL_RESULT_GONE', outcome: 'executed' };
+  const resultGone = { code: 'RSL_RESULT_GONE', outcome: 'executed' };
   await propose(['SET', 'b', 'x'.repeat(1024 * 1024)]);
-  const many = Array.from({ length: 65 }, () => ['GET', 'b']);
-  await expect(propose({ multi: many })).rejects.toMatchObject(gone);
+  const reads = Array.from({ length: 65 }, () => ['GET', 'b']);
+  await expect(propose({ multi: reads })).rejects.toMatchObject(resultGone);
   expect(() => query(['GET', 'a'])).toThrow('larger than --max-output-bytes');
   expect(query(['STRLEN', 'a'])).toBe(200);
 });
 
-test('a result that is no reply is not believed', () => {
+test('rejects a result that is not a valid reply', () => {
   for (const text of [
     '+OK',
     '?1\r\n',
@@ -119,6 +119,6 @@ test('a result that is no reply is not believed', () => {
     '*2\r\n:1\r\n',
     ':1\r\n:2\r\n',
   ]) {
-    expect(() => textCodec.decodeResult(Buffer.from(text))).toThrow('no reply of RESP2');
+    expect(() => textCodec.decodeResult(Buffer.from(text))).toThrow('not a valid RESP2 reply');
   }
 });

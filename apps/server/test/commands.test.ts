@@ -1,3 +1,4 @@
+/** The replies of the data commands, run directly on the state machine. */
 import { expect, test } from 'vitest';
 import { Database } from './database.ts';
 import { respError } from './resp-reader.ts';
@@ -8,8 +9,8 @@ const wrongType = respError('WRONGTYPE Operation against a key holding the wrong
 const notAnInteger = respError('ERR value is not an integer or out of range');
 const syntaxError = respError('ERR syntax error');
 
-/** Runs commands one after the other; words are separated by blanks, '' is an empty word. */
-function story(...steps: readonly Step[]): void {
+/** Runs the commands on a new database. Arguments are space-separated, and '' is an empty one. */
+function expectReplies(...steps: readonly Step[]): void {
   const database = new Database();
   for (const [command, reply] of steps) {
     const words = command.split(' ').map((word) => (word === "''" ? '' : word));
@@ -18,7 +19,7 @@ function story(...steps: readonly Step[]): void {
 }
 
 test('GET and SET', () => {
-  story(
+  expectReplies(
     ['GET a', null],
     ['SET a 1', 'OK'],
     ['GET a', '1'],
@@ -31,7 +32,7 @@ test('GET and SET', () => {
   );
 });
 
-test('keys and values are any bytes', () => {
+test('keys and values can contain any bytes', () => {
   const database = new Database();
   const bytes = Buffer.from(Array.from({ length: 256 }, (_, i) => i)).toString('latin1');
   database.run('SET', bytes, bytes);
@@ -41,7 +42,7 @@ test('keys and values are any bytes', () => {
 });
 
 test('SET with NX, XX and GET', () => {
-  story(
+  expectReplies(
     ['SET a 1 XX', null],
     ['SET a 1 NX', 'OK'],
     ['SET a 2 NX', null],
@@ -71,7 +72,7 @@ test('SET with NX, XX and GET', () => {
 });
 
 test('SETNX, GETSET, APPEND, STRLEN', () => {
-  story(
+  expectReplies(
     ['SETNX a 1', 1],
     ['SETNX a 2', 0],
     ['GETSET a 3', '1'],
@@ -89,7 +90,7 @@ test('SETNX, GETSET, APPEND, STRLEN', () => {
   );
 });
 
-test('a string that grows by many small pieces stays whole, and ends at its limit', () => {
+test('APPEND preserves many small pieces and enforces the maximum string size', () => {
   const database = new Database();
   for (let i = 0; i < 2_000; i++) database.run('APPEND', 'a', String(i % 10));
   expect(database.run('GET', 'a')).toBe('0123456789'.repeat(200));
@@ -103,7 +104,7 @@ test('a string that grows by many small pieces stays whole, and ends at its limi
 });
 
 test('MGET and MSET', () => {
-  story(
+  expectReplies(
     ['MSET a 1 b 2 a 3', 'OK'],
     ['RPUSH l x', 1],
     ['MGET a b none l', ['3', '2', null, null]],
@@ -113,9 +114,9 @@ test('MGET and MSET', () => {
   );
 });
 
-test('counters go to the ends of 64 bits and no further', () => {
+test('counters cover the signed 64-bit range and reject overflow', () => {
   const overflow = respError('ERR increment or decrement would overflow');
-  story(
+  expectReplies(
     ['INCR a', 1],
     ['INCRBY a 41', 42],
     ['DECR a', 41],
@@ -135,7 +136,7 @@ test('counters go to the ends of 64 bits and no further', () => {
   );
 });
 
-test('a counter is a string in the one form that an integer has', () => {
+test('counters accept only the canonical form of an integer', () => {
   const badForms = [
     '',
     ' 1',
@@ -155,11 +156,11 @@ test('a counter is a string in the one form that an integer has', () => {
     expect(database.run('INCR', 'a'), bad).toEqual(notAnInteger);
     expect(database.run('INCRBY', 'b', bad), bad).toEqual(notAnInteger);
   }
-  story(['RPUSH l 1', 1], ['INCR l', wrongType]);
+  expectReplies(['RPUSH l 1', 1], ['INCR l', wrongType]);
 });
 
 test('DEL, EXISTS, DBSIZE and FLUSHALL', () => {
-  story(
+  expectReplies(
     ['MSET a 1 b 2 c 3', 'OK'],
     ['EXISTS a a b none', 3],
     ['DEL a a none', 1],
@@ -171,7 +172,7 @@ test('DEL, EXISTS, DBSIZE and FLUSHALL', () => {
 });
 
 test('lists', () => {
-  story(
+  expectReplies(
     ['RPUSH l b c', 2],
     ['LPUSH l a z', 4],
     ['LRANGE l 0 -1', ['z', 'a', 'b', 'c']],
@@ -204,7 +205,7 @@ test('lists', () => {
 });
 
 test('hashes', () => {
-  story(
+  expectReplies(
     ['HSET h a 1 b 2', 2],
     ['HSET h a 3 c 4', 1],
     ['HGET h a', '3'],
@@ -226,7 +227,7 @@ test('hashes', () => {
 });
 
 test('sets', () => {
-  story(
+  expectReplies(
     ['SADD s a b a', 2],
     ['SADD s b c', 1],
     ['SCARD s', 3],
@@ -245,7 +246,7 @@ test('sets', () => {
   );
 });
 
-test('RESP3 tells maps, sets and nothing apart', () => {
+test('RESP3 replies use the map, set and null types', () => {
   const database = new Database();
   database.run('HSET', 'h', 'a', '1');
   database.run('SADD', 's', 'm');

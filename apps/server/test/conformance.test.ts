@@ -1,3 +1,4 @@
+/** Runs the state machine conformance suite on `KeyValueMachine`. */
 import { stateMachineCases } from '@rsl/core/conformance';
 import { test } from 'vitest';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
@@ -18,6 +19,8 @@ const commands = lines.split(/[|\n]/).flatMap((line) => {
   return [bundle.bytes];
 });
 
-for (const each of stateMachineCases) {
-  test(each.name, () => each.run(() => ({ machine: new KeyValueMachine(1_000_000), commands })));
+for (const testCase of stateMachineCases) {
+  test(testCase.name, () =>
+    testCase.run(() => ({ machine: new KeyValueMachine(1_000_000), commands })),
+  );
 }

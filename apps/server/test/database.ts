@@ -1,17 +1,17 @@
+/** Runs commands directly on the state machine, one at a time, with a manual clock. */
 import { Args } from '../src/args.ts';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
-import { allCommands } from '../src/server-commands/all-commands.ts';
+import { allCommands } from '../src/server-commands/command-table.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import type { RespVersion } from '../src/resp/reply-writer.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
-/** The state machine alone: one command at a time, and a time of one's choice. */
 export class Database {
   readonly machine = new KeyValueMachine(64 * 1024 * 1024);
   readonly replica = new FakeReplica(this.machine);
 
-  /** Executes a command of the state; its reply as RESP2, or as RESP3. */
+  /** Executes a state command and returns its decoded RESP2 reply. */
   run(...words: readonly (string | number)[]): RespValue | undefined {
     return this.#run(2, words);
   }
@@ -30,16 +30,18 @@ export class Database {
     const reader = new RespReader();
     reader.push(this.replica.executeNow(bundle.bytes));
     const value = reader.next();
-    if (reader.hasUnreadBytes) throw new Error(`${words.join(' ')} gave more than one reply`);
+    if (reader.hasUnreadBytes) throw new Error(`${words.join(' ')} produced more than one reply`);
     return value;
   }
 }
 
-/** Id and arguments of a command of the state. */
+/** Returns the ID and arguments of a state command, as `BundleWriter.add` takes them. */
 export function parseStateCommand(words: readonly (string | number)[]): [id: number, args: Args] {
   const [name = '', ...rest] = words.map(String);
   const command = allCommands.findByName(name);
-  if (command === undefined || !('id' in command)) throw new Error(`${name} needs no state`);
+  if (command === undefined || !('id' in command)) {
+    throw new Error(`${name} is not a state command`);
+  }
   const args = new Args();
   args.clear(Buffer.from(rest.join(''), 'latin1'));
   let start = 0;

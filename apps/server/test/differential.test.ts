@@ -1,12 +1,13 @@
+/**
+ * Sends the same random commands to this server and to a real Redis. The replies must match,
+ * including the exact error texts.
+ */
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { RealRedis } from './real-redis.ts';
 import { RedisClient } from './redis-client.ts';
 import { RespError, type RespValue } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
-
-// The best description of what Redis does is Redis: the same random commands go to both, and every
-// reply has to be the same, to the letter of the error texts.
 
 type Words = readonly string[];
 
@@ -25,10 +26,10 @@ afterAll(async () => {
 
 const key = fc.constantFrom('a', 'b', 'c', 'd');
 /**
- * It exists from the start and is never deleted: for a key that comes and goes again, EXEC
- * executes here and not in Redis.
+ * This key exists from the start and is never deleted, because of a known difference: if a watched
+ * key is created and then deleted, EXEC succeeds here but aborts in Redis.
  */
-const watched = fc.constant('watched');
+const watchedKey = fc.constant('watched');
 const text = fc.constantFrom(
   'x',
   'y',
@@ -41,7 +42,7 @@ const text = fc.constantFrom(
   'é\x00\r\n',
 );
 const integer = fc.constantFrom('0', '1', '-1', '2', '15', '-3', 'x', '1.5', '9223372036854775807');
-/** Never the same twice, or GT and LT would depend on how quick Redis was. */
+/** Unbiased, to avoid repeated values, for which GT and LT would depend on timing. */
 const seconds = fc.noBias(fc.integer({ min: 1_000, max: 1_000_000 })).map(String);
 const anySeconds = fc.oneof({ weight: 8, arbitrary: seconds }, fc.constantFrom('-5', 'x', '0'));
 const expiry = fc
@@ -49,102 +50,102 @@ const expiry = fc
   .chain((unit) => anySeconds.map((time) => [unit, unit === 'PX' ? `${time}000` : time]));
 const setOption = fc.oneof(fc.constantFrom(['NX'], ['XX'], ['get'], ['KEEPTTL'], ['NOPE']), expiry);
 
-const on = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
+const commandOf = (name: string, ...args: readonly fc.Arbitrary<string>[]): fc.Arbitrary<Words> =>
   fc.tuple(...args).map((words) => [name, ...words]);
-const onMany = (name: string, arg: fc.Arbitrary<string>): fc.Arbitrary<Words> =>
+const variadicCommandOf = (name: string, arg: fc.Arbitrary<string>): fc.Arbitrary<Words> =>
   fc
     .tuple(key, fc.array(arg, { minLength: 1, maxLength: 3 }))
     .map(([k, args]) => [name, k, ...args]);
 
 const regular: fc.Arbitrary<Words> = fc.oneof(
-  on('GET', key),
+  commandOf('GET', key),
   fc
     .tuple(key, text, fc.array(setOption, { maxLength: 2 }))
     .map(([k, v, options]) => ['SET', k, v, ...options.flat()]),
-  on('set', key, integer),
-  on('SETNX', key, text),
-  on('GETSET', key, text),
-  on('APPEND', key, text),
-  on('STRLEN', key),
-  onMany('MGET', key),
+  commandOf('set', key, integer),
+  commandOf('SETNX', key, text),
+  commandOf('GETSET', key, text),
+  commandOf('APPEND', key, text),
+  commandOf('STRLEN', key),
+  variadicCommandOf('MGET', key),
   fc.array(fc.tuple(key, text), { minLength: 1, maxLength: 3 }).map((p) => ['MSET', ...p.flat()]),
-  on('INCR', key),
-  on('DECR', key),
-  on('INCRBY', key, integer),
-  on('DECRBY', key, integer),
-  onMany('DEL', key),
-  onMany('EXISTS', key),
-  on('EXPIRE', key, anySeconds),
-  on(
+  commandOf('INCR', key),
+  commandOf('DECR', key),
+  commandOf('INCRBY', key, integer),
+  commandOf('DECRBY', key, integer),
+  variadicCommandOf('DEL', key),
+  variadicCommandOf('EXISTS', key),
+  commandOf('EXPIRE', key, anySeconds),
+  commandOf(
     'PEXPIRE',
     key,
     seconds.map((s) => `${s}000`),
   ),
-  on('EXPIRE', key, seconds, fc.constantFrom('NX', 'XX', 'gt', 'LT', 'no')),
-  on('EXPIRE', key, seconds, fc.constantFrom('NX', 'XX'), fc.constantFrom('GT', 'LT')),
-  on('TTL', key),
-  on('PTTL', key),
-  on('PERSIST', key),
-  onMany('LPUSH', text),
-  onMany('RPUSH', text),
-  on('LPOP', key),
-  on('RPOP', key),
-  on('LPOP', key, integer),
-  on('RPOP', key, integer),
-  on('LLEN', key),
-  on('LRANGE', key, integer, integer),
-  onMany('HSET', text),
+  commandOf('EXPIRE', key, seconds, fc.constantFrom('NX', 'XX', 'gt', 'LT', 'no')),
+  commandOf('EXPIRE', key, seconds, fc.constantFrom('NX', 'XX'), fc.constantFrom('GT', 'LT')),
+  commandOf('TTL', key),
+  commandOf('PTTL', key),
+  commandOf('PERSIST', key),
+  variadicCommandOf('LPUSH', text),
+  variadicCommandOf('RPUSH', text),
+  commandOf('LPOP', key),
+  commandOf('RPOP', key),
+  commandOf('LPOP', key, integer),
+  commandOf('RPOP', key, integer),
+  commandOf('LLEN', key),
+  commandOf('LRANGE', key, integer, integer),
+  variadicCommandOf('HSET', text),
   fc.tuple(key, text, text).map((words) => ['HSET', ...words]),
-  on('HGET', key, text),
-  onMany('HDEL', text),
-  on('HGETALL', key),
-  on('HLEN', key),
-  onMany('SADD', text),
-  onMany('SREM', text),
-  on('SMEMBERS', key),
-  on('SCARD', key),
-  on('SISMEMBER', key, text),
-  on('DBSIZE'),
+  commandOf('HGET', key, text),
+  variadicCommandOf('HDEL', text),
+  commandOf('HGETALL', key),
+  commandOf('HLEN', key),
+  variadicCommandOf('SADD', text),
+  variadicCommandOf('SREM', text),
+  commandOf('SMEMBERS', key),
+  commandOf('SCARD', key),
+  commandOf('SISMEMBER', key, text),
+  commandOf('DBSIZE'),
 );
 const rare: fc.Arbitrary<Words> = fc.oneof(
-  on('PING'),
-  on('PING', text),
-  on('ECHO', text),
-  on('SELECT', fc.constantFrom('0', 'x', '-1')),
-  on('NOSUCHCOMMAND', integer, key),
+  commandOf('PING'),
+  commandOf('PING', text),
+  commandOf('ECHO', text),
+  commandOf('SELECT', fc.constantFrom('0', 'x', '-1')),
+  commandOf('NOSUCHCOMMAND', integer, key),
 );
 const transactional: fc.Arbitrary<Words> = fc.oneof(
-  on('MULTI'),
-  on('EXEC'),
-  on('DISCARD'),
-  on('WATCH', watched),
-  on('UNWATCH'),
-  on('APPEND', watched, text),
-  on('EXPIRE', watched, seconds),
-  on('GET', watched),
+  commandOf('MULTI'),
+  commandOf('EXEC'),
+  commandOf('DISCARD'),
+  commandOf('WATCH', watchedKey),
+  commandOf('UNWATCH'),
+  commandOf('APPEND', watchedKey, text),
+  commandOf('EXPIRE', watchedKey, seconds),
+  commandOf('GET', watchedKey),
 );
-/** One argument too many or too few. */
-const misshapen = regular.chain((words) =>
+/** Commands with too many or too few arguments. */
+const wrongArity = regular.chain((words) =>
   fc.constantFrom(words.slice(0, -1), [...words, 'extra'], words.slice(0, 1)),
 );
 const command: fc.Arbitrary<Words> = fc.oneof(
   { weight: 30, arbitrary: regular },
   { weight: 3, arbitrary: rare },
   { weight: 4, arbitrary: transactional },
-  { weight: 1, arbitrary: misshapen.filter((words) => words.length > 0) },
+  { weight: 1, arbitrary: wrongArity.filter((words) => words.length > 0) },
 );
 
 for (const version of [2, 3]) {
-  test(`RESP${version}: random commands get the replies that Redis gives`, async (context) => {
+  test(`RESP${version}: random commands get the same replies as from Redis`, async (context) => {
     if (typeof redis === 'string') return context.skip(`${redis} (apt-get install redis-server)`);
     const { port } = redis;
     await fc.assert(
       fc.asyncProperty(
         fc.array(command, { minLength: 1, maxLength: 80, size: 'max' }),
         async (commands) => {
-          const theirs = await answers(port, version, commands);
-          const ours = await answers(server.port, version, commands);
-          expect(ours).toEqual(theirs);
+          const expected = await runCommands(port, version, commands);
+          const actual = await runCommands(server.port, version, commands);
+          expect(actual).toEqual(expected);
         },
       ),
       { seed: 20_260 + version, numRuns: 250 },
@@ -152,8 +153,8 @@ for (const version of [2, 3]) {
   });
 }
 
-/** `command → reply`, one line for each command. */
-async function answers(
+/** Runs the commands, and returns a line of the form `command → reply` for each. */
+async function runCommands(
   port: number,
   version: number,
   commands: readonly Words[],
@@ -169,20 +170,20 @@ async function answers(
   return commands.map((words, i) => {
     const reply = replies[i];
     const name = (words[0] as string).toUpperCase();
-    let shown: unknown;
+    let normalized: unknown;
     if (name === 'EXEC' && Array.isArray(reply)) {
-      shown = reply.map((each: RespValue, at) => comparable(queue[at] ?? [], each));
-    } else shown = comparable(words, reply);
+      normalized = reply.map((item: RespValue, index) => normalizeReply(queue[index] ?? [], item));
+    } else normalized = normalizeReply(words, reply);
     if (name === 'MULTI') isQueueing = true;
     if (name === 'EXEC' || name === 'DISCARD') isQueueing = false;
     if (!isQueueing) queue.length = 0;
     if (reply === 'QUEUED') queue.push(words);
-    return `${JSON.stringify(words)} → ${JSON.stringify(shown)}`;
+    return `${JSON.stringify(words)} → ${JSON.stringify(normalized)}`;
   });
 }
 
-/** What does not depend on the order of a hash table, or on how long Redis took. */
-function comparable(words: Words, reply: RespValue | undefined): unknown {
+/** Removes the effects of hash table order and timing from a reply. */
+function normalizeReply(words: Words, reply: RespValue | undefined): unknown {
   const name = (words[0] ?? '').toUpperCase();
   if (reply instanceof RespError) return `error ${reply.text}`;
   if (typeof reply === 'bigint') return `${reply}n`;

@@ -1,21 +1,22 @@
+/** Draining, which a server does after it is removed from the group. */
 import { expect, test } from 'vitest';
 import { RedisClient } from './redis-client.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
-test('a server that leaves answers whom it has, and takes nobody new', async () => {
-  const under = await ServerUnderTest.start();
-  const [first, second] = [await under.client(), await under.client()];
+test('a draining server answers pending commands and refuses new connections', async () => {
+  const server = await ServerUnderTest.start();
+  const [first, second] = [await server.client(), await server.client()];
   expect(await second.call('SET', 'a', '1')).toBe('OK');
-  under.replica.pause();
+  server.replica.pause();
   first.send('incr n\r\n');
-  while (!under.replica.calls.includes('propose') || under.replica.calls.length < 2) {
+  while (!server.replica.calls.includes('propose') || server.replica.calls.length < 2) {
     await new Promise((resolve) => setImmediate(resolve));
   }
-  under.server.drain(50);
-  await expect(RedisClient.connect(under.port)).rejects.toThrow('ECONNREFUSED');
-  under.replica.resume();
-  // What was in flight is answered before its connection ends.
+  server.server.drain(50);
+  await expect(RedisClient.connect(server.port)).rejects.toThrow('ECONNREFUSED');
+  server.replica.resume();
+  // The command in flight is answered before its connection closes.
   expect(await first.reply()).toBe(1);
   await Promise.all([first.waitForClose(), second.waitForClose()]);
-  await under.close();
+  await server.close();
 });

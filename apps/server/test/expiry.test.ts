@@ -1,8 +1,9 @@
+/** Key expiry in the state machine. */
 import { expect, test } from 'vitest';
 import { Database } from './database.ts';
 import { respError } from './resp-reader.ts';
 
-test('a key lives as long as group time says, and not by any clock', () => {
+test('keys expire by group time, not by the local clock', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'EX', 10);
   database.run('SET', 'b', 1, 'PX', 2_500);
@@ -19,7 +20,7 @@ test('a key lives as long as group time says, and not by any clock', () => {
   expect(database.run('TTL', 'a')).toBe(8);
 });
 
-test('an expired key leaves nothing behind although nobody asks for it', () => {
+test('an expired key is deleted even if it is never accessed', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'PX', 100);
   database.advanceTime(100);
@@ -27,7 +28,7 @@ test('an expired key leaves nothing behind although nobody asks for it', () => {
   expect(database.machine.wakeAtMs()).toBeUndefined();
 });
 
-test('group time that stands still or is behind changes nothing', () => {
+test('a batch with an earlier timestamp does not move time backwards', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'PX', 100);
   database.advanceTime(50);
@@ -35,26 +36,26 @@ test('group time that stands still or is behind changes nothing', () => {
   expect(database.run('PTTL', 'a')).toBe(50);
 });
 
-test('what keeps an expiry, and what ends it', () => {
+test('updating a value in place retains its expiry, and overwriting it clears the expiry', () => {
   const database = new Database();
-  const keeps = [
+  const retainingCommands = [
     ['SET', 'a', '2', 'KEEPTTL'],
     ['INCR', 'a'],
     ['APPEND', 'a', '0'],
   ];
-  const ends = [
+  const clearingCommands = [
     ['SET', 'a', '2'],
     ['SET', 'a', '2', 'GET'],
     ['GETSET', 'a', '2'],
     ['MSET', 'a', '2'],
     ['PERSIST', 'a'],
   ];
-  for (const command of keeps) {
+  for (const command of retainingCommands) {
     database.run('SET', 'a', 1, 'EX', 10);
     database.run(...command);
     expect(database.run('TTL', 'a'), command.join(' ')).toBe(10);
   }
-  for (const command of ends) {
+  for (const command of clearingCommands) {
     database.run('SET', 'a', 1, 'EX', 10);
     database.run(...command);
     expect(database.run('TTL', 'a'), command.join(' ')).toBe(-1);
@@ -90,14 +91,14 @@ test('EXPIRE with conditions', () => {
   );
 });
 
-test('a time to live that is over deletes at once', () => {
+test('a negative time to live deletes the key immediately', () => {
   const database = new Database();
   database.run('SET', 'a', 1);
   expect(database.run('EXPIRE', 'a', -1)).toBe(1);
   expect(database.run('DBSIZE')).toBe(0);
 });
 
-test('more keys than one batch removes are hidden at once and gone after the next ones', () => {
+test('expired keys beyond the per-batch limit are hidden at once and deleted later', () => {
   const database = new Database();
   for (let i = 0; i < 10_500; i++) database.run('SET', `key-${i}`, i, 'PX', 100);
   database.advanceTime(100);
@@ -108,7 +109,7 @@ test('more keys than one batch removes are hidden at once and gone after the nex
   expect(database.machine.keyspace.size).toBe(0);
 });
 
-test('changing the expiry of one key over and over takes no room', () => {
+test('repeatedly changing the expiry of a key does not grow the expiry heap', () => {
   const database = new Database();
   for (let i = 1; i <= 1_000; i++) database.run('SET', 'a', 1, 'EX', 1 + (i % 7));
   expect(database.machine.keyspace.expiries.size).toBe(1);

@@ -1,3 +1,4 @@
+/** A single-member replica without a log or a network. */
 import {
   ClosedError,
   defaultLimits,
@@ -14,33 +15,33 @@ import {
 type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ResultListener };
 
 /**
- * A group of one that needs neither log nor network: executes what is proposed in the next turn,
- * in order. `hold` keeps everything waiting, `failNext` makes the next call fail.
+ * Executes proposals in order, in the next event loop turn. `pause` defers proposals and barriers
+ * until `resume`, and `failNext` makes the next one fail.
  */
 export class FakeReplica implements Replica {
   readonly id = 1;
   readonly limits = defaultLimits;
-  /** Group time; moves only when a test says so. */
+  /** Group time, which only the test advances. */
   timeMs = 1_700_000_000_000;
-  /** Proposals and barriers so far. */
+  /** The proposals and barriers so far, in order. */
   readonly calls: ('propose' | ReadLevel)[] = [];
   readonly #machine: StateMachine;
   #slot = 0;
-  #isHeld = false;
+  #isPaused = false;
   #isScheduled = false;
   #failures: RslError[] = [];
-  #waiting: (() => void)[] = [];
+  #pending: (() => void)[] = [];
 
   constructor(machine: StateMachine) {
     this.#machine = machine;
   }
 
   pause(): void {
-    this.#isHeld = true;
+    this.#isPaused = true;
   }
 
   resume(): void {
-    this.#isHeld = false;
+    this.#isPaused = false;
     this.#schedule();
   }
 
@@ -48,30 +49,30 @@ export class FakeReplica implements Replica {
     this.#failures.push(error);
   }
 
-  /** A batch without commands at a later time. */
+  /** Executes an empty batch at the new time. */
   advanceTime(byMs: number): void {
     this.timeMs += byMs;
     this.#execute([]);
   }
 
-  /** Executes one command without waiting for a turn. */
+  /** Executes one command synchronously. */
   executeNow(command: Uint8Array): Uint8Array {
     return this.#execute([command])[0] as Uint8Array;
   }
 
   openSession(): never {
-    throw new Error('it has no sessions');
+    throw new Error('the fake replica does not support sessions');
   }
 
   get relay(): SessionRelay {
-    throw new Error('it has no sessions');
+    throw new Error('the fake replica does not support sessions');
   }
 
   async propose(command: Uint8Array): Promise<Uint8Array> {
     return await new Promise((resolve, reject) => {
       this.proposeMany([command], {
         result: (_, bytes) => resolve(bytes),
-        error: (_, e) => reject(e),
+        error: (_, error) => reject(error),
       });
     });
   }
@@ -80,8 +81,8 @@ export class FakeReplica implements Replica {
     this.calls.push('propose');
     const failure = this.#failures.shift();
     if (failure?.code === 'RSL_OVERLOADED') throw failure;
-    this.#waiting.push(() => {
-      if (failure === undefined) this.#answer({ commands, results });
+    this.#pending.push(() => {
+      if (failure === undefined) this.#executeProposal({ commands, results });
       else for (const i of commands.keys()) results.error(i, failure);
     });
     this.#schedule();
@@ -91,7 +92,7 @@ export class FakeReplica implements Replica {
     this.calls.push(level);
     const failure = this.#failures.shift();
     return await new Promise((resolve, reject) => {
-      this.#waiting.push(() => {
+      this.#pending.push(() => {
         if (failure === undefined) resolve(this.#slot);
         else reject(failure);
       });
@@ -104,7 +105,7 @@ export class FakeReplica implements Replica {
   }
 
   executed(): AsyncIterable<never> {
-    throw new ClosedError('the fake keeps nothing that it has executed');
+    throw new ClosedError('the fake replica does not retain executed commands');
   }
 
   async bootstrap(): Promise<'bootstrapped' | 'already-bootstrapped'> {
@@ -129,7 +130,7 @@ export class FakeReplica implements Replica {
       dispatchedThrough: this.#slot,
       executedThrough: this.#slot,
       timeMs: this.timeMs,
-      pendingCommands: this.#waiting.length,
+      pendingCommands: this.#pending.length,
       pendingBytes: 0,
       log: { mode: 'none', bytesUsed: 0, bytesFree: 0 },
       counters: {},
@@ -137,18 +138,18 @@ export class FakeReplica implements Replica {
   }
 
   metrics({ reset = false } = {}): ReplicaMetrics {
-    const none = { count: 0, min: 0, mean: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
+    const emptyHistogram = { count: 0, min: 0, mean: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };
     return {
       elapsedMs: reset ? 1 : 2,
       counters: {},
-      commandUs: none,
-      decideUs: none,
-      appendUs: none,
-      executeUs: none,
-      turnUs: none,
-      turnDelayUs: none,
-      batchCommands: none,
-      batchBytes: none,
+      commandUs: emptyHistogram,
+      decideUs: emptyHistogram,
+      appendUs: emptyHistogram,
+      executeUs: emptyHistogram,
+      turnUs: emptyHistogram,
+      turnDelayUs: emptyHistogram,
+      batchCommands: emptyHistogram,
+      batchBytes: emptyHistogram,
     };
   }
 
@@ -161,7 +162,7 @@ export class FakeReplica implements Replica {
   }
 
   async close(): Promise<void> {
-    const error = new ClosedError('the fake was closed');
+    const error = new ClosedError('the fake replica is closed');
     this.#failures.push(error);
   }
 
@@ -170,19 +171,19 @@ export class FakeReplica implements Replica {
     this.#isScheduled = true;
     setImmediate(() => {
       this.#isScheduled = false;
-      if (this.#isHeld) return;
-      for (const run of this.#waiting.splice(0)) run();
+      if (this.#isPaused) return;
+      for (const run of this.#pending.splice(0)) run();
     });
   }
 
-  #answer({ commands, results }: Proposal): void {
+  #executeProposal({ commands, results }: Proposal): void {
     for (const [i, bytes] of this.#execute(commands).entries()) results.result(i, bytes);
   }
 
   #execute(commands: readonly Uint8Array[]): Uint8Array[] {
     const ends: number[] = [];
     for (const command of commands) ends.push((ends.at(-1) ?? 0) + command.length);
-    const pushed: Uint8Array[] = [];
+    const results: Uint8Array[] = [];
     this.#machine.execute(
       {
         slot: ++this.#slot,
@@ -194,8 +195,8 @@ export class FakeReplica implements Replica {
         end: (i) => ends[i] ?? 0,
         session: () => undefined,
       },
-      { isWanted: () => true, push: (result) => pushed.push(result) },
+      { isWanted: () => true, push: (result) => results.push(result) },
     );
-    return pushed;
+    return results;
   }
 }

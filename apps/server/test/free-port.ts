@@ -4,7 +4,7 @@ import getPort, { portNumbers } from 'get-port';
 
 /**
  * Stays below the ephemeral range, where an outgoing connection could take the port first. The
- * random start keeps test processes that run at the same time apart.
+ * random start makes collisions between concurrent test processes unlikely.
  */
 export const freePort = (): Promise<number> =>
   getPort({ host: '127.0.0.1', port: portNumbers(randomInt(10_000, 32_000), 32_767) });

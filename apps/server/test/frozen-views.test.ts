@@ -1,3 +1,4 @@
+/** `save` returns a point-in-time view of the state, which later commands must not affect. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyValueMachine } from '../src/key-value-machine.ts';
@@ -5,79 +6,81 @@ import { Database } from './database.ts';
 
 type Words = readonly (string | number)[];
 
-/** What is done to a database, and to the views of it that are open. */
+/** An action on a database or on its open views. */
 type Step =
   | { readonly kind: 'run'; readonly words: Words }
   | { readonly kind: 'open' }
   | { readonly kind: 'abandon' }
-  | { readonly kind: 'walk'; readonly chunks: number };
+  | { readonly kind: 'read'; readonly chunks: number };
 
-const large = 'x'.repeat(20_000);
-const some = (from: number, count: number): string[] =>
+const largeValue = 'x'.repeat(20_000);
+const makeItems = (from: number, count: number): string[] =>
   Array.from({ length: count }, (_, i) => `${from + i}`.padStart(40, '0'));
 
-const named = (type: string, count: number): fc.Arbitrary<string> =>
+const keyOfType = (type: string, count: number): fc.Arbitrary<string> =>
   fc.integer({ min: 1, max: count }).map((n) => `${type}-${n}`);
-const string = named('string', 5);
-const list = named('list', 3);
-const set = named('set', 3);
-const hash = named('hash', 3);
-/** Now and then one that is of another type. */
+const string = keyOfType('string', 5);
+const list = keyOfType('list', 3);
+const set = keyOfType('set', 3);
+const hash = keyOfType('hash', 3);
+/** A key of any type, so that some commands fail with WRONGTYPE. */
 const key = fc.oneof(string, list, set, hash);
-const text = fc.constantFrom('x', '17', '', large);
+const text = fc.constantFrom('x', '17', '', largeValue);
 const from = fc.nat(1_900);
 const count = fc.constantFrom(1, 7, 150, 1_100);
 const words: fc.Arbitrary<Words> = fc.oneof(
   fc.tuple(key, text).map(([k, v]) => ['APPEND', k, v]),
   fc.tuple(string, text).map(([k, v]) => ['SET', k, v]),
-  fc.tuple(string, fc.integer({ min: 1, max: 90 })).map(([k, t]) => ['SET', k, large, 'PX', t]),
+  fc
+    .tuple(string, fc.integer({ min: 1, max: 90 }))
+    .map(([k, t]) => ['SET', k, largeValue, 'PX', t]),
   fc.tuple(key, fc.integer({ min: 20, max: 90 })).map(([k, t]) => ['PEXPIRE', k, t]),
   key.map((k) => ['PERSIST', k]),
   string.map((k) => ['INCR', k]),
-  fc.tuple(list, from, count).map(([k, i, n]) => ['RPUSH', k, ...some(i, n)]),
-  fc.tuple(list, from, count).map(([k, i, n]) => ['LPUSH', k, ...some(i, n)]),
+  fc.tuple(list, from, count).map(([k, i, n]) => ['RPUSH', k, ...makeItems(i, n)]),
+  fc.tuple(list, from, count).map(([k, i, n]) => ['LPUSH', k, ...makeItems(i, n)]),
   fc.tuple(list, count).map(([k, n]) => ['LPOP', k, n]),
   fc.tuple(list, count).map(([k, n]) => ['RPOP', k, n]),
-  fc.tuple(set, from, count).map(([k, i, n]) => ['SADD', k, ...some(i, n)]),
-  fc.tuple(set, from, count).map(([k, i, n]) => ['SADD', k, ...some(i, n)]),
-  fc.tuple(set, from, count).map(([k, i, n]) => ['SREM', k, ...some(i, n)]),
+  fc.tuple(set, from, count).map(([k, i, n]) => ['SADD', k, ...makeItems(i, n)]),
+  fc.tuple(set, from, count).map(([k, i, n]) => ['SADD', k, ...makeItems(i, n)]),
+  fc.tuple(set, from, count).map(([k, i, n]) => ['SREM', k, ...makeItems(i, n)]),
   fc
     .tuple(hash, from, count, text)
-    .map(([k, i, n, v]) => ['HSET', k, ...some(i, n).flatMap((f) => [f, n < 99 ? v : f])]),
+    .map(([k, i, n, v]) => ['HSET', k, ...makeItems(i, n).flatMap((f) => [f, n < 99 ? v : f])]),
   fc
     .tuple(hash, from, count)
-    .map(([k, i, n]) => ['HSET', k, ...some(i, n).flatMap((f) => [f, f.slice(-9)])]),
-  fc.tuple(hash, from, count).map(([k, i, n]) => ['HDEL', k, ...some(i, n)]),
+    .map(([k, i, n]) => ['HSET', k, ...makeItems(i, n).flatMap((f) => [f, f.slice(-9)])]),
+  fc.tuple(hash, from, count).map(([k, i, n]) => ['HDEL', k, ...makeItems(i, n)]),
   set.map((k) => ['SMEMBERS', k]),
   hash.map((k) => ['HGETALL', k]),
   key.map((k) => ['DEL', k]),
   fc.integer({ min: 1, max: 30 }).map((ms) => ['time', ms]),
 );
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 24, arbitrary: words.map((each) => ({ kind: 'run' as const, words: each })) },
+  { weight: 24, arbitrary: words.map((command) => ({ kind: 'run' as const, words: command })) },
   { weight: 1, arbitrary: fc.constant<Step>({ kind: 'run', words: ['FLUSHALL'] }) },
   { weight: 3, arbitrary: fc.constant<Step>({ kind: 'open' }) },
   { weight: 1, arbitrary: fc.constant<Step>({ kind: 'abandon' }) },
   {
     weight: 9,
-    arbitrary: fc.record({ kind: fc.constant('walk' as const), chunks: fc.constantFrom(1, 2, 99) }),
+    arbitrary: fc.record({ kind: fc.constant('read' as const), chunks: fc.constantFrom(1, 2, 99) }),
   },
 );
 
 const bytesOf = (chunks: Iterable<Uint8Array>): Buffer =>
   Buffer.concat([...chunks].map((chunk) => Buffer.from(chunk)));
 
-function run(database: Database, given: Words): unknown {
-  if (given[0] !== 'time') return database.run(...given);
-  database.advanceTime(Number(given[1]));
+function run(database: Database, command: Words): unknown {
+  if (command[0] !== 'time') return database.run(...command);
+  database.advanceTime(Number(command[1]));
   return undefined;
 }
 
-/** A view that is walked bit by bit, and what it has to come to. */
-class Walk {
+/** Reads a view incrementally, and compares it with the state at the time it was opened. */
+class ViewReader {
   readonly #chunks: Iterator<Uint8Array>;
   readonly #expected: Buffer;
-  readonly #found: Uint8Array[] = [];
+  readonly #actual: Uint8Array[] = [];
 
   constructor(machine: KeyValueMachine) {
     this.#expected = bytesOf(machine.save());
@@ -85,15 +88,15 @@ class Walk {
     this.advance(1);
   }
 
-  /** True if that was all. */
+  /** Reads up to `count` chunks. Returns true at the end of the view. */
   advance(count: number): boolean {
     for (let i = 0; i < count; i++) {
       const next = this.#chunks.next();
       if (next.done === true) {
-        expect(bytesOf(this.#found).equals(this.#expected)).toBe(true);
+        expect(bytesOf(this.#actual).equals(this.#expected)).toBe(true);
         return true;
       }
-      this.#found.push(next.value);
+      this.#actual.push(next.value);
     }
     return false;
   }
@@ -103,41 +106,43 @@ class Walk {
   }
 }
 
-test('what has become large stays so through a load, however few items it has', async () => {
-  const one = new Database();
-  const fields = some(0, 200);
-  one.run('HSET', 'hash', ...fields.flatMap((field) => [field, '1']));
-  one.run('SADD', 'set', ...fields);
-  one.run('HDEL', 'hash', ...fields.slice(20));
-  one.run('SREM', 'set', ...fields.slice(20));
-  const other = new Database();
-  await other.machine.load(inTurn([...one.machine.save()]));
-  for (const field of some(1_000, 20)) {
-    one.run('HSET', 'hash', field, '2');
-    other.run('HSET', 'hash', field, '2');
-    one.run('SADD', 'set', field);
-    other.run('SADD', 'set', field);
+test('a large collection that has shrunk retains its representation after a load', async () => {
+  const original = new Database();
+  const fields = makeItems(0, 200);
+  original.run('HSET', 'hash', ...fields.flatMap((field) => [field, '1']));
+  original.run('SADD', 'set', ...fields);
+  original.run('HDEL', 'hash', ...fields.slice(20));
+  original.run('SREM', 'set', ...fields.slice(20));
+  const restored = new Database();
+  await restored.machine.load(toAsyncIterable([...original.machine.save()]));
+  for (const field of makeItems(1_000, 20)) {
+    original.run('HSET', 'hash', field, '2');
+    restored.run('HSET', 'hash', field, '2');
+    original.run('SADD', 'set', field);
+    restored.run('SADD', 'set', field);
   }
-  expect(other.run('HGETALL', 'hash')).toEqual(one.run('HGETALL', 'hash'));
-  expect(other.run('SMEMBERS', 'set')).toEqual(one.run('SMEMBERS', 'set'));
+  expect(restored.run('HGETALL', 'hash')).toEqual(original.run('HGETALL', 'hash'));
+  expect(restored.run('SMEMBERS', 'set')).toEqual(original.run('SMEMBERS', 'set'));
 });
 
-test('all is saved as it was, whatever is done meanwhile', () => {
+test('a view is unaffected by commands that execute while it is being read', () => {
   const database = new Database();
-  const items = some(0, 5_000);
+  const items = makeItems(0, 5_000);
   for (const name of ['first', 'second']) {
     database.run('SADD', `set-${name}`, ...items);
     database.run('RPUSH', `list-${name}`, ...items);
     database.run('HSET', `hash-${name}`, ...items.flatMap((field) => [field, 'as it was']));
-    for (const n of some(0, 40)) database.run('SET', `${name}-${n}`, large, 'PX', 1_000_000);
+    for (const n of makeItems(0, 40)) {
+      database.run('SET', `${name}-${n}`, largeValue, 'PX', 1_000_000);
+    }
   }
   const expected = bytesOf(database.machine.save());
   const view = database.machine.save()[Symbol.iterator]();
-  const found: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   for (let i = 0; ; i++) {
     const next = view.next();
     if (next.done === true) break;
-    found.push(next.value);
+    chunks.push(next.value);
     for (const name of ['first', 'second']) {
       database.run('SREM', `set-${name}`, ...items.slice(100 * i, 100 * i + 90));
       database.run('SADD', `set-${name}`, `new-${i}`);
@@ -150,18 +155,18 @@ test('all is saved as it was, whatever is done meanwhile', () => {
       );
       database.run('HDEL', `hash-${name}`, items.at(-1 - i) ?? '');
       const n = i % 40;
-      const key = (ahead: number): string => `${name}-${some((n + ahead) % 40, 1)[0]}`;
+      const key = (ahead: number): string => `${name}-${makeItems((n + ahead) % 40, 1)[0]}`;
       database.run('SET', key(3), 'another');
       database.run('APPEND', key(7), 'and more');
       database.run('PEXPIRE', key(11), 5_000_000);
       database.run('DEL', key(15));
     }
   }
-  expect(found.length).toBeGreaterThan(10);
-  expect(bytesOf(found).equals(expected)).toBe(true);
+  expect(chunks.length).toBeGreaterThan(10);
+  expect(bytesOf(chunks).equals(expected)).toBe(true);
 });
 
-test('an expiry that a view has seen still comes', () => {
+test('a key still expires if it is modified while a view is open', () => {
   const database = new Database();
   database.run('SET', 'a', '1', 'PX', 50);
   database.run('SET', 'b', '1', 'PX', 70);
@@ -178,38 +183,40 @@ test('an expiry that a view has seen still comes', () => {
   expect(database.machine.keyspace.expiries.size).toBe(0);
 });
 
-test('views give the bytes of their moment, and leave no trace in later ones', async () => {
-  let slow = 0;
-  const story = fc.asyncProperty(
+test('views capture the state when they are opened and do not affect later state', async () => {
+  let commandsDuringViews = 0;
+  const property = fc.asyncProperty(
     fc.array(step, { size: 'max', maxLength: 150 }),
     fc.array(words, { size: 'max', maxLength: 40 }),
-    async (steps, after) => {
-      const [viewed, other] = [new Database(), new Database()];
-      let walks: Walk[] = [];
-      for (const each of steps) {
-        if (each.kind === 'run') {
-          expect(run(viewed, each.words)).toEqual(run(other, each.words));
-          slow += walks.length;
-        } else if (each.kind === 'open') walks.push(new Walk(viewed.machine));
-        else if (each.kind === 'abandon') walks.pop()?.abandon();
-        else walks = walks.filter((walk) => !walk.advance(each.chunks));
+    async (steps, laterCommands) => {
+      const [withViews, reference] = [new Database(), new Database()];
+      let readers: ViewReader[] = [];
+      for (const action of steps) {
+        if (action.kind === 'run') {
+          expect(run(withViews, action.words)).toEqual(run(reference, action.words));
+          commandsDuringViews += readers.length;
+        } else if (action.kind === 'open') readers.push(new ViewReader(withViews.machine));
+        else if (action.kind === 'abandon') readers.pop()?.abandon();
+        else readers = readers.filter((reader) => !reader.advance(action.chunks));
       }
-      for (const walk of walks) expect(walk.advance(Infinity)).toBe(true);
+      for (const reader of readers) expect(reader.advance(Infinity)).toBe(true);
 
-      const bytes = bytesOf(viewed.machine.save());
-      expect(bytes.equals(bytesOf(other.machine.save()))).toBe(true);
+      const bytes = bytesOf(withViews.machine.save());
+      expect(bytes.equals(bytesOf(reference.machine.save()))).toBe(true);
       const loaded = new Database();
-      await loaded.machine.load(inTurn([bytes]));
-      loaded.replica.timeMs = other.replica.timeMs;
-      expect(loaded.machine.wakeAtMs()).toBe(other.machine.wakeAtMs());
-      for (const each of after) expect(run(loaded, each)).toEqual(run(other, each));
-      expect(bytesOf(loaded.machine.save()).equals(bytesOf(other.machine.save()))).toBe(true);
+      await loaded.machine.load(toAsyncIterable([bytes]));
+      loaded.replica.timeMs = reference.replica.timeMs;
+      expect(loaded.machine.wakeAtMs()).toBe(reference.machine.wakeAtMs());
+      for (const command of laterCommands) {
+        expect(run(loaded, command)).toEqual(run(reference, command));
+      }
+      expect(bytesOf(loaded.machine.save()).equals(bytesOf(reference.machine.save()))).toBe(true);
     },
   );
-  await fc.assert(story, { seed: 8, numRuns: 60 });
-  expect(slow).toBeGreaterThan(500);
+  await fc.assert(property, { seed: 8, numRuns: 60 });
+  expect(commandsDuringViews).toBeGreaterThan(500);
 });
 
-async function* inTurn(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+async function* toAsyncIterable(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
 }

@@ -1,3 +1,4 @@
+/** Determinism, snapshots and bundle execution in `KeyValueMachine`. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
@@ -29,7 +30,7 @@ const history = fc.array(command, { size: 'max', maxLength: 120 });
 
 const textOf = (chunks: Iterable<Uint8Array>): string =>
   Buffer.concat([...chunks].map((chunk) => Buffer.from(chunk))).toString('latin1');
-const saved = (machine: KeyValueMachine): string => textOf(machine.save());
+const saveToText = (machine: KeyValueMachine): string => textOf(machine.save());
 
 function execute(database: Database, commands: readonly Words[]): unknown[] {
   return commands.map((words) => {
@@ -39,28 +40,28 @@ function execute(database: Database, commands: readonly Words[]): unknown[] {
   });
 }
 
-async function loaded(chunks: readonly Uint8Array[]): Promise<Database> {
+async function loadDatabase(chunks: readonly Uint8Array[]): Promise<Database> {
   const database = new Database();
-  await database.machine.load(inTurn(chunks));
+  await database.machine.load(toAsyncIterable(chunks));
   return database;
 }
 
-async function* inTurn(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+async function* toAsyncIterable(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
 }
 
-test('the same commands give the same replies and the same state', () => {
+test('the same commands produce the same replies and the same state', () => {
   fc.assert(
     fc.property(history, (commands) => {
-      const [one, other] = [new Database(), new Database()];
-      expect(execute(one, commands)).toEqual(execute(other, commands));
-      expect(saved(one.machine)).toBe(saved(other.machine));
+      const [first, second] = [new Database(), new Database()];
+      expect(execute(first, commands)).toEqual(execute(second, commands));
+      expect(saveToText(first.machine)).toBe(saveToText(second.machine));
     }),
     { seed: 5, numRuns: 200 },
   );
 });
 
-test('a saved and loaded state goes on as if nothing had been, however it was cut', async () => {
+test('a loaded state behaves like the original, for any chunk size', async () => {
   await fc.assert(
     fc.asyncProperty(
       history,
@@ -69,32 +70,34 @@ test('a saved and loaded state goes on as if nothing had been, however it was cu
       async (before, after, size) => {
         const original = new Database();
         execute(original, before);
-        const bytes = Buffer.from(saved(original.machine), 'latin1');
+        const bytes = Buffer.from(saveToText(original.machine), 'latin1');
         const chunks: Buffer[] = [];
-        for (let at = 0; at < bytes.length; at += size) chunks.push(bytes.subarray(at, at + size));
-        const copy = await loaded(chunks);
+        for (let offset = 0; offset < bytes.length; offset += size) {
+          chunks.push(bytes.subarray(offset, offset + size));
+        }
+        const copy = await loadDatabase(chunks);
         copy.replica.timeMs = original.replica.timeMs;
 
-        expect(saved(copy.machine)).toBe(saved(original.machine));
+        expect(saveToText(copy.machine)).toBe(saveToText(original.machine));
         expect(copy.machine.wakeAtMs()).toBe(original.machine.wakeAtMs());
         expect(execute(copy, after)).toEqual(execute(original, after));
-        expect(saved(copy.machine)).toBe(saved(original.machine));
+        expect(saveToText(copy.machine)).toBe(saveToText(original.machine));
       },
     ),
     { seed: 6, numRuns: 200 },
   );
 });
 
-test('a saved state does not move when execution goes on', () => {
+test('a saved state is unaffected by later commands', () => {
   const database = new Database();
   database.run('RPUSH', 'l', 'a');
-  const before = saved(database.machine);
+  const before = saveToText(database.machine);
   const view = database.machine.save();
   database.run('RPUSH', 'l', 'b');
   expect(textOf(view)).toBe(before);
 });
 
-test('a large state is saved in pieces of about 64 KiB', async () => {
+test('a large state is saved in chunks of about 64 KiB', async () => {
   const database = new Database();
   for (let i = 0; i < 3_000; i++) {
     database.run('SET', `key-${i}`, 'x'.repeat(50));
@@ -105,22 +108,22 @@ test('a large state is saved in pieces of about 64 KiB', async () => {
   const chunks = [...database.machine.save()];
   expect(chunks.length).toBeGreaterThan(4);
   expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(300_000);
-  const copy = await loaded(chunks);
+  const copy = await loadDatabase(chunks);
   expect(copy.run('LRANGE', 'list', 0, -1)).toEqual(database.run('LRANGE', 'list', 0, -1));
   expect(copy.run('HGETALL', 'hash')).toEqual(database.run('HGETALL', 'hash'));
 });
 
-test('a saved state that is cut short or changed in its counts is refused', async () => {
+test('load rejects a truncated state, or data after the end marker', async () => {
   const database = new Database();
   database.run('MSET', 'a', 1, 'b', 2);
-  const bytes = Buffer.from(saved(database.machine), 'latin1');
+  const bytes = Buffer.from(saveToText(database.machine), 'latin1');
   for (let length = 0; length < bytes.length; length++) {
-    await expect(loaded([bytes.subarray(0, length)]), `${length} bytes`).rejects.toThrow();
+    await expect(loadDatabase([bytes.subarray(0, length)]), `${length} bytes`).rejects.toThrow();
   }
-  await expect(loaded([bytes, bytes])).rejects.toThrow('behind its end');
+  await expect(loadDatabase([bytes, bytes])).rejects.toThrow('data after its end marker');
 });
 
-test('a bundle gives one piece with all its replies, in the version it asks for', () => {
+test('the result of a bundle contains all its replies, in the requested RESP version', () => {
   const database = new Database();
   const bundle = new BundleWriter(3, 0);
   for (const words of [
@@ -138,19 +141,19 @@ test('a bundle gives one piece with all its replies, in the version it asks for'
   );
 });
 
-test('bytes that no server wrote are answered the same way everywhere, and stop nobody', () => {
+test('arbitrary bytes produce the same reply and state on every replica, without a crash', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
-      const [one, other] = [new Database(), new Database()];
-      const reply = one.replica.executeNow(bytes);
-      expect(other.replica.executeNow(bytes)).toEqual(reply);
-      expect(saved(one.machine)).toBe(saved(other.machine));
+      const [first, second] = [new Database(), new Database()];
+      const reply = first.replica.executeNow(bytes);
+      expect(second.replica.executeNow(bytes)).toEqual(reply);
+      expect(saveToText(first.machine)).toBe(saveToText(second.machine));
     }),
     { seed: 7, numRuns: 2_000 },
   );
 });
 
-test('a result that nobody waits for is empty, and the state is the same', () => {
+test('a command whose result is not needed still executes, and returns an empty result', () => {
   const bundle = new BundleWriter(2, 0);
   bundle.add(...parseStateCommand(['APPEND', 'a', 'x']));
   const { bytes } = bundle;

@@ -1,10 +1,11 @@
+/** The exit code of `rsl-server members` when the connection to the server fails. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { membersActions } from '../src/members/members-actions.ts';
-import { exitCodeOf } from '../src/cli/failure.ts';
+import { exitCodeOf } from '../src/cli-common/failure.ts';
 
-test('who loses the server that makes a change is not told that nothing has changed', async () => {
+test('exits with 3 if disconnected during a change, and with 1 if it cannot connect', async () => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.on('data', (bytes) => {
@@ -17,12 +18,14 @@ test('who loses the server that makes a change is not told that nothing has chan
   const { port } = server.address() as AddressInfo;
   const client = { host: '127.0.0.1', port };
   const remove = { client, force: false, name: 'remove', args: ['3'], timeoutMs: 1_000 };
-  const lost: unknown = await membersActions.changeMembers(remove).catch((error: unknown) => error);
-  expect(exitCodeOf(lost)).toBe(3);
-  server.close();
-  await once(server, 'close');
-  const never: unknown = await membersActions
+  const disconnectError: unknown = await membersActions
     .changeMembers(remove)
     .catch((error: unknown) => error);
-  expect(exitCodeOf(never)).toBe(1);
+  expect(exitCodeOf(disconnectError)).toBe(3);
+  server.close();
+  await once(server, 'close');
+  const connectError: unknown = await membersActions
+    .changeMembers(remove)
+    .catch((error: unknown) => error);
+  expect(exitCodeOf(connectError)).toBe(1);
 });

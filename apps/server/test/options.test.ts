@@ -1,3 +1,4 @@
+/** Command line parsing: defaults, validation and error messages. */
 import {
   defaultSlowThresholds,
   defaultTimings,
@@ -9,7 +10,7 @@ import { expect, test } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { membersActions } from '../src/members/members-actions.ts';
-import { exitCodeOf, formatFailure } from '../src/cli/failure.ts';
+import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
 import { createProgram } from '../src/cli/program.ts';
 import type { JoinSettings, StartSettings } from '../src/cli/start-settings.ts';
@@ -17,19 +18,19 @@ import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
 
 const members = '1=127.0.0.1:7401,2=[::1]:7402,3=localhost:7403';
-const enough = ['start', '--id', '1', '--members', members];
-const where = ['--client', '127.0.0.1:6401', '--data', 'data/1'];
+const startArgs = ['start', '--id', '1', '--members', members];
+const requiredArgs = ['--client', '127.0.0.1:6401', '--data', 'data/1'];
 
-/** The settings that a command line gives, or its exit code and the line on stderr. */
+/** Returns the parsed settings or, on failure, the exit code followed by the error line. */
 async function parse(...args: readonly string[]): Promise<StartSettings | string> {
   let settings: (StartSettings & Partial<JoinSettings>) | undefined;
   try {
     await createProgram({
-      start: async (given) => {
-        settings = given;
+      start: async (options) => {
+        settings = options;
       },
-      join: async ({ member, ...given }) => {
-        settings = { ...given, bootstrap: false, members: [], member };
+      join: async ({ member, ...options }) => {
+        settings = { ...options, bootstrap: false, members: [], member };
       },
       status: async () => undefined,
       inspectLog: async () => undefined,
@@ -44,8 +45,8 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
   return settings ?? 'nothing';
 }
 
-test('what need not be said has a value', async () => {
-  expect(await parse(...enough, ...where)).toEqual({
+test('omitted options take their defaults', async () => {
+  expect(await parse(...startArgs, ...requiredArgs)).toEqual({
     id: 1,
     members: [
       { id: 1, addresses: { tcp: '127.0.0.1:7401' } },
@@ -88,48 +89,48 @@ test('what need not be said has a value', async () => {
 });
 
 test.each([
-  [['--timeout-ms', '0'], "'--timeout-ms <ms>' argument '0' is invalid. It must be a whole number"],
+  [['--timeout-ms', '0'], "'--timeout-ms <ms>' argument '0' is invalid. Expected an integer"],
   [['--timeout-ms', '1e3'], "argument '1e3' is invalid."],
-  [['--window', '129'], 'a whole number of 1 … 128; leave it out for 64.'],
+  [['--window', '129'], 'an integer from 1 to 128 (default: 64).'],
   [['--max-connections', '-1'], "argument '-1' is invalid."],
-  [['--max-command-bytes', '2000000'], 'a whole number of 1024 … 1000000'],
-  [['--snapshot-keep', '0'], 'a whole number of 1 … 64; leave it out for 2.'],
+  [['--max-command-bytes', '2000000'], 'an integer from 1024 to 1000000'],
+  [['--snapshot-keep', '0'], 'an integer from 1 to 64 (default: 2).'],
   [['--snapshot-every-slots', '-1'], "argument '-1' is invalid."],
-  [['--id', '4'], '--id 4 is not among --members (1, 2, 3): name this replica in both'],
-  [['--id', '65536'], 'a whole number of 1 … 65535.'],
+  [['--id', '4'], '--id 4 is not among --members (1, 2, 3): list this replica with an address'],
+  [['--id', '65536'], 'an integer from 1 to 65535.'],
   [['--members', '1=127.0.0.1'], "'1=127.0.0.1' is not ID=HOST:PORT"],
-  [['--members', '1=127.0.0.1:1,1=127.0.0.1:2'], 'Two members have the same id.'],
+  [['--members', '1=127.0.0.1:1,1=127.0.0.1:2'], 'Two members have the same ID.'],
   [['--members', '1=127.0.0.1:1,2=127.0.0.1:1'], 'Two members have the same address.'],
-  [['--client', '6401'], 'It must be HOST:PORT'],
-  [['--group', 'x'.repeat(129)], 'It must have 1 … 128 bytes, not 129.'],
+  [['--client', '6401'], 'Expected HOST:PORT'],
+  [['--group', 'x'.repeat(129)], 'Expected 1 to 128 bytes, got 129.'],
   [['--log-level', 'loud'], 'Allowed choices are trace, debug,'],
   [['--client', '0.0.0.0:6401'], '--client: 0.0.0.0:6401 can be reached from other machines'],
   [['--listen', '10.0.0.1:1'], '--listen: 10.0.0.1:1 can be reached from other machines'],
-  [['--skip-slot', '0'], 'It must be a whole number, 1 or more'],
-  [['--skip-slot', '9007199254740992'], 'It must be a whole number, 1 or more'],
+  [['--skip-slot', '0'], 'Expected an integer from 1 to 9007199254740991'],
+  [['--skip-slot', '9007199254740992'], 'Expected an integer from 1 to 9007199254740991'],
   [
     ['--session-listen', '0.0.0.0:1'],
     '--session-listen: 0.0.0.0:1 can be reached from other machines',
   ],
   [['--members', '1=127.0.0.1:1/127.0.0.1:0'], 'is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT'],
   [['--members', '1=127.0.0.1:1/127.0.0.1:1'], 'Two members have the same address.'],
-  [['--election-timeout-ms', '99'], 'a whole number of 100 … 60000; leave it out for 300.'],
-  [['--lease', '250'], 'It must be MS:DRIFT, as in 250:0.001'],
-  [['--lease', '250:1'], 'It must be MS:DRIFT'],
-  [['--lease', '-1:0.1'], 'It must be MS:DRIFT'],
-  [['--log', 'file'], 'It must be nvm:PATH; leave it out for files in --data.'],
-  [['--log-bytes', '1'], 'a whole number of 33554432 … 1099511627776'],
+  [['--election-timeout-ms', '99'], 'an integer from 100 to 60000 (default: 300).'],
+  [['--lease', '250'], 'Expected MS:DRIFT, such as 250:0.001'],
+  [['--lease', '250:1'], 'Expected MS:DRIFT'],
+  [['--lease', '-1:0.1'], 'Expected MS:DRIFT'],
+  [['--log', 'file'], 'Expected nvm:PATH; omit the option to store the log in --data.'],
+  [['--log-bytes', '1'], 'an integer from 33554432 to 1099511627776'],
   [['--nosuch'], "unknown option '--nosuch'"],
-])('%j is refused with code 2 and one line that says why', async (args, why) => {
-  const answer = await parse(...enough, ...where, ...args);
-  expect(answer).toMatch(/^2 rsl-server: RSL_INVALID_OPTION: [^\n]*$/);
-  expect(answer).toContain(why);
+])('rejects %j with exit code 2 and a one-line explanation', async (args, message) => {
+  const result = await parse(...startArgs, ...requiredArgs, ...args);
+  expect(result).toMatch(/^2 rsl-server: RSL_INVALID_OPTION: [^\n]*$/);
+  expect(result).toContain(message);
 });
 
-test('members may say where they take clients of @rsl/core/client', async () => {
-  const both = '1=127.0.0.1:7401/127.0.0.1:7501,2=[::1]:7402/[::1]:7502,3=localhost:7403';
-  const given = ['--members', both, '--session-listen', '127.0.0.1:7501'];
-  expect(await parse(...enough, ...where, ...given)).toMatchObject({
+test('a member can have an address for session clients', async () => {
+  const memberList = '1=127.0.0.1:7401/127.0.0.1:7501,2=[::1]:7402/[::1]:7502,3=localhost:7403';
+  const options = ['--members', memberList, '--session-listen', '127.0.0.1:7501'];
+  expect(await parse(...startArgs, ...requiredArgs, ...options)).toMatchObject({
     sessionListen: { host: '127.0.0.1', port: 7501 },
     members: [
       { addresses: { tcp: '127.0.0.1:7401', client: '127.0.0.1:7501' } },
@@ -139,7 +140,7 @@ test('members may say where they take clients of @rsl/core/client', async () => 
   });
 });
 
-test('a longer election time-out makes everything longer that waits for the network', () => {
+test('network timings scale with the election timeout', () => {
   expect(scaleTimings(defaultTimings.electionTimeoutMsMin)).toEqual({
     electionTimeoutMsMin: defaultTimings.electionTimeoutMsMin,
     heartbeatMs: defaultTimings.heartbeatMs,
@@ -161,7 +162,7 @@ test('a longer election time-out makes everything longer that waits for the netw
   expect(scaleTimings(100)).toMatchObject({ heartbeatMs: 16, learnStallMs: 2_000 });
 });
 
-test.each([100, 150, 60_000])('an election time-out of %i ms makes a replica', async (ms) => {
+test.each([100, 150, 60_000])('a replica starts with an election timeout of %i ms', async (ms) => {
   const replica = await startReplica({
     group: 'timed',
     self: 1,
@@ -183,7 +184,7 @@ test.each([
   { batchCommandsMax: batchCommands.max },
   { batchBytesMax: batchBytes.min },
   { batchBytesMax: batchBytes.max },
-])('a number at the end of its range makes a replica: %o', async (limits) => {
+])('a replica starts with an option at the end of its range: %o', async (limits) => {
   const replica = await startReplica({
     group: 'bounded',
     self: 1,
@@ -195,54 +196,66 @@ test.each([
   await replica.close();
 });
 
-test('a lease has a duration and a bound on clocks', async () => {
-  expect(await parse(...enough, ...where, '--lease', '250:0.001')).toMatchObject({
+test('--lease takes a duration and a clock drift bound', async () => {
+  expect(await parse(...startArgs, ...requiredArgs, '--lease', '250:0.001')).toMatchObject({
     lease: { durationMs: 250, drift: 0.001 },
   });
 });
 
-test('who listens where it says so need not be among the members, nor know any', async () => {
-  const four = ['start', '--id', '4', ...where, '--listen', '127.0.0.1:7404'];
+test('with --listen, --members may omit this replica or be left out', async () => {
+  const replica4Args = ['start', '--id', '4', ...requiredArgs, '--listen', '127.0.0.1:7404'];
   const listen = { host: '127.0.0.1', port: 7404 };
-  expect(await parse(...four, '--members', members)).toMatchObject({ id: 4, listen });
-  expect(await parse(...four)).toMatchObject({ id: 4, listen, members: [] });
-  expect(await parse(...four, '--bootstrap')).toContain('--members says who forms the group');
-  const joins = ['join', ...four.slice(1), '--member', '127.0.0.1:6401'];
-  expect(await parse(...joins)).toMatchObject({ id: 4, listen, member: { port: 6401 } });
+  expect(await parse(...replica4Args, '--members', members)).toMatchObject({ id: 4, listen });
+  expect(await parse(...replica4Args)).toMatchObject({ id: 4, listen, members: [] });
+  expect(await parse(...replica4Args, '--bootstrap')).toContain(
+    'requires --members to include this replica',
+  );
+  const joinArgs = ['join', ...replica4Args.slice(1), '--member', '127.0.0.1:6401'];
+  expect(await parse(...joinArgs)).toMatchObject({ id: 4, listen, member: { port: 6401 } });
 });
 
-test('open networks may be had for the asking', async () => {
-  const open = ['--client', '0.0.0.0:6401', '--listen', '0.0.0.0:7401', '--allow-plaintext'];
-  expect(await parse(...enough, ...where, ...open)).toMatchObject({
+test('--allow-plaintext permits non-loopback addresses', async () => {
+  const plaintextArgs = [
+    '--client',
+    '0.0.0.0:6401',
+    '--listen',
+    '0.0.0.0:7401',
+    '--allow-plaintext',
+  ];
+  expect(await parse(...startArgs, ...requiredArgs, ...plaintextArgs)).toMatchObject({
     client: { host: '0.0.0.0', port: 6401 },
     listen: { host: '0.0.0.0', port: 7401 },
   });
 });
 
-test('the last line of a replica that a command has stopped names its slot and the way out', () => {
-  const line = formatFailure(new StateMachineFailedError(17, new Error('it cannot stand that')));
+test('a state machine failure is reported with its slot and the option to skip it', () => {
+  const line = formatFailure(new StateMachineFailedError(17, new Error('bad command')));
   expect(line).toMatch(
-    /^rsl-server: RSL_STATE_MACHINE_FAILED: the state machine failed at slot 17: it cannot stand/,
+    /^rsl-server: RSL_STATE_MACHINE_FAILED: the state machine failed at slot 17: bad command/,
   );
   expect(line.match(/--skip-slot 17/g)).toHaveLength(1);
 });
 
-test('slots to skip may be given again and again', async () => {
-  const skipped = ['--skip-slot', '17', '--skip-slot', '4711'];
-  expect(await parse(...enough, ...where, ...skipped)).toMatchObject({ skipSlots: [17, 4_711] });
+test('--skip-slot can be repeated', async () => {
+  const skipArgs = ['--skip-slot', '17', '--skip-slot', '4711'];
+  expect(await parse(...startArgs, ...requiredArgs, ...skipArgs)).toMatchObject({
+    skipSlots: [17, 4_711],
+  });
 });
 
-test('the engine may have a thread of its own, or none', async () => {
-  const isolated = ['--isolation', 'thread'];
-  expect(await parse(...enough, ...where, ...isolated)).toMatchObject({ isolation: 'thread' });
-  expect(await parse(...enough, ...where, '--isolation', 'process')).toContain(
+test('--isolation accepts only inline and thread', async () => {
+  const threadArgs = ['--isolation', 'thread'];
+  expect(await parse(...startArgs, ...requiredArgs, ...threadArgs)).toMatchObject({
+    isolation: 'thread',
+  });
+  expect(await parse(...startArgs, ...requiredArgs, '--isolation', 'process')).toContain(
     'Allowed choices are inline, thread.',
   );
 });
 
-test('what is missing is named', async () => {
-  expect(await parse(...enough)).toBe(
+test('reports a missing option or command', async () => {
+  expect(await parse(...startArgs)).toBe(
     "2 rsl-server: RSL_INVALID_OPTION: required option '--client <host:port>' not specified",
   );
-  expect(await parse()).toContain('a command is missing; see --help');
+  expect(await parse()).toContain('missing command; see --help');
 });

@@ -1,3 +1,4 @@
+/** Connection behaviour over a real socket: pipelining, read levels, transactions and closing. */
 import { OutcomeUnknownError, OverloadedError, NotLeaderError } from '@rsl/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RedisClient } from './redis-client.ts';
@@ -14,7 +15,7 @@ beforeEach(async () => {
 
 afterEach(() => server.close());
 
-test('a pipeline is answered in order; reads see the writes before them only', async () => {
+test('answers a pipeline in order, and each read sees only the writes before it', async () => {
   expect(
     await client.pipeline(
       ['SET', 'a', 1],
@@ -40,7 +41,7 @@ test('a pipeline is answered in order; reads see the writes before them only', a
     'OK',
     'hi',
   ]);
-  // Runs of one kind share a proposal or a barrier.
+  // Consecutive writes share a proposal, and consecutive reads share a barrier.
   expect(server.replica.calls).toEqual([
     'propose',
     'linearizable',
@@ -50,7 +51,7 @@ test('a pipeline is answered in order; reads see the writes before them only', a
   ]);
 });
 
-test('while one run waits, what comes in gathers and goes together', async () => {
+test('batches the commands that arrive while a proposal is in flight', async () => {
   server.replica.pause();
   client.send('set a 1\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);
@@ -61,7 +62,7 @@ test('while one run waits, what comes in gathers and goes together', async () =>
   expect(server.replica.calls).toEqual(['propose', 'propose']);
 });
 
-test('READONLY reads without asking the group, READWRITE asks again', async () => {
+test('READONLY selects local reads, and READWRITE restores linearizable reads', async () => {
   expect(await client.pipeline(['READONLY'], ['GET', 'a'], ['READWRITE'], ['GET', 'a'])).toEqual([
     'OK',
     null,
@@ -71,7 +72,7 @@ test('READONLY reads without asking the group, READWRITE asks again', async () =
   expect(server.replica.calls).toEqual(['local', 'linearizable']);
 });
 
-test('CLIENT RSL-READ chooses what reads have to reflect', async () => {
+test('CLIENT RSL-READ sets the consistency level of reads', async () => {
   const { calls } = server.replica;
   expect(
     await client.pipeline(
@@ -89,15 +90,15 @@ test('CLIENT RSL-READ chooses what reads have to reflect', async () => {
       ['GET', 'a'],
     ),
   ).toEqual(['OK', null, 'OK', null, null, -2, 'OK', null, 'OK', null, 'OK', null]);
-  // Reads of one level that came in a row share one barrier.
+  // Consecutive reads at the same level share one barrier.
   const levels = ['local', { atLeast: 7 }, 'linearizable', { atLeast: 0 }, 'linearizable'];
   expect(calls).toEqual(levels);
 });
 
-test('CLIENT RSL-READ refuses what is no level, and changes nothing then', async () => {
+test('CLIENT RSL-READ rejects an invalid level and retains the current one', async () => {
   const { calls } = server.replica;
-  const syntax = respError('ERR syntax error');
-  const range = respError('ERR value is not an integer or out of range');
+  const syntaxError = respError('ERR syntax error');
+  const rangeError = respError('ERR value is not an integer or out of range');
   expect(
     await client.pipeline(
       ['CLIENT', 'RSL-READ', 'EVENTUAL'],
@@ -110,11 +111,11 @@ test('CLIENT RSL-READ refuses what is no level, and changes nothing then', async
       ['GET', 'a'],
     ),
   ).toEqual([
-    syntax,
-    syntax,
-    range,
-    range,
-    range,
+    syntaxError,
+    syntaxError,
+    rangeError,
+    rangeError,
+    rangeError,
     respError("ERR wrong number of arguments for 'client|rsl-read' command"),
     respError("ERR wrong number of arguments for 'client|rsl-read' command"),
     null,
@@ -122,7 +123,7 @@ test('CLIENT RSL-READ refuses what is no level, and changes nothing then', async
   expect(calls).toEqual(['linearizable']);
 });
 
-test('RSL.SLOT is told in its turn: it reflects the commands before it', async () => {
+test('RSL.SLOT is answered in order, and reflects the commands before it', async () => {
   server.replica.pause();
   client.send('SET a 1\r\nRSL.SLOT\r\nPING\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);
@@ -136,7 +137,7 @@ test('RSL.SLOT is told in its turn: it reflects the commands before it', async (
   ]);
 });
 
-test('TTL is told by group time, so it goes through the log', async () => {
+test('TTL goes through the log, because it depends on group time', async () => {
   await client.call('SET', 'a', 1, 'EX', 100);
   server.replica.timeMs += 30_000;
   expect(await client.call('TTL', 'a')).toBe(70);
@@ -212,19 +213,24 @@ test('a transaction with a command that cannot be queued is not executed', async
   ]);
 });
 
-test('EXEC does nothing if a watched key was changed by anybody', async () => {
+test('EXEC aborts if another client changed a watched key', async () => {
   const other = await server.client();
-  const watched = [['WATCH', 'a', 'b'], ['GET', 'a'], ['MULTI'], ['SET', 'a', 'mine']] as const;
+  const watchAndQueue = [
+    ['WATCH', 'a', 'b'],
+    ['GET', 'a'],
+    ['MULTI'],
+    ['SET', 'a', 'mine'],
+  ] as const;
 
-  await client.pipeline(...watched);
+  await client.pipeline(...watchAndQueue);
   await other.call('SET', 'b', 'theirs');
   expect(await client.call('EXEC')).toBeNull();
   expect(await client.call('GET', 'a')).toBeNull();
 
-  await client.pipeline(...watched);
+  await client.pipeline(...watchAndQueue);
   expect(await client.call('EXEC')).toEqual(['OK']);
 
-  // Watching ended with EXEC, and ends with UNWATCH and DISCARD.
+  // UNWATCH clears the watched keys, as EXEC and DISCARD do.
   await client.call('WATCH', 'a');
   await client.call('UNWATCH');
   await other.call('SET', 'a', 'theirs');
@@ -235,37 +241,37 @@ test('EXEC does nothing if a watched key was changed by anybody', async () => {
   ]);
 });
 
-test('a watched key that expires has changed', async () => {
+test('the expiry of a watched key counts as a change', async () => {
   await client.call('SET', 'a', 1, 'PX', 100);
   await client.pipeline(['WATCH', 'a'], ['MULTI'], ['SET', 'a', 2]);
   server.replica.advanceTime(100);
   expect(await client.call('EXEC')).toBeNull();
 });
 
-test('WATCH that failed makes EXEC fail, as nobody knows what has changed', async () => {
-  server.replica.failNext(new NotLeaderError('nobody leads'));
+test('EXEC fails after a failed WATCH, because changes cannot be detected', async () => {
+  server.replica.failNext(new NotLeaderError('no leader'));
   expect(await client.pipeline(['WATCH', 'a'], ['MULTI'], ['SET', 'a', 1], ['EXEC'])).toEqual([
-    respError('RSL_NOT_LEADER nobody leads'),
+    respError('RSL_NOT_LEADER no leader'),
     'OK',
     'QUEUED',
     respError('EXECABORT Transaction discarded because a WATCH before it failed'),
   ]);
 });
 
-test('an error of the library is the reply of each command it concerns', async () => {
+test('a replica error becomes the reply to every affected command', async () => {
   server.replica.failNext(new OutcomeUnknownError('leadership was lost'));
   expect(await client.pipeline(['SET', 'a', 1], ['SET', 'b', 1], ['GET', 'a'])).toEqual([
     respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
     respError('RSL_OUTCOME_UNKNOWN leadership was lost'),
     null,
   ]);
-  server.replica.failNext(new OverloadedError('pendingBytesMax', 'too much is waiting'));
-  expect(await client.call('SET', 'a', 1)).toEqual(respError('RSL_OVERLOADED too much is waiting'));
+  server.replica.failNext(new OverloadedError('pendingBytesMax', 'the queue is full'));
+  expect(await client.call('SET', 'a', 1)).toEqual(respError('RSL_OVERLOADED the queue is full'));
   expect(await client.call('SET', 'a', 1)).toBe('OK');
 });
 
-test('HELLO 3 changes how replies look from there on', async () => {
-  const [, before, hello, after, nothing, info] = await client.pipeline(
+test('HELLO 3 switches later replies to RESP3', async () => {
+  const [, before, hello, after, missing, info] = await client.pipeline(
     ['HSET', 'h', 'a', 1],
     ['HGETALL', 'h'],
     ['HELLO', 3, 'SETNAME', 'me'],
@@ -277,12 +283,12 @@ test('HELLO 3 changes how replies look from there on', async () => {
   expect(hello).toBeInstanceOf(Map);
   expect(hello).toEqual(expect.objectContaining({ size: 7 }));
   expect(after).toEqual(new Map([['a', '1']]));
-  expect(nothing).toBeNull();
+  expect(missing).toBeNull();
   expect(info).toMatch(/ name=me .* resp=3 /);
   expect(await client.call('HELLO', 4)).toEqual(respError('NOPROTO unsupported protocol version'));
 });
 
-test('what clients and benchmarks ask about the server', async () => {
+test('answers the introspection commands that clients and benchmarks send', async () => {
   expect(await client.call('CONFIG', 'GET', 'save')).toEqual(['save', '']);
   expect(await client.call('CONFIG', 'GET', 'append*')).toEqual([
     'appendfsync',
@@ -313,7 +319,7 @@ test('what clients and benchmarks ask about the server', async () => {
   });
 });
 
-test('RSL.METRICS gives what was measured, and begins anew if it is told to', async () => {
+test('RSL.METRICS returns the metrics, and resets them on request', async () => {
   const elapsedMs = async (...args: string[]): Promise<unknown> => {
     const text = await client.call('RSL.METRICS', ...args);
     const metrics = typeof text === 'string' && JSON.parse(text);
@@ -322,16 +328,16 @@ test('RSL.METRICS gives what was measured, and begins anew if it is told to', as
   };
   expect(await elapsedMs()).toBe(2);
   expect(await elapsedMs('reset')).toBe(1);
-  const wrong = respError('ERR RSL.METRICS takes nothing but RESET');
-  expect(await client.call('RSL.METRICS', 'all')).toEqual(wrong);
+  const usageError = respError('ERR RSL.METRICS accepts only RESET');
+  expect(await client.call('RSL.METRICS', 'all')).toEqual(usageError);
 });
 
-test('QUIT answers everything before it and closes', async () => {
+test('QUIT closes the connection after all earlier commands are answered', async () => {
   expect(await client.pipeline(['SET', 'a', 1], ['QUIT'])).toEqual(['OK', 'OK']);
   await client.waitForClose();
 });
 
-test('a client that has sent all it wanted to send still gets its replies', async () => {
+test('a client that half-closes its connection still gets its replies', async () => {
   const count = 5_000;
   client.socket.end(Buffer.from('incr a\r\nget a\r\n'.repeat(count)));
   const replies = await client.replies(2 * count);
@@ -339,7 +345,7 @@ test('a client that has sent all it wanted to send still gets its replies', asyn
   await client.waitForClose();
 });
 
-test('closing the server answers what was sent, and takes no new clients', async () => {
+test('a closing server answers pending commands and refuses new connections', async () => {
   server.replica.pause();
   client.send('set a 1\r\n');
   await expect.poll(() => server.replica.calls.length).toBe(1);

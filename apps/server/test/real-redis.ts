@@ -1,3 +1,4 @@
+/** Runs the locally installed redis-server on a free port, without persistence. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -5,13 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from './free-port.ts';
 
-/** The real redis-server, if it is on this machine, on a free port and without files. */
 export class RealRedis {
   readonly port: number;
   readonly #process: ChildProcess;
   readonly #directory: string;
 
-  /** Or why not. */
+  /** Returns the reason as a string if Redis cannot be started. */
   static async start(): Promise<RealRedis | string> {
     const port = await freePort();
     const directory = mkdtempSync(join(tmpdir(), 'rsl-redis-'));
@@ -19,7 +19,7 @@ export class RealRedis {
     const redis = spawn('redis-server', ['--port', String(port), '--dir', directory, ...options], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    const outcome = await Promise.race([ready(redis), failed(redis)]);
+    const outcome = await Promise.race([waitUntilReady(redis), waitForFailure(redis)]);
     if (outcome === undefined) return new RealRedis(port, redis, directory);
     rmSync(directory, { recursive: true });
     return outcome;
@@ -39,7 +39,7 @@ export class RealRedis {
   }
 }
 
-async function ready(redis: ChildProcess): Promise<undefined> {
+async function waitUntilReady(redis: ChildProcess): Promise<undefined> {
   let output = '';
   for await (const chunk of redis.stdout ?? []) {
     output += String(chunk);
@@ -47,9 +47,9 @@ async function ready(redis: ChildProcess): Promise<undefined> {
   }
 }
 
-async function failed(redis: ChildProcess): Promise<string> {
+async function waitForFailure(redis: ChildProcess): Promise<string> {
   return await new Promise((resolve) => {
-    redis.once('error', (error) => resolve(`redis-server does not start: ${error.message}`));
-    redis.once('exit', (code) => resolve(`redis-server ended with code ${code}`));
+    redis.once('error', (error) => resolve(`failed to start redis-server: ${error.message}`));
+    redis.once('exit', (code) => resolve(`redis-server exited with code ${code}`));
   });
 }

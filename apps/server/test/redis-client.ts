@@ -1,8 +1,9 @@
+/** A minimal Redis client that sends no setup commands and can send arbitrary bytes. */
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
-/** RESP as a client sends it; texts are latin1. */
+/** Encodes a command as a RESP array. Strings are encoded as latin1. */
 export function encodeRequest(...words: readonly (string | number)[]): Buffer {
   const parts = words.map((word) => {
     const text = String(word);
@@ -11,11 +12,10 @@ export function encodeRequest(...words: readonly (string | number)[]): Buffer {
   return Buffer.from(`*${words.length}\r\n${parts.join('')}`, 'latin1');
 }
 
-/** A client that does no more than it is told: sends bytes, gives the replies in order. */
 export class RedisClient {
   readonly socket: Socket;
   readonly #reader = new RespReader();
-  readonly #waiting: ((value: RespValue | undefined) => void)[] = [];
+  readonly #waiters: ((value: RespValue | undefined) => void)[] = [];
   #isClosed = false;
 
   static async connect(port: number, host = '127.0.0.1'): Promise<RedisClient> {
@@ -41,10 +41,10 @@ export class RedisClient {
     this.socket.write(typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes);
   }
 
-  /** The next reply; undefined if the connection was closed before it came. */
+  /** Resolves with the next reply, or with undefined if the connection closes first. */
   reply(): Promise<RespValue | undefined> {
     return new Promise((resolve) => {
-      this.#waiting.push(resolve);
+      this.#waiters.push(resolve);
       this.#deliver();
     });
   }
@@ -58,7 +58,7 @@ export class RedisClient {
     return await this.reply();
   }
 
-  /** Sends all at once; gives all replies. */
+  /** Sends all commands in one write, and returns their replies. */
   async pipeline(
     ...commands: readonly (readonly (string | number)[])[]
   ): Promise<(RespValue | undefined)[]> {
@@ -66,7 +66,7 @@ export class RedisClient {
     return await this.replies(commands.length);
   }
 
-  /** Resolves when the other side has closed, or at once if it has. */
+  /** Resolves once the connection is closed, or immediately if it already is. */
   async waitForClose(): Promise<void> {
     if (!this.#isClosed) await once(this.socket, 'close');
   }
@@ -76,10 +76,10 @@ export class RedisClient {
   }
 
   #deliver(): void {
-    while (this.#waiting.length > 0) {
+    while (this.#waiters.length > 0) {
       const value = this.#reader.next();
       if (value === undefined && !this.#isClosed) return;
-      this.#waiting.shift()?.(value);
+      this.#waiters.shift()?.(value);
     }
   }
 }

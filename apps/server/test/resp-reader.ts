@@ -1,4 +1,6 @@
-/** A reply of RESP2 or RESP3 as a test compares it; bulk and simple strings are both strings. */
+/** Decodes RESP2 and RESP3 replies into values that tests can compare. */
+
+/** Bulk strings and simple strings both decode to `string`. */
 export type RespValue =
   | string
   | number
@@ -18,34 +20,33 @@ export class RespError {
 
 export const respError = (text: string): RespError => new RespError(text);
 
-/** Reads replies one after the other; undefined if the next one is not all there. */
 export class RespReader {
-  #held = Buffer.alloc(0);
-  #at = 0;
+  #buffer = Buffer.alloc(0);
+  #offset = 0;
 
   push(bytes: Uint8Array): void {
-    this.#held = Buffer.concat([this.#held.subarray(this.#at), bytes]);
-    this.#at = 0;
+    this.#buffer = Buffer.concat([this.#buffer.subarray(this.#offset), bytes]);
+    this.#offset = 0;
   }
 
-  /** True if there are bytes that no reply has used. */
   get hasUnreadBytes(): boolean {
-    return this.#at < this.#held.length;
+    return this.#offset < this.#buffer.length;
   }
 
+  /** Returns the next reply, or undefined if it is incomplete. */
   next(): RespValue | undefined {
-    const start = this.#at;
+    const start = this.#offset;
     const value = this.#read();
-    if (value === undefined) this.#at = start;
+    if (value === undefined) this.#offset = start;
     return value;
   }
 
   #read(): RespValue | undefined {
-    const end = this.#held.indexOf('\r\n', this.#at);
+    const end = this.#buffer.indexOf('\r\n', this.#offset);
     if (end < 0) return undefined;
-    const kind = this.#held.toString('latin1', this.#at, this.#at + 1);
-    const text = this.#held.toString('latin1', this.#at + 1, end);
-    this.#at = end + 2;
+    const kind = this.#buffer.toString('latin1', this.#offset, this.#offset + 1);
+    const text = this.#buffer.toString('latin1', this.#offset + 1, end);
+    this.#offset = end + 2;
     switch (kind) {
       case '+':
         return text;
@@ -57,27 +58,27 @@ export class RespReader {
         return null;
       case '$':
       case '=':
-        return this.#bulk(Number(text), kind);
+        return this.#readBulk(Number(text), kind);
       case '*':
-        return text === '-1' ? null : this.#items(Number(text));
+        return text === '-1' ? null : this.#readItems(Number(text));
       case '~':
-        return inSet(this.#items(Number(text)));
+        return toSet(this.#readItems(Number(text)));
       case '%':
-        return inPairs(this.#items(2 * Number(text)));
+        return toMap(this.#readItems(2 * Number(text)));
       default:
-        throw new Error(`no RESP: ${kind}${text}`);
+        throw new Error(`invalid RESP: ${kind}${text}`);
     }
   }
 
-  #bulk(length: number, kind: string): string | null | undefined {
+  #readBulk(length: number, kind: string): string | null | undefined {
     if (length < 0) return null;
-    const start = this.#at;
-    if (start + length + 2 > this.#held.length) return undefined;
-    this.#at += length + 2;
-    return this.#held.toString('latin1', start + (kind === '=' ? 4 : 0), start + length);
+    const start = this.#offset;
+    if (start + length + 2 > this.#buffer.length) return undefined;
+    this.#offset += length + 2;
+    return this.#buffer.toString('latin1', start + (kind === '=' ? 4 : 0), start + length);
   }
 
-  #items(count: number): RespValue[] | undefined {
+  #readItems(count: number): RespValue[] | undefined {
     const items: RespValue[] = [];
     for (let i = 0; i < count; i++) {
       const item = this.#read();
@@ -88,10 +89,10 @@ export class RespReader {
   }
 }
 
-const inSet = (items: RespValue[] | undefined): ReadonlySet<RespValue> | undefined =>
+const toSet = (items: RespValue[] | undefined): ReadonlySet<RespValue> | undefined =>
   items === undefined ? undefined : new Set(items);
 
-function inPairs(items: RespValue[] | undefined): ReadonlyMap<RespValue, RespValue> | undefined {
+function toMap(items: RespValue[] | undefined): ReadonlyMap<RespValue, RespValue> | undefined {
   if (items === undefined) return undefined;
   const map = new Map<RespValue, RespValue>();
   for (let i = 0; i < items.length; i += 2) {

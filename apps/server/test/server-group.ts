@@ -1,3 +1,4 @@
+/** Manages the server processes of a group whose membership may change. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,14 +7,13 @@ import { freePort } from './free-port.ts';
 import { RedisClient } from './redis-client.ts';
 import { ServerProcess } from './server-process.ts';
 
-/** What a command of `rsl-server` came to. */
+/** The outcome of a one-shot `rsl-server` command. */
 export interface CliResult {
   readonly exitCode: number | null;
   readonly output: string;
   readonly stderr: string;
 }
 
-/** Server processes whose members change; ids from 1. */
 export class ServerGroup {
   readonly folder = mkdtempSync(join(tmpdir(), 'rsl-members-'));
   readonly #ports = new Map<number, number>();
@@ -21,7 +21,7 @@ export class ServerGroup {
 
   readonly #options: readonly string[];
 
-  /** `options`: of every start. */
+  /** Allocates a peer port for each ID. `options` are passed to every server. */
   static async create(ids: readonly number[], ...options: readonly string[]): Promise<ServerGroup> {
     const group = new ServerGroup(options);
     for (const id of ids) group.#ports.set(id, await freePort());
@@ -32,7 +32,7 @@ export class ServerGroup {
     this.#options = options;
   }
 
-  /** As `--members` has it. */
+  /** Returns the value for `--members`. */
   formatMembers(...ids: readonly number[]): string {
     return ids.map((id) => `${id}=127.0.0.1:${this.#ports.get(id)}`).join(',');
   }
@@ -42,18 +42,18 @@ export class ServerGroup {
   }
 
   start(id: number, ...options: readonly string[]): ServerProcess {
-    return this.#run('start', id, ...options);
+    return this.#spawn('start', id, ...options);
   }
 
   async join(id: number, member: number): Promise<ServerProcess> {
-    return this.#run('join', id, '--member', await this.clientAddress(member));
+    return this.#spawn('join', id, '--member', await this.clientAddress(member));
   }
 
-  #run(how: string, id: number, ...options: readonly string[]): ServerProcess {
-    const where = ['--client', '127.0.0.1:0', '--data', this.dataDirectory(id)];
+  #spawn(subcommand: string, id: number, ...options: readonly string[]): ServerProcess {
+    const commonArgs = ['--client', '127.0.0.1:0', '--data', this.dataDirectory(id)];
     const listen = ['--listen', `127.0.0.1:${this.#ports.get(id)}`];
-    const all = [...where, ...listen, ...this.#options, ...options];
-    const server = new ServerProcess(how, '--id', String(id), ...all);
+    const args = [...commonArgs, ...listen, ...this.#options, ...options];
+    const server = new ServerProcess(subcommand, '--id', String(id), ...args);
     this.#running.set(id, server);
     return server;
   }
@@ -70,18 +70,18 @@ export class ServerGroup {
     return RedisClient.connect(await this.server(id).clientPort());
   }
 
-  /** `rsl-server … --client` of that server. */
-  async runCli(id: number, ...words: readonly string[]): Promise<CliResult> {
-    const command = new ServerProcess(...words, '--client', await this.clientAddress(id));
+  /** Runs an `rsl-server` command against server `id`. */
+  async runCli(id: number, ...args: readonly string[]): Promise<CliResult> {
+    const command = new ServerProcess(...args, '--client', await this.clientAddress(id));
     const stderr = await command.waitForStderr();
     return { exitCode: await command.exitCode, output: command.output, stderr };
   }
 
-  /** Started, and formed by the first one. */
+  /** Starts the servers, and bootstraps the group through the first one. */
   async bootstrap(...ids: readonly number[]): Promise<void> {
     for (const id of ids) this.start(id);
-    const formed = await this.runCli(ids[0] ?? 1, 'init', '--members', this.formatMembers(...ids));
-    expect(formed).toMatchObject({ exitCode: 0, stderr: '' });
+    const result = await this.runCli(ids[0] ?? 1, 'init', '--members', this.formatMembers(...ids));
+    expect(result).toMatchObject({ exitCode: 0, stderr: '' });
   }
 
   async stop(id: number): Promise<void> {

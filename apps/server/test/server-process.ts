@@ -1,9 +1,10 @@
+/** Runs `rsl-server` as a child process, and collects its output and log lines. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
-/** Sources, as this process runs them; or the program as it is published, which starts sooner. */
+/** Selects between the sources and a built bundle, which starts faster. */
 const { RSL_BUILD = 'source', RSL_PROGRAMS: build = RSL_BUILD } = process.env;
 const program =
   build === 'source'
@@ -16,7 +17,6 @@ function pathOf(file: string): string {
 
 type LogLine = Readonly<Record<string, unknown>>;
 
-/** `rsl-server` as a process of its own. */
 export class ServerProcess {
   readonly lines: LogLine[] = [];
   readonly exitCode: Promise<number | null>;
@@ -45,18 +45,20 @@ export class ServerProcess {
     });
   }
 
-  /** What it said on stderr, when it has ended. */
+  /** Waits for the process to exit, and returns its stderr. */
   async waitForStderr(): Promise<string> {
     await this.exitCode;
     return this.#stderr;
   }
 
-  /** The first log line of that event; throws if the process ends without it. */
+  /** Returns the first log line with this `event`. Throws if the process exits without one. */
   async waitForEvent(name: string): Promise<LogLine> {
     while (true) {
       const line = this.lines.find(({ event }) => event === name);
       if (line !== undefined) return line;
-      if (this.#child.exitCode !== null) throw new Error(`no ${name}: ${this.#stderr}`);
+      if (this.#child.exitCode !== null) {
+        throw new Error(`the server exited without logging ${name}: ${this.#stderr}`);
+      }
       await new Promise<void>((resolve) => {
         this.#onLine = resolve;
       });

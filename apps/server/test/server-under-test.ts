@@ -1,3 +1,4 @@
+/** A server on a real socket, backed by a `FakeReplica`. */
 import { silentLogger } from '@rsl/core';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { RespServer } from '../src/connection/resp-server.ts';
@@ -6,7 +7,6 @@ import type { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RedisClient } from './redis-client.ts';
 
-/** A server on a real socket over the fake replica. */
 export class ServerUnderTest {
   readonly machine: KeyValueMachine;
   readonly replica: FakeReplica;
@@ -16,8 +16,8 @@ export class ServerUnderTest {
     limits: Partial<ClientLimits> = {},
     snapshots?: SnapshotAdmin,
   ): Promise<ServerUnderTest> {
-    const complete = { ...defaultClientLimits, ...limits };
-    const machine = new KeyValueMachine(complete.outputBytesMax);
+    const allLimits = { ...defaultClientLimits, ...limits };
+    const machine = new KeyValueMachine(allLimits.outputBytesMax);
     const replica = new FakeReplica(machine);
     const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
@@ -25,7 +25,7 @@ export class ServerUnderTest {
       replica,
       machine,
       ...(snapshots === undefined ? {} : { snapshots }),
-      limits: complete,
+      limits: allLimits,
       logger: silentLogger,
     });
     return new ServerUnderTest(machine, replica, server);

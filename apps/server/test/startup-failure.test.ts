@@ -1,3 +1,4 @@
+/** A replica failure that happens while the server is still starting. */
 import { StorageError } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
@@ -16,8 +17,8 @@ vi.mock('@rsl/core', async (load) => {
   return { ...(await load<object>()), startReplica: async () => started.replica };
 });
 
-/** It ends in the next turn, and says so once, to whoever listens by then. */
-class EndingReplica extends FakeReplica {
+/** Emits `stopped` once, in the turn after `fail`, to the listeners registered by then. */
+class FailingReplica extends FakeReplica {
   override on(event?: string, listener?: Listener): this {
     if (event === 'stopped') this.#listeners.push(listener as Listener);
     return this;
@@ -25,31 +26,31 @@ class EndingReplica extends FakeReplica {
 
   readonly #listeners: Listener[] = [];
 
-  end(error: Error): void {
+  fail(error: Error): void {
     setImmediate(() => {
       for (const listener of this.#listeners.splice(0)) listener({ error });
     });
   }
 }
 
-test('a replica that ends before clients are served ends the process', async () => {
+test('the process exits if the replica stops before clients are served', async () => {
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
-  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const replica = new EndingReplica(new KeyValueMachine(1_000));
+  const writeStderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const replica = new FailingReplica(new KeyValueMachine(1_000));
   started.replica = replica;
-  replica.end(new StorageError('RSL_STORAGE_FAILED', 'the disk is gone'));
-  const inspecting = { inspectLog: async () => {}, inspectSnapshots: async () => {} };
-  const others = { join: async () => {}, status: async () => {}, ...inspecting };
-  const where = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];
-  // To look up a name takes a while.
+  replica.fail(new StorageError('RSL_STORAGE_FAILED', 'the disk is gone'));
+  const inspectActions = { inspectLog: async () => {}, inspectSnapshots: async () => {} };
+  const otherActions = { join: async () => {}, status: async () => {}, ...inspectActions };
+  const args = ['--listen', '127.0.0.1:0', '--data', '/nowhere', '--log-level', 'silent'];
+  // Resolving `localhost` delays listening until after the replica has stopped.
   await createProgram({
     start: startServer,
-    ...others,
+    ...otherActions,
     ...membersActions,
     ...snapshotActions,
     ...backupActions,
-  }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...where], { from: 'user' });
+  }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...args], { from: 'user' });
   await vi.waitFor(() => expect(exit).toHaveBeenCalledWith(1), 20_000);
-  expect(String(said.mock.calls[0]?.[0])).toContain('RSL_STORAGE_FAILED');
+  expect(String(writeStderr.mock.calls[0]?.[0])).toContain('RSL_STORAGE_FAILED');
   vi.restoreAllMocks();
 });

@@ -1,4 +1,4 @@
-/** The smoke test of the whole system: three real server processes, with files and sockets. */
+/** A smoke test of the whole system: three real server processes, with files and sockets. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerGroup } from './server-group.ts';
 
@@ -13,20 +13,20 @@ test('three servers keep their data when the leader is killed and restarted', as
   };
   const leaderSeenBy = async (id: number): Promise<number | undefined> =>
     (JSON.parse(String(await call(id, 'RSL.STATUS'))) as { leader?: number }).leader;
-  const leaderOtherThan = (old: number, id: number): Promise<number> =>
-    vi.waitUntil(() => leaderSeenBy(id).then((leader) => leader !== old && leader), {
+  const waitForNewLeader = (oldLeader: number, id: number): Promise<number> =>
+    vi.waitUntil(() => leaderSeenBy(id).then((leader) => leader !== oldLeader && leader), {
       timeout: 60_000,
     });
 
   const members = ['--members', group.formatMembers(...ids)];
   for (const id of ids) group.start(id, ...members, ...(id === 1 ? ['--bootstrap'] : []));
-  const leader = await leaderOtherThan(0, 1);
+  const leader = await waitForNewLeader(0, 1);
   expect(await call(1, 'SET', 'before', 'the crash')).toBe('OK');
 
   group.server(leader).signal('SIGKILL');
   await group.server(leader).exitCode;
   const survivor = (leader % ids.length) + 1;
-  await leaderOtherThan(leader, survivor);
+  await waitForNewLeader(leader, survivor);
   expect(await call(survivor, 'SET', 'after', 'the crash')).toBe('OK');
 
   group.start(leader, ...members);

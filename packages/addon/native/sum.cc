@@ -1,5 +1,5 @@
-// The addon of this package's own tests: the smallest that has what real ones have, a header beside
-// it and C++ exceptions that become JavaScript's.
+// A minimal addon for this package's tests. Like the real addons, it includes a local header and
+// converts C++ exceptions into JavaScript errors.
 #include <napi.h>
 
 #include <stdexcept>

@@ -1,3 +1,4 @@
+/** Builds a package's native addon from its C++ sources. */
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -7,12 +8,10 @@ import { type NativePackage, resolveNativePackage } from './native-package.ts';
 export { type CompileOptions, compile } from './compile.ts';
 export { type NativePackage, readNativePackage } from './native-package.ts';
 
-/**
- * The main program of a package's build command: builds the addon on this machine and exits.
- */
-export function runBuildCommand(name: string, from: string): void {
+/** Implements a package's build command. `moduleUrl` is the caller's `import.meta.url`. */
+export function runBuildCommand(name: string, moduleUrl: string): void {
   try {
-    const addon = resolveNativePackage(name, from);
+    const addon = resolveNativePackage(name, moduleUrl);
     buildAddon(addon);
     console.log(`built ${addon.file}`);
   } catch (error) {
@@ -21,7 +20,7 @@ export function runBuildCommand(name: string, from: string): void {
   }
 }
 
-/** Compiles each `.cc` file in the package's folder `native`, but none in folders below. */
+/** Compiles the `.cc` files in the package's `native` folder, excluding subfolders. */
 export function buildAddon(addon: NativePackage, flags: readonly string[] = []): void {
   const native = path.join(addon.folder, 'native');
   compile({
@@ -35,9 +34,10 @@ export function buildAddon(addon: NativePackage, flags: readonly string[] = []):
   });
 }
 
+/** Returns the compiler and linker flags for a Node-API addon. */
 export function addonFlags({ folder }: Pick<NativePackage, 'folder'>): readonly string[] {
-  // Headers come from packages, not from the Node that is here: that may have none, and would have
-  // to fetch them. They declare what Node-API 8 has, which is in every Node from 20 on.
+  // The headers come from npm packages because the local Node installation may not include them.
+  // They declare Node-API 8, which Node 20 and later support.
   const { resolve } = createRequire(path.join(folder, 'package.json'));
   const nodeApi = path.join(path.dirname(resolve('node-api-headers/package.json')), 'include');
   const addonApi = path.dirname(resolve('node-addon-api/package.json'));
@@ -50,10 +50,10 @@ export function addonFlags({ folder }: Pick<NativePackage, 'folder'>): readonly 
     `-isystem${addonApi}`,
     '-DNAPI_VERSION=8',
     '-DNAPI_CPP_EXCEPTIONS',
-    // What another machine lacks is found out when the addon is loaded, not when it is called.
+    // Report missing symbols when the addon is loaded rather than on first call.
     '-Wl,-z,now',
     '-s',
-    // No path of this machine is left in the file.
+    // Keep the build machine's paths out of the binary.
     `-ffile-prefix-map=${folder}=.`,
   ];
 }

@@ -1,52 +1,51 @@
+/** Runs the C++ compiler and turns its failures into actionable errors. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DeviceUnavailableError, RslError } from '@rsl/core';
 
+/** Describes one compiler invocation. */
 export interface CompileOptions {
   readonly sources: readonly string[];
-  /** The program or library; it appears whole or not at all, also for whoever has the old one. */
+  /** The program or library to write. It is replaced atomically, so it may be in use. */
   readonly output: string;
   readonly flags?: readonly string[];
-  /** Headers of the system that may be missing, and the Debian packages that have them. */
+  /** Maps each required system header to the Debian package that provides it. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/**
- * For the oldest processor of its kind: the same file runs on machines, and in virtual machines,
- * that lack what this processor has. What needs more asks the processor at run time.
- */
-const always = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
+/** No `-march`: the binary must run on any CPU of its architecture, and detects features itself. */
+const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**
- * One call of the C++ compiler, $CXX or g++.
+ * Runs the C++ compiler once: `$CXX`, which defaults to g++.
  *
- * @throws DeviceUnavailableError if the compiler or a header of the system is missing.
+ * @throws DeviceUnavailableError if the compiler or a system header is missing.
  */
 export function compile({ sources, output, flags = [], headers = {} }: CompileOptions): void {
-  const [compiler = 'g++', ...first] = (process.env['CXX'] ?? 'g++').split(' ');
-  const draft = `${output}.${process.pid}.new`;
+  const [compiler = 'g++', ...compilerArgs] = (process.env['CXX'] ?? 'g++').split(' ');
+  const tempFile = `${output}.${process.pid}.new`;
   mkdirSync(path.dirname(output), { recursive: true });
   const { error, status, stderr } = spawnSync(
     compiler,
-    [...first, ...always, ...sources, '-o', draft, ...flags],
-    // What is missing is read from the compiler's words, so they have to be English.
+    [...compilerArgs, ...baseFlags, ...sources, '-o', tempFile, ...flags],
+    // The output is searched for missing headers below, so it must be in English.
     { encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' } },
   );
   if (error !== undefined) {
-    const remedy = 'install a C++ compiler (Debian: apt-get install g++), or name yours in CXX';
-    throw new DeviceUnavailableError(`${compiler}: ${error.message}; ${remedy}`, { cause: error });
+    const advice = 'install a C++ compiler (Debian: apt-get install g++), or set CXX';
+    throw new DeviceUnavailableError(`${compiler}: ${error.message}; ${advice}`, { cause: error });
   }
   if (status === 0) {
     process.stderr.write(stderr);
-    renameSync(draft, output);
+    renameSync(tempFile, output);
     return;
   }
-  rmSync(draft, { force: true });
+  rmSync(tempFile, { force: true });
   for (const [header, debianPackage] of Object.entries(headers)) {
     if (!stderr.includes(`${header}: No such file`)) continue;
-    const remedy = `install it (Debian: apt-get install ${debianPackage})`;
-    throw new DeviceUnavailableError(`the header ${header} is missing; ${remedy}`);
+    const advice = `install it (Debian: apt-get install ${debianPackage})`;
+    throw new DeviceUnavailableError(`the header ${header} is missing; ${advice}`);
   }
-  throw new RslError('RSL_INTERNAL', 'none', `${compiler} fails, exit code ${status}:\n${stderr}`);
+  throw new RslError('RSL_INTERNAL', 'none', `${compiler} exited with code ${status}:\n${stderr}`);
 }

@@ -1,8 +1,8 @@
 /**
- * The native addon of a package, loaded when it is first needed: importing the package works
- * everywhere. The addon is one file in the package's folder, `prebuilds/linux-x64.node`. The
- * tarball has it for the common machine; elsewhere the package's build command puts it there. There
- * is no install script: package managers refuse to run those, or to install at all.
+ * Loads a package's native addon on first use, so that importing the package works on any platform.
+ * The addon is one file, such as `prebuilds/linux-x64.node`. It ships prebuilt for the most common
+ * platform; elsewhere the user runs the package's build command. There is no install script,
+ * because package managers often block them.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -10,31 +10,28 @@ import { DeviceUnavailableError } from '@rsl/core';
 import { type NativePackage, resolveNativePackage, buildTarget } from './native-package.ts';
 
 /**
- * What the addon of the package `name` exports; `from` is the `import.meta.url` of a file of that
- * package. On every thread. Nothing checks that `Exports` is what the C++ says.
+ * Returns the exports of package `name`'s addon, cast to `Exports` without a check. `moduleUrl` is
+ * the `import.meta.url` of a module in that package. Works on any thread.
  *
- * @throws DeviceUnavailableError if it is not there or does not load; says how to build it.
+ * @throws DeviceUnavailableError, with build instructions, if the addon is missing or unloadable.
  */
-export function loadAddon<Exports>(name: string, from: string): Exports {
-  const addon = resolveNativePackage(name, from);
+export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
+  const addon = resolveNativePackage(name, moduleUrl);
   if (!existsSync(addon.file)) {
-    throw new DeviceUnavailableError(
-      `${name} has no native addon for ${buildTarget}; ${remedy(addon)}`,
-    );
+    const problem = `${name} has no native addon for ${buildTarget}`;
+    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(addon)}`);
   }
   try {
-    return createRequire(from)(addon.file) as Exports;
+    return createRequire(moduleUrl)(addon.file) as Exports;
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new DeviceUnavailableError(
-      `${name}: its native addon does not load here (${why}); ${remedy(addon)}`,
-      { cause },
-    );
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    const problem = `${name}: failed to load the native addon (${reason})`;
+    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(addon)}`, { cause });
   }
 }
 
-function remedy({ buildCommandLine, debianPackages }: NativePackage): string {
-  if (process.platform !== 'linux') return 'it needs Linux';
-  const needs = `apt-get install ${debianPackages.join(' ')}`;
-  return `build it with "${buildCommandLine}", which needs a C++ compiler (Debian: ${needs})`;
+function formatAdvice({ buildCommandLine, debianPackages }: NativePackage): string {
+  if (process.platform !== 'linux') return 'only Linux is supported';
+  const install = `apt-get install ${debianPackages.join(' ')}`;
+  return `build it with "${buildCommandLine}", which needs a C++ compiler (Debian: ${install})`;
 }

@@ -1,20 +1,21 @@
+/** Locates a package with a native addon and reads its build settings from package.json. */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { DeviceUnavailableError } from '@rsl/core';
 
-/** What an addon is built for. One file serves every Node from 20 on: Node-API is stable. */
+/** Does not include the Node version: Node-API is stable, so one binary suits Node 20 and later. */
 export const buildTarget = `${process.platform}-${process.arch}`;
 
-/** A package with C++ in its folder `native`. */
+/** A package with C++ sources in its `native` folder. */
 export interface NativePackage {
   readonly name: string;
   readonly folder: string;
-  /** The addon, whether or not it is there. */
+  /** The path of the compiled addon, which may not exist yet. */
   readonly file: string;
-  /** Headers of the system that its sources include, and the Debian packages that have them. */
+  /** Maps each required system header to the Debian package that provides it. */
   readonly headers: Readonly<Record<string, string>>;
-  /** All that a build needs on Debian. */
+  /** Every Debian package that the build needs. */
   readonly debianPackages: readonly string[];
   /** The command that builds the addon on this machine. */
   readonly buildCommandLine: string;
@@ -26,21 +27,22 @@ interface Manifest {
   readonly native?: { readonly headers?: Readonly<Record<string, string>> };
 }
 
-/** The package `name`, as seen from a file of its own. */
-export function resolveNativePackage(name: string, from: string): NativePackage {
+/** Resolves the package `name` from one of its own modules. */
+export function resolveNativePackage(name: string, moduleUrl: string): NativePackage {
   let manifest: string;
   try {
-    manifest = createRequire(from).resolve(`${name}/package.json`);
+    manifest = createRequire(moduleUrl).resolve(`${name}/package.json`);
   } catch (cause) {
     throw new DeviceUnavailableError(
-      `${name} is not installed where its code runs, ${from}, so its native addon cannot be ` +
-        'found; tell your bundler to leave this package out (external), and install it',
+      `cannot resolve ${name} from ${moduleUrl} to find its native addon; ` +
+        'mark the package as external in your bundler, and install it',
       { cause },
     );
   }
   return readNativePackage(path.dirname(manifest));
 }
 
+/** Reads the package in `folder`. */
 export function readNativePackage(folder: string): NativePackage {
   const text = readFileSync(path.join(folder, 'package.json'), 'utf8');
   const { name, bin = {}, native = {} } = JSON.parse(text) as Manifest;
@@ -52,12 +54,12 @@ export function readNativePackage(folder: string): NativePackage {
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // In the repository the command may not be built yet; there every build makes the addon too.
+    // In a source checkout the command may not be built yet, but the regular build covers addons.
     buildCommandLine: existsSync(command) ? `node ${command}` : 'npm run build',
   };
 }
 
-/** `rsl-log-nvm-build` for `@rsl/log-nvm`. */
+/** Returns the name of a package's build command: `rsl-log-nvm-build` for `@rsl/log-nvm`. */
 export function buildBinNameOf(name: string): string {
   return `${name.replace('@', '').replace('/', '-')}-build`;
 }

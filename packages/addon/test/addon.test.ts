@@ -1,3 +1,4 @@
+/** Tests building and loading native addons, and the errors for each way that can fail. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -13,24 +14,24 @@ interface Sum {
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('the addon of a package of this repository is there before its tests', () => {
+test('loads the addon that is built before the tests run', () => {
   const { sum } = loadAddon<Sum>('@rsl/addon', import.meta.url);
   expect(sum(Uint8Array.of(1, 2, 3))).toBe(6);
-  // What C++ throws is an error in JavaScript, not the end of the process.
-  expect(() => sum(new Uint8Array())).toThrow(new RangeError('nothing to add'));
+  // A C++ exception becomes a JavaScript error instead of aborting the process.
+  expect(() => sum(new Uint8Array())).toThrow(new RangeError('expected at least one byte'));
 });
 
-test('each thread can load it', async () => {
+test('loads the addon on several worker threads', async () => {
   const { file } = readNativePackage(path.resolve(import.meta.dirname, '..'));
   const code = `const { sum } = require(${JSON.stringify(file)});
     require('worker_threads').parentPort.postMessage(sum(Uint8Array.of(40, 2)));`;
-  const heard = [1, 2].map(
+  const results = [1, 2].map(
     () => new Promise((resolve) => new Worker(code, { eval: true }).once('message', resolve)),
   );
-  expect(await Promise.all(heard)).toEqual([42, 42]);
+  expect(await Promise.all(results)).toEqual([42, 42]);
 });
 
-test('where there is none, loading says which command builds it, and then it loads', () => {
+test('names the build command if the addon is missing, and loads it once built', () => {
   const bin = { 'rsl-tiny-build': 'build.js' };
   const { folder, moduleUrl } = installTestPackage({ bin });
   const build = path.join(folder, 'build.js');
@@ -43,24 +44,24 @@ test('where there is none, loading says which command builds it, and then it loa
   expect(load().sum(Uint8Array.of(2, 2))).toBe(4);
 });
 
-test('one for another machine is the same error, with the reason of the loader', () => {
+test("reports the loader's error for an addon built for another platform", () => {
   const { folder, moduleUrl } = installTestPackage();
   const { file } = readNativePackage(folder);
   fs.mkdirSync(path.dirname(file));
   fs.writeFileSync(file, 'for another machine');
   const load = (): Sum => loadAddon<Sum>('@rsl/tiny', moduleUrl);
   expect(load).toThrow(DeviceUnavailableError);
-  expect(load).toThrow(/does not load here \(.*(too short|invalid ELF header)/);
+  expect(load).toThrow(/failed to load the native addon \(.*(too short|invalid ELF header)/);
 });
 
-test('code that was bundled without its package says so', () => {
+test('gives bundler advice if the package cannot be resolved', () => {
   const { moduleUrl } = installTestPackage();
   expect(() => loadAddon('@rsl/other', moduleUrl)).toThrow(
-    /tell your bundler to leave this package out/,
+    /mark the package as external in your bundler/,
   );
 });
 
-test('a missing compiler or header is named with what to install; other faults are ours', () => {
+test('names the package for a missing compiler or header; other failures are internal', () => {
   const headers = { 'infiniband/none.h': 'libnone-dev' };
   const addon = readNativePackage(installTestPackage({ native: { headers } }).folder);
   vi.stubEnv('CXX', 'no-such-compiler');

@@ -1,53 +1,86 @@
-import type { Member, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
-import type { LaggingMember } from './messages.ts';
+/** The public argument and result types of `configChange()`. */
+import type { Addresses, Member, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
 
-/** Of one call of `change`. */
-export interface ChangeCallOptions {
-  /**
-   * Asks neither for newcomers to catch up first nor for a quorum that is up. What it risks: until
-   * enough of the new members have learned everything the group decides nothing; if they never do,
-   * it never will again.
-   */
-  readonly force?: boolean;
-  /** For newcomers to catch up, and for everybody to have everything; 60,000 ms unless given. */
-  readonly timeoutMs?: number;
-  /** Whom the change waits for, a few times a second. */
-  readonly onProgress?: (waits: readonly LaggingMember[]) => void;
+/** A replica to add to the group. */
+export interface NewMember {
+  readonly id: ReplicaId;
+  readonly addresses: Addresses;
+  /** Defaults to `voter`. An `observer` replicates and serves reads, but is in no quorum. */
+  readonly role?: Member['role'];
 }
 
-/** What a change has come to. */
+/**
+ * The difference between the current configuration and the next. The fields are applied in the
+ * order below, so one change can remove an ID and add it again as a new member.
+ */
+export interface MembersEdit {
+  readonly remove?: readonly ReplicaId[];
+  readonly add?: readonly NewMember[];
+  /** Observers that become voters. */
+  readonly promote?: readonly ReplicaId[];
+  /** Voters that become observers. */
+  readonly demote?: readonly ReplicaId[];
+  /** Members that get new addresses. */
+  readonly move?: readonly Pick<NewMember, 'addresses' | 'id'>[];
+  /** Members whose store was lost or rolled back, and that rejoin under a new store ID. */
+  readonly renew?: readonly ReplicaId[];
+  /** Replaces the application data stored with the configuration. At most 8 KiB of UTF-8. */
+  readonly cookie?: string;
+}
+
+/** Options for one call of `change`. */
+export interface ChangeCallOptions {
+  /**
+   * Skips waiting for new members to catch up, and the check that a quorum is up. Dangerous: the
+   * group decides nothing until enough new members have caught up, which may never happen.
+   */
+  readonly force?: boolean;
+  /** Covers catch-up both before and after the change takes effect. Defaults to 60,000 ms. */
+  readonly timeoutMs?: number;
+  /** Called a few times per second with the members that the change is waiting for. */
+  readonly onProgress?: (lagging: readonly LaggingMember[]) => void;
+}
+
+/** A member of the next configuration that a change is waiting for. */
+export interface LaggingMember {
+  readonly id: ReplicaId;
+  /** Decided slots that the member still lacks. Undefined if the leader has had no contact. */
+  readonly behindSlots: number | undefined;
+}
+
+/** The result of a change that took effect. */
 export interface ChangeResult {
-  /** In force from its first slot on. */
+  /** The new configuration. */
   readonly membership: Membership;
   /**
-   * Members that do not yet hold everything from before, at the time-out. Until they do, removed
-   * members have to stay up, and their data must not be deleted. Most often nobody.
+   * Members that still lacked slots of earlier configurations at the timeout; usually none. Until
+   * they catch up, removed members must stay up and their data must not be deleted.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
 
-/** A member, or a replica that follows the group without being one, as this replica sees it. */
+/** The local view of a member, or of a non-member that follows the group. */
 export interface GroupMember {
   readonly id: ReplicaId;
   readonly role: Member['role'] | 'non-member';
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
-  /** The last slot that it said it has; 0: it has said nothing. */
+  /** The last slot that the replica reported having, or 0 if it has not reported. */
   readonly through: Slot;
-  /** How long nothing was heard of it; 0 for this replica; undefined: never. */
+  /** Time since the last contact: 0 for the local replica, undefined if there was none. */
   readonly silentMs: number | undefined;
 }
 
-/** One moment of the group; a plain object that survives JSON. */
+/** A point-in-time view of the group. Serializable as JSON. */
 export interface GroupStatus {
-  /** 1 for the first configuration. */
+  /** The configuration number, starting at 1. */
   readonly number: number;
   readonly firstSlot: Slot;
   readonly members: readonly GroupMember[];
   readonly cookie: string | undefined;
-  /** See `Changed`. */
+  /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /** The change that is being made; others than the leader are up to 2 s behind, 4 s at its end. */
+  /** The change in progress. On a follower it lags by up to 2 s, and by 4 s when it ends. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

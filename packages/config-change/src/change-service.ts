@@ -1,3 +1,4 @@
+/** The application side of the layer: tracks `change` calls and caches the group status. */
 import {
   ChangeUnfinishedError,
   ClosedError,
@@ -11,146 +12,147 @@ import type {
   LayerRequest,
   PortContext,
 } from '@rsl/core/protocol';
-import type { ChangeCallOptions, ChangeResult, GroupStatus } from './api.ts';
+import type {
+  ChangeCallOptions,
+  ChangeResult,
+  GroupStatus,
+  LaggingMember,
+  MembersEdit,
+} from './api.ts';
 import { buildGroupStatus } from './group-status.ts';
-import type { MembersEdit } from './protocol/change-rules.ts';
 import type {
   ChangeSubmission,
-  LaggingMember,
   GroupView,
   ChangeNotification,
   ChangeRequestId,
 } from './messages.ts';
 
-interface Call {
-  readonly resolve: (changed: ChangeResult) => void;
-  readonly reject: (error: Error) => void;
-  readonly onProgress: (waits: readonly LaggingMember[]) => void;
+export interface RetireOptions {
+  readonly lingerMs: number;
+  readonly onRetired: () => void;
 }
 
-/** A call that the other half has not been told of. */
-interface Held {
-  readonly ask: () => void;
-  /** Ends its timer. */
-  readonly stop: () => void;
+interface Call {
+  readonly resolve: (result: ChangeResult) => void;
+  readonly reject: (error: Error) => void;
+  readonly onProgress: (lagging: readonly LaggingMember[]) => void;
+}
+
+/** A call that has not been submitted to the engine side yet. */
+interface DeferredCall {
+  readonly submit: () => void;
+  readonly stopTimer: () => void;
 }
 
 const defaultTimeoutMs = 60_000;
-/** How long a call waits at a replica that started in no group: it may just have been formed. */
-const formingMsMax = 2_000;
-const lookEveryMs = 50;
+/** How long a call waits on a replica that started without a group, in case it just joined one. */
+const bootstrapWaitMs = 2_000;
+const pollIntervalMs = 50;
 
-/** The half beside the state machine: callers who change the members, and whoever watches. */
 export class ChangeService implements ApplicationLayer {
   readonly #context: PortContext;
-  readonly #retiring: { readonly lingerMs: number; readonly onRetired: () => void };
+  readonly #retireOptions: RetireOptions;
   readonly #calls = new Map<ChangeRequestId, Call>();
-  readonly #held = new Map<ChangeRequestId, Held>();
-  #host: ApplicationLayerContext | undefined;
-  #known: { readonly known: GroupView; readonly atMs: number } | undefined;
-  /** Not where an earlier start of this replica began: its calls are others (see `Refusals`). */
+  readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
+  #replica: ApplicationLayerContext | undefined;
+  #latest: { readonly view: GroupView; readonly atMs: number } | undefined;
+  /** Starts at random, so that the leader's `RefusalCache` cannot match calls across a restart. */
   #requestId: ChangeRequestId;
   #stopLingering: (() => void) | undefined;
 
-  constructor(context: PortContext, retiring: { lingerMs: number; onRetired: () => void }) {
+  constructor(context: PortContext, retireOptions: RetireOptions) {
     this.#context = context;
     this.#requestId = context.random.nextInt(2 ** 47);
-    this.#retiring = retiring;
+    this.#retireOptions = retireOptions;
   }
 
   static notRunningError(): ClosedError {
-    return new ClosedError('the replica of this configChange() does not run');
+    return new ClosedError('the replica that uses this configChange() is not running');
   }
 
   get isRunning(): boolean {
-    return this.#host !== undefined;
+    return this.#replica !== undefined;
   }
 
   get group(): GroupStatus | undefined {
-    if (this.#known === undefined || this.#host === undefined) return undefined;
-    const { atMs, known } = this.#known;
+    if (this.#latest === undefined || this.#replica === undefined) return undefined;
+    const { atMs, view } = this.#latest;
     const { clock, self } = this.#context;
-    const { executedThrough } = this.#host.state;
-    return buildGroupStatus(known, { self, executedThrough, sinceMs: clock.nowMs() - atMs });
+    const { executedThrough } = this.#replica.state;
+    return buildGroupStatus(view, { self, executedThrough, viewAgeMs: clock.nowMs() - atMs });
   }
 
   change(
     edit: MembersEdit,
     { force = false, onProgress = () => {}, timeoutMs = defaultTimeoutMs }: ChangeCallOptions,
   ): Promise<ChangeResult> {
-    const host = this.#host;
-    if (host === undefined) return Promise.reject(ChangeService.notRunningError());
+    const replica = this.#replica;
+    if (replica === undefined) return Promise.reject(ChangeService.notRunningError());
     if (!Number.isSafeInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > 2 ** 31 - 1) {
-      const why = `is an integer from 1 to ${2 ** 31 - 1}, not ${timeoutMs}`;
-      return Promise.reject(new InvalidOptionError('timeoutMs', why));
+      const reason = `expected an integer from 1 to ${2 ** 31 - 1}, got ${timeoutMs}`;
+      return Promise.reject(new InvalidOptionError('timeoutMs', reason));
     }
     this.#requestId += 1;
     const requestId = this.#requestId;
     return new Promise((resolve, reject) => {
       this.#calls.set(requestId, { resolve, reject, onProgress });
-      const ask = (timeoutMs: number): void =>
-        host.respond({
-          kind: 'change',
-          requestId,
-          edit,
-          isForced: force,
-          timeoutMs,
-        } satisfies ChangeSubmission);
-      if (this.#known === undefined) this.#hold(requestId, timeoutMs, ask);
-      else ask(timeoutMs);
+      const change = { kind: 'change', requestId, edit, isForced: force } as const;
+      const submit = (timeoutMs: number): void =>
+        replica.respond({ ...change, timeoutMs } satisfies ChangeSubmission);
+      if (this.#latest === undefined) this.#defer(requestId, timeoutMs, submit);
+      else submit(timeoutMs);
     });
   }
 
-  /** The other half begins a little after a start or a bootstrap; until then nobody keeps time. */
-  #hold(requestId: ChangeRequestId, timeoutMs: number, ask: (timeoutMs: number) => void): void {
+  /** The engine side enforces timeouts, but only runs shortly after startup or bootstrap. */
+  #defer(requestId: ChangeRequestId, timeoutMs: number, submit: (timeoutMs: number) => void): void {
     const { clock } = this.#context;
-    const hadGroup = this.#host?.group !== undefined;
-    const waitMs = hadGroup ? timeoutMs : Math.min(timeoutMs, formingMsMax);
-    const sinceMs = clock.nowMs();
-    const waitedMs = (): number => Math.floor(clock.nowMs() - sinceMs);
-    const stop = clock.everyMs(lookEveryMs, () => {
+    const hadGroup = this.#replica?.group !== undefined;
+    const waitMs = hadGroup ? timeoutMs : Math.min(timeoutMs, bootstrapWaitMs);
+    const startMs = clock.nowMs();
+    const waitedMs = (): number => Math.floor(clock.nowMs() - startMs);
+    const stopTimer = clock.everyMs(pollIntervalMs, () => {
       if (waitedMs() < waitMs) return;
-      stop();
-      this.#held.delete(requestId);
-      this.#end(requestId, hadGroup ? new ChangeUnfinishedError(lateOf([])) : inNoGroup());
+      stopTimer();
+      this.#deferred.delete(requestId);
+      this.#reject(requestId, hadGroup ? unfinishedError([]) : noGroupError());
     });
-    this.#held.set(requestId, { stop, ask: () => ask(Math.max(1, timeoutMs - waitedMs())) });
+    const remainingMs = (): number => Math.max(1, timeoutMs - waitedMs());
+    this.#deferred.set(requestId, { stopTimer, submit: () => submit(remainingMs()) });
   }
 
-  #takeHeld(): readonly Held[] {
-    const held = [...this.#held.values()];
-    this.#held.clear();
-    for (const { stop } of held) stop();
-    return held;
+  #takeDeferred(): readonly DeferredCall[] {
+    const calls = [...this.#deferred.values()];
+    this.#deferred.clear();
+    for (const { stopTimer } of calls) stopTimer();
+    return calls;
   }
 
-  // ---- the replica
-
-  async start(host: ApplicationLayerContext): Promise<void> {
-    this.#host = host;
+  async start(replica: ApplicationLayerContext): Promise<void> {
+    this.#replica = replica;
   }
 
-  onRequest(order: LayerRequest): void {
-    const what = order as ChangeNotification;
-    switch (what.kind) {
+  onRequest(request: LayerRequest): void {
+    const event = request as ChangeNotification;
+    switch (event.kind) {
       case 'group-view':
-        this.#known = { known: what.view, atMs: this.#context.clock.nowMs() };
-        for (const { ask } of this.#takeHeld()) ask();
+        this.#latest = { view: event.view, atMs: this.#context.clock.nowMs() };
+        for (const { submit } of this.#takeDeferred()) submit();
         return;
       case 'progress':
-        return this.#calls.get(what.requestId)?.onProgress(what.lagging);
+        return this.#calls.get(event.requestId)?.onProgress(event.lagging);
       case 'refused':
-        return this.#end(what.requestId, new IllegalChangeError(what.rule, what.reason));
+        return this.#reject(event.requestId, new IllegalChangeError(event.rule, event.reason));
       case 'unfinished':
-        return this.#end(what.requestId, new ChangeUnfinishedError(lateOf(what.lagging)));
+        return this.#reject(event.requestId, unfinishedError(event.lagging));
       case 'changed': {
-        const { waitingFor, membership, requestId } = what;
+        const { waitingFor, membership, requestId } = event;
         this.#calls.get(requestId)?.resolve({ membership, waitingFor });
         this.#calls.delete(requestId);
         return;
       }
       case 'retired':
-        return this.#retire(what);
+        return this.#retire(event);
       case 'rejoined':
         this.#stopLingering?.();
         this.#stopLingering = undefined;
@@ -162,42 +164,45 @@ export class ChangeService implements ApplicationLayer {
 
   async close(): Promise<void> {
     this.#stopLingering?.();
-    this.#takeHeld();
-    this.#host = undefined;
-    const error = new ChangeUnfinishedError('the replica was closed before the change was made');
+    this.#takeDeferred();
+    this.#replica = undefined;
+    const error = new ChangeUnfinishedError('the replica was closed before the change completed');
     for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();
   }
 
-  #end(requestId: ChangeRequestId, error: Error): void {
+  #reject(requestId: ChangeRequestId, error: Error): void {
     this.#calls.get(requestId)?.reject(error);
     this.#calls.delete(requestId);
   }
 
-  /** What its callers wait for still ends here; then nothing needs it any more. */
+  /** Stops a removed replica after `lingerMs`, so that its pending commands can complete. */
   #retire({ membership }: ChangeNotification & { kind: 'retired' }): void {
     const { clock, logger } = this.#context;
     const ids = membership.members.map(({ id }) => id);
     const error = new RetiredError(membership.number, ids);
-    logger.info({ members: ids }, 'this replica was removed from its group, and ends soon');
-    this.#retiring.onRetired();
-    const endsAtMs = clock.nowMs() + this.#retiring.lingerMs;
-    this.#stopLingering ??= clock.everyMs(lookEveryMs, () => {
-      if (clock.nowMs() < endsAtMs) return;
+    logger.info({ members: ids }, 'replica was removed from its group; shutting down soon');
+    this.#retireOptions.onRetired();
+    const deadlineMs = clock.nowMs() + this.#retireOptions.lingerMs;
+    this.#stopLingering ??= clock.everyMs(pollIntervalMs, () => {
+      if (clock.nowMs() < deadlineMs) return;
       this.#stopLingering?.();
-      this.#host?.fail(error);
+      this.#replica?.fail(error);
     });
   }
 }
 
-function inNoGroup(): IllegalChangeError {
-  const why = 'this replica is in no group yet; bootstrap it, or add it from a member';
-  return new IllegalChangeError('follows-the-newest', why);
+function noGroupError(): IllegalChangeError {
+  const reason = 'this replica is not in a group yet; bootstrap it, or add it from a member';
+  return new IllegalChangeError('follows-the-newest', reason);
 }
 
-function lateOf(waits: readonly LaggingMember[]): string {
-  if (waits.length === 0) return 'no leader made the change in time; see that a majority is up';
-  const who = ({ behindSlots, id }: LaggingMember): string =>
-    behindSlots === undefined ? `${id} was not heard of` : `${id} is ${behindSlots} slots behind`;
-  return `members that are to come are not ready: ${waits.map(who).join('; ')}`;
+function unfinishedError(lagging: readonly LaggingMember[]): ChangeUnfinishedError {
+  const describe = ({ behindSlots, id }: LaggingMember): string =>
+    behindSlots === undefined ? `no contact with ${id}` : `${id} is ${behindSlots} slots behind`;
+  return new ChangeUnfinishedError(
+    lagging.length === 0
+      ? 'no leader completed the change in time; check that a majority is up'
+      : `members of the next configuration are not ready: ${lagging.map(describe).join('; ')}`,
+  );
 }

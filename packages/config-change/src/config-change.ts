@@ -1,48 +1,44 @@
+/** `configChange()`: the layer that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
 import type { ApplicationLayer, EngineLayer, Layer, Port, PortContext } from '@rsl/core/protocol';
-import type { ChangeCallOptions, ChangeResult, GroupStatus } from './api.ts';
-import { ChangeService } from './change-service.ts';
-import type { MembersEdit } from './protocol/change-rules.ts';
-import {
-  createChangeEngineLayer,
-  type ChangeEngineOptions as EngineOptions,
-} from './protocol/engine-layer.ts';
+import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit } from './api.ts';
+import { ChangeService, type RetireOptions } from './change-service.ts';
 import { changeChannel } from './messages.ts';
+import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
 
-/** All may be left out. */
-export interface ConfigChangeOptions extends Partial<EngineOptions> {
+/** Options for `configChange()`. */
+export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
   /**
-   * A replica that was removed ends by itself, with RSL_RETIRED, so long after nobody needs it any
-   * more: commands that its callers wait for end meanwhile. 0 … 3,600,000 ms; 5,000 unless given.
+   * How long a removed replica keeps serving once the group can do without it, so that pending
+   * commands complete. It then stops with RSL_RETIRED. 0 to 3,600,000; defaults to 5,000.
    */
   readonly lingerMs?: number;
-  /** This replica was removed, and ends in `lingerMs`: send callers elsewhere. */
+  /** Called when this replica was removed and will stop in `lingerMs`. Redirect clients here. */
   readonly onRetired?: () => void;
 }
 
-/** A layer for one replica, and the operator's hand on its group. */
+/** The reconfiguration layer of one replica, with the API to inspect and change its group. */
 export interface ConfigChange extends Layer {
   /**
-   * Makes the next configuration out of the newest one, from whichever replica. Who is added must
-   * run, with a store of its own, and is given everything before it votes; a store that knows no
-   * group yet needs no more than to be reached. Commands go on meanwhile; at the change itself they
-   * wait for about a round trip.
+   * Applies `edit` to the latest configuration. Can be called on any replica. An added replica must
+   * be running and reachable, with a separate store that may be empty; it catches up before it
+   * votes. Commands continue meanwhile, pausing for about one round trip at the switch.
    *
-   * Resolves once all members hold everything from before: then nobody needs those that were
-   * removed. RSL_ILLEGAL_CHANGE with the `rule` that refuses it, and nothing has changed;
-   * RSL_CHANGE_UNFINISHED at the time-out, unless the change is in force by then; RSL_CLOSED.
+   * Resolves once every member has all earlier slots, so that removed members can be shut down.
+   * Rejects with RSL_ILLEGAL_CHANGE if the edit violates a `rule` (nothing has changed), with
+   * RSL_CHANGE_UNFINISHED if it has not taken effect by the timeout, or with RSL_CLOSED.
    */
   change(edit: MembersEdit, options?: ChangeCallOptions): Promise<ChangeResult>;
-  /** The group as this replica sees it, at most a second old; undefined while it is in none. */
+  /** This replica's view of the group, at most one second old. Undefined if it has no group. */
   readonly group: GroupStatus | undefined;
 }
 
 const defaultLingerMs = 5_000;
 
 /**
- * Lets the members of a group be changed, for `startReplica({ layers: [configChange()] })`, behind
- * `snapshots` if there are any. All members need it. One for each replica; when that was closed it
- * may be used for the next start.
+ * Enables membership changes: `startReplica({ layers: [configChange()] })`, listed after
+ * `snapshots()` if both are used. Every member needs the layer. An instance serves one replica at a
+ * time, and can be reused after that replica is closed.
  */
 export function configChange({
   lingerMs = defaultLingerMs,
@@ -50,29 +46,30 @@ export function configChange({
   renewsLostStores = false,
 }: ConfigChangeOptions = {}): ConfigChange {
   if (!Number.isSafeInteger(lingerMs) || lingerMs < 0 || lingerMs > 3_600_000) {
-    throw new InvalidOptionError('lingerMs', `is an integer from 0 to 3,600,000, not ${lingerMs}`);
+    const reason = `expected an integer from 0 to 3,600,000, got ${lingerMs}`;
+    throw new InvalidOptionError('lingerMs', reason);
   }
-  return new OneReplicasGroup({ lingerMs, onRetired }, { renewsLostStores });
+  return new ConfigChangeLayer({ lingerMs, onRetired }, { renewsLostStores });
 }
 
-/** The engine's half on another thread; see `Port.remote`. */
-export const remoteConfigChange = (options: EngineOptions): Port<EngineLayer> => ({
+/** Opens the engine side of the layer on a worker thread. See `Port.remote`. */
+export const remoteConfigChange = (options: ChangeEngineOptions): Port<EngineLayer> => ({
   open: async () => createChangeEngineLayer(options),
 });
 
-class OneReplicasGroup implements ConfigChange {
+class ConfigChangeLayer implements ConfigChange {
   readonly name = 'config-change';
   readonly channel = changeChannel;
   readonly isLast = true;
   readonly engine: Port<EngineLayer>;
   readonly application: Port<ApplicationLayer>;
-  readonly #retiring: { readonly lingerMs: number; readonly onRetired: () => void };
-  #callers: ChangeService | undefined;
+  readonly #retireOptions: RetireOptions;
+  #service: ChangeService | undefined;
 
-  constructor(retiring: { lingerMs: number; onRetired: () => void }, options: EngineOptions) {
+  constructor(retireOptions: RetireOptions, options: ChangeEngineOptions) {
     const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
     const module = new URL(file, import.meta.url).href;
-    this.#retiring = retiring;
+    this.#retireOptions = retireOptions;
     this.engine = {
       ...remoteConfigChange(options),
       remote: { module, name: 'remoteConfigChange', options },
@@ -81,20 +78,20 @@ class OneReplicasGroup implements ConfigChange {
   }
 
   get group(): GroupStatus | undefined {
-    return this.#callers?.group;
+    return this.#service?.group;
   }
 
   async change(edit: MembersEdit, options: ChangeCallOptions = {}): Promise<ChangeResult> {
-    if (this.#callers === undefined) throw ChangeService.notRunningError();
-    return this.#callers.change(edit, options);
+    if (this.#service === undefined) throw ChangeService.notRunningError();
+    return this.#service.change(edit, options);
   }
 
   async #open(context: PortContext): Promise<ApplicationLayer> {
-    if (this.#callers?.isRunning === true) {
-      const why = 'this configChange() is another replica’s, which runs; each needs its own';
-      throw new InvalidOptionError('layers', why);
+    if (this.#service?.isRunning === true) {
+      const reason = 'this configChange() is in use by a running replica; create one per replica';
+      throw new InvalidOptionError('layers', reason);
     }
-    this.#callers = new ChangeService(context, this.#retiring);
-    return this.#callers;
+    this.#service = new ChangeService(context, this.#retireOptions);
+    return this.#service;
   }
 }

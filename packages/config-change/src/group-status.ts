@@ -1,31 +1,27 @@
+/** Builds the public `GroupStatus` from the engine side's `GroupView`. */
 import type { Member, ReplicaId, Slot } from '@rsl/core/protocol';
 import type { GroupMember, GroupStatus } from './api.ts';
 import type { GroupView, PeerStatus } from './messages.ts';
 
-/** Of the replica that tells. */
-interface Here {
+interface LocalState {
   readonly self: ReplicaId;
   readonly executedThrough: Slot;
-  /** How old what is known is. */
-  readonly sinceMs: number;
+  readonly viewAgeMs: number;
 }
 
-/** For people and programs. */
-export function buildGroupStatus(
-  { waitingFor, change, membership, peers }: GroupView,
-  here: Here,
-): GroupStatus {
-  const { cookie, firstSlot, members, number } = membership;
-  const heard = new Map(peers.map((one) => [one.id, one]));
+export function buildGroupStatus(view: GroupView, local: LocalState): GroupStatus {
+  const { change, peers, waitingFor } = view;
+  const { cookie, firstSlot, members, number } = view.membership;
+  const peersById = new Map(peers.map((peer) => [peer.id, peer]));
   const ids = new Set(members.map(({ id }) => id));
-  const newcomers = peers.filter(({ id, store }) => store !== undefined && !ids.has(id));
+  const nonMembers = peers
+    .filter(({ id, store }) => store !== undefined && !ids.has(id))
+    .map(({ id, store = '' }) => ({ id, store, role: 'non-member', addresses: {} }) as const);
+  const replicas = [...members, ...nonMembers];
   return {
     number,
     firstSlot,
-    members: [
-      ...members.map((member) => memberStatus(member, heard.get(member.id), here)),
-      ...newcomers.map((one) => memberStatus(newcomer(one), one, here)),
-    ],
+    members: replicas.map((member) => toGroupMember(member, peersById.get(member.id), local)),
     cookie,
     waitingFor,
     change: change && {
@@ -35,20 +31,13 @@ export function buildGroupStatus(
   };
 }
 
-const newcomer = ({
-  id,
-  store = '',
-}: PeerStatus): Omit<Member, 'role'> & { role: 'non-member' } => {
-  return { id, store, role: 'non-member', addresses: {} };
-};
-
-function memberStatus(
+function toGroupMember(
   { addresses, id, role, store }: Omit<Member, 'role'> & Pick<GroupMember, 'role'>,
-  seen: PeerStatus | undefined,
-  { executedThrough, self, sinceMs }: Here,
+  peer: PeerStatus | undefined,
+  { executedThrough, self, viewAgeMs }: LocalState,
 ): GroupMember {
-  const is = { id, role, store, addresses };
-  if (id === self) return { ...is, through: executedThrough, silentMs: 0 };
-  const silentMs = seen && Math.round(seen.lastContactAgeMs + sinceMs);
-  return { ...is, through: seen?.through ?? 0, silentMs };
+  const member = { id, role, store, addresses };
+  if (id === self) return { ...member, through: executedThrough, silentMs: 0 };
+  const silentMs = peer && Math.round(peer.lastContactAgeMs + viewAgeMs);
+  return { ...member, through: peer?.through ?? 0, silentMs };
 }

@@ -1,5 +1,5 @@
 /**
- * Changes of the members of a group that runs: any set to any other, without losing a command.
+ * Changes the membership of a running group from any set to any other, without losing commands.
  *
  * @module @rsl/config-change
  */
@@ -9,11 +9,5 @@ export {
   type ConfigChangeOptions,
   remoteConfigChange,
 } from './config-change.ts';
-export type { ChangeCallOptions, ChangeResult, GroupMember, GroupStatus } from './api.ts';
-export {
-  type ChangeRule,
-  changeRules,
-  type MembersEdit,
-  type NewMember,
-} from './protocol/change-rules.ts';
-export type { LaggingMember } from './messages.ts';
+export type * from './api.ts';
+export { type ChangeRule, changeRules } from './protocol/change-rules.ts';

@@ -1,138 +1,111 @@
-import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
-import type { MembersEdit } from './protocol/change-rules.ts';
-
 /**
- * What the layer of configurations says: to its own kind on other replicas (`Word`), and to its
- * half beside the state machine, which has the callers (`Order`, `Answer`). Plain objects, so that
- * both cross threads.
+ * The messages of the layer, both between replicas and between the engine and application sides of
+ * one replica. All are plain objects, so they can cross threads.
  */
+import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { LaggingMember, MembersEdit } from './api.ts';
 
-/** Its frames: see `codec/frame.ts` of @rsl/core. */
+/** The frame channel of this layer. See `codec/frame.ts` in @rsl/core. */
 export const changeChannel = 17;
 
-/** Names one call of one replica. */
+/** Identifies a `change` call within one replica. */
 export type ChangeRequestId = number;
 
-// ---- between replicas
+/** The sender is in configuration `number` and has every slot up to `through`. */
+export interface ReplicaPosition {
+  readonly number: number;
+  readonly store: StoreId;
+  readonly through: Slot;
+}
 
+/** The leader's replies to a `change`. Both are passed on to the application side. */
+type ChangeReply = { readonly requestId: ChangeRequestId } & (
+  | { readonly kind: 'progress'; readonly lagging: readonly LaggingMember[] }
+  | { readonly kind: 'refused'; readonly rule: string; readonly reason: string }
+);
+
+/** Sent to the leader repeatedly until the configuration changes. */
+export interface ChangeMessage {
+  readonly kind: 'change';
+  readonly requestId: ChangeRequestId;
+  /** Its number is one above that of the configuration being changed. */
+  readonly target: Membership;
+  readonly isForced: boolean;
+}
+
+/** A message between replicas. */
 export type ConfigMessage =
   /**
-   * "I am in configuration `number`, and hold everything through `through`, durably" (R5). Whoever
-   * is in a later one answers with `announce`, whoever is in an earlier one with a status.
+   * Sent only once the position is durable. A receiver in a later configuration replies with
+   * `announce`, a receiver in an earlier one with `status`.
    */
-  | {
-      readonly kind: 'status';
-      readonly number: number;
-      readonly store: StoreId;
-      readonly through: Slot;
-    }
-  /** This configuration was decided, with the slot before its first (R4). Answered by `status`. */
+  | ({ readonly kind: 'status' } & ReplicaPosition)
+  /** This configuration was decided, in the slot before its first. The reply is `status`. */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
-   * Of who has no vote, and so no leader that speaks to it: "tell me what is decided". Answered by
-   * `led`, at once and whenever there is more.
+   * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
+   * `leader-info`, and the leader sends another whenever more is decided.
    */
-  | {
-      readonly kind: 'follow';
-      readonly number: number;
-      readonly store: StoreId;
-      readonly through: Slot;
-    }
-  /** Everything up to here can be learned here; the leader's ballot, as far as it is known. */
+  | ({ readonly kind: 'follow' } & ReplicaPosition)
+  /** The sender can serve slots up to `through`. `ballot` is the leader's, if known. */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
-  /** To the leader, again and again until the configuration has changed. */
-  | {
-      readonly kind: 'change';
-      readonly requestId: ChangeRequestId;
-      /** Its number is that of the configuration to change, and one. */
-      readonly target: Membership;
-      readonly isForced: boolean;
-    }
-  /** What a change waits for: members that are not up, or not caught up. */
-  | {
-      readonly kind: 'progress';
-      readonly requestId: ChangeRequestId;
-      readonly lagging: readonly LaggingMember[];
-    }
-  /** Of a leader, once a second while it works on a change: for whoever looks, and no more. */
-  | ({ readonly kind: 'change-status' } & ActiveChange)
-  | {
-      readonly kind: 'refused';
-      readonly requestId: ChangeRequestId;
-      readonly rule: string;
-      readonly reason: string;
-    };
+  | ChangeMessage
+  | ChangeReply
+  /** Broadcast by the leader once per second during a change. Informational only. */
+  | ({ readonly kind: 'change-status' } & ActiveChange);
 
-/** A change that a leader works on. */
+/** The change that the leader is working on. */
 export interface ActiveChange {
   readonly target: Membership;
   readonly lagging: readonly LaggingMember[];
 }
 
-/** Somebody whom a change waits for. */
-export interface LaggingMember {
-  readonly id: ReplicaId;
-  /** Slots that it has still to learn; undefined: nobody has heard of it. */
-  readonly behindSlots: number | undefined;
-}
-
-// ---- between the halves
-
-/** One moment of the group, as one replica sees it. */
+/** One replica's point-in-time view of the group. */
 export interface GroupView {
   readonly membership: Membership;
-  /** Of members, and of others who follow the group. */
+  /** Includes non-members that follow the group. */
   readonly peers: readonly PeerStatus[];
-  /** Members that have not said yet that they hold everything from before this configuration. */
+  /** Members that have not yet confirmed having all slots before this configuration. */
   readonly waitingFor: readonly ReplicaId[];
   readonly change: ActiveChange | undefined;
 }
 
-/** A replica, as another one has heard of it. */
+/** What a peer last reported. */
 export interface PeerStatus {
   readonly id: ReplicaId;
   readonly store: StoreId | undefined;
   readonly through: Slot;
-  /** How long ago, when it was told. */
+  /** Measured when the view was built. */
   readonly lastContactAgeMs: number;
 }
 
+/** From the engine side to the application side. */
 export type ChangeNotification =
   | { readonly kind: 'group-view'; readonly view: GroupView }
-  | {
-      readonly kind: 'progress';
-      readonly requestId: ChangeRequestId;
-      readonly lagging: readonly LaggingMember[];
-    }
-  | {
-      readonly kind: 'refused';
-      readonly requestId: ChangeRequestId;
-      readonly rule: string;
-      readonly reason: string;
-    }
-  /** It is in force; old members are still needed by `awaits`. */
+  | ChangeReply
+  /** The change took effect. Members in `waitingFor` still need the removed members. */
   | {
       readonly kind: 'changed';
       readonly requestId: ChangeRequestId;
       readonly membership: Membership;
       readonly waitingFor: readonly ReplicaId[];
     }
-  /** Its time is over, and it is not known to be decided. */
+  /** The call ended without a known outcome, usually by timing out. */
   | {
       readonly kind: 'unfinished';
       readonly requestId: ChangeRequestId;
       readonly lagging: readonly LaggingMember[];
     }
-  /** It is a member again, before it has ended. */
+  /** This replica became a member, which cancels a pending retirement. */
   | { readonly kind: 'rejoined' }
-  /** This replica is no member any more, and nobody needs it. */
+  /** This replica was removed, and no member depends on its log any more. */
   | { readonly kind: 'retired'; readonly membership: Membership };
 
+/** From the application side to the engine side: a `change` call. */
 export type ChangeSubmission = {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
   readonly edit: MembersEdit;
   readonly isForced: boolean;
-  /** For how long it is tried. */
   readonly timeoutMs: number;
 };

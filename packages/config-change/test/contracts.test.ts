@@ -1,4 +1,4 @@
-// Each contract of the chain can fail: the title is its sentence.
+/** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
 import {
   type Effect,
@@ -21,7 +21,7 @@ import { member, membershipOf, memberAddressOf, storeOf } from './protocol/fixtu
 
 const [limits, timings] = [defaultLimits, defaultTimings];
 const randomInt = (): number => 0;
-const about: LayerContext = {
+const layerContext: LayerContext = {
   self: 1,
   store: storeOf(1),
   isNewStore: true,
@@ -30,73 +30,80 @@ const about: LayerContext = {
   randomInt,
 };
 
-/** A chain around protocols that have released so much, and say this in their first step. */
-function chainOf(membership: Membership, releases: readonly Slot[], said: readonly Effect[] = []) {
-  const rest = [...releases];
-  const make = (of: Membership): Protocol => {
-    const dispatchedThrough = rest.shift() ?? 0;
+/** A chain of stubs. The nth stub has dispatched through `slots[n]`; each step emits `effects`. */
+function createChain(
+  membership: Membership,
+  slots: readonly Slot[],
+  effects: readonly Effect[] = [],
+) {
+  const remaining = [...slots];
+  const createProtocol = (configuration: Membership): Protocol => {
+    const dispatchedThrough = remaining.shift() ?? 0;
     const view: ReplicaView = {
       role: 'follower',
       ballot: zeroBallot,
       promised: zeroBallot,
       isVoter: true,
       leader: undefined,
-      membership: of,
+      membership: configuration,
       firstSlot: 1,
       proposedThrough: 0,
       freeSlots: 0,
       dispatchedThrough,
       executedThrough: dispatchedThrough,
     };
-    return { view, isIdle: true, step: () => said };
+    return { view, isIdle: true, step: () => effects };
   };
-  const parts = {
-    createProtocol: make,
+  const options = {
+    createProtocol,
     membership,
     restored: emptyRestoredState,
-    layerContext: about,
+    layerContext,
     renewsLostStores: false,
   };
-  return new ConfigurationChain(parts);
+  return new ConfigurationChain(options);
 }
 
 const first = membershipOf([1, 2, 3]);
 
-test.runIf(CONTRACTS)('chain-1 configurations follow each other, and none comes again (R6)', () => {
-  // No number is higher than this one.
+test.runIf(CONTRACTS)('chain-1 configuration numbers only increase (R6)', () => {
+  // Adding 1 to this number does not increase it.
   const last = { ...first, number: 2 ** 53 };
   const value = sealStop({ members: [member(1)], nextLeader: 0, cookie: undefined });
   const stopped: readonly Effect[] = [
     { kind: 'execute', slot: 1, value, membership: last },
     { kind: 'stopped', slot: 1 },
   ];
-  const chain = chainOf(last, [1, 1], stopped);
+  const chain = createChain(last, [1, 1], stopped);
   expect(() => chain.step({ kind: 'tick' }, 0)).toThrow('chain-1');
 });
 
 test.runIf(CONTRACTS)(
-  'chain-2 who has a vote leaves by its stop, or by a state that reflects it (R2)',
+  'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
   () => {
     const membership = { ...first, number: 2, firstSlot: 9 };
     const early = { kind: 'snapshot-installed', slot: 7, membership } as const;
-    expect(() => chainOf(first, [3, 7]).step(early, 0)).toThrow('chain-2');
-    expect(() => chainOf(first, [3, 8]).step({ ...early, slot: 8 }, 0)).not.toThrow();
+    expect(() => createChain(first, [3, 7]).step(early, 0)).toThrow('chain-2');
+    expect(() => createChain(first, [3, 8]).step({ ...early, slot: 8 }, 0)).not.toThrow();
   },
 );
 
-test.runIf(CONTRACTS)('chain-3 what was released stays released (P7)', () => {
-  const membership = { ...first, number: 2, firstSlot: 9 };
-  const installed = { kind: 'snapshot-installed', slot: 8, membership } as const;
-  expect(() => chainOf(first, [3, 2]).step(installed, 0)).toThrow('chain-3');
-});
+test.runIf(CONTRACTS)(
+  'chain-3 dispatchedThrough never decreases across configurations (P7)',
+  () => {
+    const membership = { ...first, number: 2, firstSlot: 9 };
+    const installed = { kind: 'snapshot-installed', slot: 8, membership } as const;
+    expect(() => createChain(first, [3, 2]).step(installed, 0)).toThrow('chain-3');
+  },
+);
 
-test.runIf(CONTRACTS)('change-1 nobody counts before its time (R3)', () => {
+test.runIf(CONTRACTS)('change-1 a stop is created only when no member is lagging (R3)', () => {
   const target = applyEdit(first, { add: [memberAddressOf(4)] }, limits.membersMax);
   if (isRefusal(target)) throw new Error(target.reason);
   const peers = new PeerTracker(timings);
-  const scene = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0 };
+  const context = { self: 1, current: first, decidedThrough: 3, peers, nowMs: 0 };
   const change = new MembershipChange({ target, isForced: false });
   expect(() =>
-    change.createStopValue({ ...scene, lagTracker: new LagTracker(), freeSlots: 1 }),
+    change.createStopValue({ ...context, lagTracker: new LagTracker(), freeSlots: 1 }),
   ).toThrow('change-1');
 });

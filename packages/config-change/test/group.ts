@@ -1,4 +1,4 @@
-/** Replicas whose members change, in one process, with simulated time and in-memory ports. */
+/** Reconfigurable replicas in one process, with simulated time and in-memory ports. */
 import { type Limits, type Replica, silentLogger, startReplica, type Timings } from '@rsl/core';
 import {
   DigestMachine,
@@ -13,7 +13,7 @@ import {
 import { afterAll } from 'vitest';
 import { type ConfigChangeOptions, type ConfigChange, configChange } from '../src/index.ts';
 
-/** How replicas start: set by the files of `apart`. */
+/** The tests in `integration/worker` set this to run each engine on an in-process worker. */
 export const mode: { useWorker: boolean } = { useWorker: false };
 
 export interface GroupOptions {
@@ -26,12 +26,12 @@ export const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id
 
 export class Group {
   readonly #options: GroupOptions;
-  /** Frames that get through. */
+  /** Return false to drop a frame. */
   shouldDeliver: (from: number, to: number) => boolean = () => true;
   readonly network = new MemoryNetwork({
     deliveryDelays: (from, to) => (this.shouldDeliver(from, to) ? [0] : []),
   });
-  /** Of those who are not where `memberAt` says. */
+  /** Overrides the address that a replica listens on. */
   readonly addresses = new Map<number, string>();
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
@@ -42,7 +42,7 @@ export class Group {
     this.#options = options;
   }
 
-  /** It knows nobody: whoever adds it has to find it. */
+  /** By default the replica has no peers, so the group has to contact it. */
   async start(id: number, peers: readonly number[] = []): Promise<Replica> {
     const disk = this.disks.get(id) ?? new MemoryDisk();
     this.disks.set(id, disk);
@@ -78,7 +78,7 @@ export class Group {
 
   replica(id: number): Replica {
     const replica = this.replicas.get(id);
-    if (replica === undefined) throw new Error(`replica ${id} does not run`);
+    if (replica === undefined) throw new Error(`replica ${id} is not running`);
     return replica;
   }
 
@@ -90,15 +90,15 @@ export class Group {
     return (this.machines.get(id) as DigestMachine).digest;
   }
 
-  /** The one that all of these follow. */
+  /** Waits until these replicas agree on a leader among them, and returns its ID. */
   async leader(ids: readonly number[]): Promise<number> {
-    let found = 0;
-    await until(`${ids.join(' ')} have one leader`, () => {
+    let leaderId = 0;
+    await until(`replicas ${ids.join(' ')} agree on a leader`, () => {
       const statuses = ids.map((id) => this.replica(id).status());
-      found = statuses.find(({ state }) => state === 'leader')?.self ?? 0;
-      return statuses.every(({ leader }) => found !== 0 && leader === found);
+      leaderId = statuses.find(({ state }) => state === 'leader')?.self ?? 0;
+      return statuses.every(({ leader }) => leaderId !== 0 && leader === leaderId);
     });
-    return found;
+    return leaderId;
   }
 
   async stop(id: number): Promise<void> {
@@ -106,12 +106,12 @@ export class Group {
     this.replicas.delete(id);
   }
 
-  async proposeCommands(id: number, commands: number): Promise<void> {
-    for (let i = 0; i < commands; i += 1) await this.replica(id).propose(Uint8Array.of(i));
+  async proposeCommands(id: number, count: number): Promise<void> {
+    for (let i = 0; i < count; i += 1) await this.replica(id).propose(Uint8Array.of(i));
   }
 
   async waitForConvergence(ids: readonly number[]): Promise<void> {
-    await until(`${ids.join(' ')} are equal`, () => {
+    await until(`replicas ${ids.join(' ')} have the same state`, () => {
       return new Set(ids.map((id) => this.digest(id))).size === 1;
     });
   }
@@ -126,5 +126,5 @@ export const clock = new SimulatedClock();
 const random = new SeededRandom(1);
 afterAll(() => clock.cancelTimers());
 
-export const until = (what: string, holds: () => boolean): Promise<void> =>
-  clock.until(what, holds);
+export const until = (description: string, condition: () => boolean): Promise<void> =>
+  clock.until(description, condition);

@@ -1,14 +1,15 @@
+/** Tests that `startReplica` rejects invalid combinations of layers. */
 import { startReplica } from '@rsl/core';
 import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { configChange } from '../src/index.ts';
 
 test.each([
-  // The chain would not hear of a snapshot that a layer behind it installs.
-  [() => [configChange(), onChannel(30)], 'config-change has to be the last one'],
-  [() => [onChannel(30), onChannel(30)], 'shares channel 30'],
-  [() => [onChannel(3)], 'from 16 to 255'],
-])('layers that cannot work together are refused at the start: %#', async (layers, why) => {
+  // The configuration chain would not learn of a snapshot that a later layer installs.
+  [() => [configChange(), layerOnChannel(30)], 'config-change must be the last layer'],
+  [() => [layerOnChannel(30), layerOnChannel(30)], 'shares channel 30'],
+  [() => [layerOnChannel(3)], 'from 16 to 255'],
+])('rejects incompatible layers at startup: %#', async (layers, message) => {
   const started = startReplica({
     group: 'tested',
     self: 1,
@@ -17,10 +18,10 @@ test.each([
     transport: memoryTransport(new MemoryNetwork(), 'memory:1'),
     layers: layers(),
   });
-  await expect(started).rejects.toThrow(why);
+  await expect(started).rejects.toThrow(message);
 });
 
-function onChannel(channel: number) {
+function layerOnChannel(channel: number) {
   const { application, engine } = configChange();
   return { name: 'other', channel, application, engine };
 }

@@ -1,3 +1,4 @@
+/** Tests a replica that learns of a new configuration while its first write is still pending. */
 import { silentLogger, startReplica } from '@rsl/core';
 import { memoryLog, memoryTransport, DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -10,15 +11,15 @@ afterEach(async () => {
   await group.close();
 });
 
-const areIn = (configuration: number) =>
+const waitForConfiguration = (configuration: number) =>
   until(`configuration ${configuration}`, () =>
     [1, 2, 3].every((id) => group.replica(id).status().configuration === configuration),
   );
 
-/** Its first write takes a while: by then others have said where the group is. */
+/** Delays the first log write, so that peers announce their configuration before it completes. */
 async function startSlowly(id: number): Promise<void> {
   const disk = group.disks.get(id);
-  if (disk === undefined) throw new Error(`${id} has no disk`);
+  if (disk === undefined) throw new Error(`replica ${id} has no disk`);
   let isFirst = true;
   const scheduleWrite = (run: () => void): void => {
     clock.schedule(isFirst ? 200 : 0, run);
@@ -38,29 +39,29 @@ async function startSlowly(id: number): Promise<void> {
   group.replicas.set(id, replica);
 }
 
-test('a store that got its vote while it was down has it, however slow its start was', async () => {
+test('a replica that became a voter without knowing it votes after a slow restart', async () => {
   group = await new Group().bootstrap([1, 2, 3]);
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
-  await until('4 follows', () => group.replica(4).status().executedThrough >= 3);
-  // It is heard, and hears nothing: so it is made a member, and does not know.
+  await until('4 catches up', () => group.replica(4).status().executedThrough >= 3);
+  // Replica 4 can send but not receive, so it becomes a member without learning of it.
   group.shouldDeliver = (_, to) => to !== 4;
   void group
     .layer(1)
     .change({ add: [memberAt(4)] })
     .catch(() => {});
-  await areIn(2);
+  await waitForConfiguration(2);
   expect(group.replica(4).status().configuration).toBe(1);
   await group.stop(4);
   void group
     .layer(1)
     .change({ cookie: 'x' })
     .catch(() => {});
-  await areIn(3);
+  await waitForConfiguration(3);
   group.shouldDeliver = () => true;
   await startSlowly(4);
   await until('4 votes', () => group.replica(4).status().state === 'follower');
-  // Three of four decide, and it is one of them.
+  // With one member stopped, a quorum of three must include replica 4.
   await group.stop(3);
   await group.proposeCommands(1, 3);
 });

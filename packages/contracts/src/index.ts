@@ -1,108 +1,101 @@
 /**
- * Contracts: what our code guarantees to itself. On in tests and in the development build,
- * gone from production. What we demand of the world (a checksum, an option, a frame's
- * length) is a guard and never a contract.
+ * Contracts are internal assertions. They are checked in tests and in the development build, and
+ * compiled out of production. Never use one to validate external input, such as a checksum, an
+ * option or a frame length.
  *
- * Each has a sentence that begins with its id, such as `2a-3 a vote raises the promise (P1)`:
- * what a failure prints and what docs/internals/contracts.md lists.
+ * Each contract has a sentence that starts with its ID. A violation prints that sentence, and
+ * docs/internals/contracts.md lists them all.
  *
- * This package is source only and inlined into every other one: only then does the bundler
- * remove the calls together with their predicates. `instanceof` is therefore not reliable
- * across packages; the code RSL_CONTRACT_VIOLATION is.
+ * This package is inlined as source into every other package, so that the bundler can remove the
+ * calls along with their predicates. `instanceof` is therefore unreliable across packages; match
+ * on the code RSL_CONTRACT_VIOLATION instead.
  *
  * @module @rsl/contracts
  */
 
-/** When a contract speaks: on entry, on return, or between changes. */
+/** When a contract is checked: on entry, on return, or between state changes. */
 export type ContractKind = 'requires' | 'ensures' | 'invariant';
 
-/** For a block of checks that is more than one predicate: `if (CONTRACTS) { … }`. */
+/** Whether this build checks contracts. */
 export const contractsEnabled: boolean = CONTRACTS;
 
-/** A contract does not hold: a bug in these packages, not in what they were given. */
+/** Thrown when a contract fails. This indicates a bug in these packages, not bad input. */
 export class ContractViolation extends Error {
   override readonly name = 'ContractViolation';
   readonly code = 'RSL_CONTRACT_VIOLATION';
   readonly kind: ContractKind;
-  /** The sentence, id first. */
+  /** The contract's sentence, starting with its ID. */
   readonly contract: string;
 
-  constructor(kind: ContractKind, contract: string, holds: (...of: never[]) => boolean) {
+  constructor(kind: ContractKind, contract: string, holds: (...args: never[]) => boolean) {
     super(`${kind}: ${contract}: ${sourceOf(holds)}`);
     this.kind = kind;
     this.contract = contract;
   }
 }
 
-/** A promise about `T`, with the case that it speaks of where it does not speak of all. */
+/** A predicate on `T`, optionally checked only if `when` returns true. */
 export type Clause<T> =
-  | ((of: T) => boolean)
-  | {
-      /** The case that it speaks of. */
-      readonly when: (of: T) => boolean;
-      /** What is true then. */
-      readonly holds: (of: T) => boolean;
-    };
+  | ((subject: T) => boolean)
+  | { readonly when: (subject: T) => boolean; readonly holds: (subject: T) => boolean };
 
-/** Promises about one function or state, each under its sentence. */
+/** A table of clauses about one function or state, keyed by contract sentence. */
 export type Clauses<T> = Readonly<Record<string, Clause<T>>>;
 
-/** What must be true on entry; with `when`, only then. */
+/** Checks a precondition, unless `when` returns false. */
 export function requires(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('requires', holds, contract, when);
 }
 
-/** What is true on return; with `when`, only then. */
+/** Checks a postcondition, unless `when` returns false. */
 export function ensures(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('ensures', holds, contract, when);
 }
 
-/** What is true at every point where nobody is in the middle of a change. */
+/** Checks an invariant, which must hold between state changes, unless `when` returns false. */
 export function invariant(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('invariant', holds, contract, when);
 }
 
-/** Every clause of a table, on return. `of` makes what they speak of: old state, new state. */
-export function ensuresAll<T>(clauses: Clauses<T>, of: () => T): void {
-  if (CONTRACTS) checkAll('ensures', clauses, of());
+/** Checks a table of postconditions. The subject, such as old and new state, is built lazily. */
+export function ensuresAll<T>(clauses: Clauses<T>, subject: () => T): void {
+  if (CONTRACTS) checkAll('ensures', clauses, subject());
 }
 
-/** Every clause of a table, where nobody is in the middle of a change. */
-export function invariantAll<T>(clauses: Clauses<T>, of: () => T): void {
-  if (CONTRACTS) checkAll('invariant', clauses, of());
+/** Checks a table of invariants. */
+export function invariantAll<T>(clauses: Clauses<T>, subject: () => T): void {
+  if (CONTRACTS) checkAll('invariant', clauses, subject());
 }
 
-/** The value of an expression on entry, for `ensures`. Undefined in production. */
+/** Captures a value on entry for use in `ensures`. Returns undefined in production. */
 export function old<T>(expression: () => T): T {
   if (CONTRACTS) return expression();
   return undefined as T;
 }
 
-/** True if the clause has nothing to say here, or says what is true. For tests of tables. */
-export function clauseHolds<T>(clause: Clause<T>, of: T): boolean {
-  if (typeof clause === 'function') return clause(of);
-  return !clause.when(of) || clause.holds(of);
+/** Returns true if the clause holds or does not apply. For testing clause tables. */
+export function clauseHolds<T>(clause: Clause<T>, subject: T): boolean {
+  if (typeof clause === 'function') return clause(subject);
+  return !clause.when(subject) || clause.holds(subject);
 }
 
-/** Hears of every check: whether the contract spoke of the case at hand. For tools only. */
-export type ContractListener = (contract: string, spoke: boolean) => void;
+/** Called on every check; `applied` is false if `when` excluded the case. For tooling only. */
+export type ContractListener = (contract: string, applied: boolean) => void;
 
-interface Listening {
+interface ListenerGlobal {
   rslContractListener?: ContractListener | undefined;
 }
 
-function checkAll<T>(kind: ContractKind, clauses: Clauses<T>, of: T): void {
+function checkAll<T>(kind: ContractKind, clauses: Clauses<T>, subject: T): void {
   for (const contract in clauses) {
     const clause = clauses[contract] as Clause<T>;
-    if (typeof clause === 'function') check(kind, () => clause(of), contract, undefined, clause);
-    else
-      check(
-        kind,
-        () => clause.holds(of),
-        contract,
-        () => clause.when(of),
-        clause.holds,
-      );
+    if (typeof clause === 'function')
+      check(kind, () => clause(subject), contract, undefined, clause);
+    else {
+      const { holds, when } = clause;
+      const applies = (): boolean => when(subject);
+      check(kind, () => holds(subject), contract, applies, holds);
+    }
   }
 }
 
@@ -111,15 +104,15 @@ function check(
   holds: () => boolean,
   contract: string,
   when: (() => boolean) | undefined,
-  source: (...of: never[]) => boolean = holds,
+  source: (...args: never[]) => boolean = holds,
 ): void {
-  const spoke = when === undefined || when();
-  (globalThis as Listening).rslContractListener?.(contract, spoke);
-  if (spoke && !holds()) throw new ContractViolation(kind, contract, source);
+  const applied = when === undefined || when();
+  (globalThis as ListenerGlobal).rslContractListener?.(contract, applied);
+  if (applied && !holds()) throw new ContractViolation(kind, contract, source);
 }
 
-/** The predicate as it was written, without its arrow: `slot >= this.firstSlot`. */
-function sourceOf(holds: (...of: never[]) => boolean): string {
+/** Returns the body of an arrow function as text, such as `slot >= this.firstSlot`. */
+function sourceOf(holds: (...args: never[]) => boolean): string {
   return holds
     .toString()
     .replace(/^\([^)]*\)\s*=>\s*/, '')

@@ -1,3 +1,4 @@
+/** The public interface of a replica: its options, methods, status, metrics and events. */
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
@@ -13,118 +14,120 @@ import type { CommandCodec, StateMachine } from './ports/state-machine.ts';
 import type { PeerAddress, Transport } from './ports/transport.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
-/** What `startReplica` is given. Only the first five are needed. */
+/** Options for `startReplica`. Only the first five are required. */
 export interface ReplicaOptions<C, R> {
-  /** The group's name, 1 … 128 bytes; the same on every member. */
+  /** The name of the group, 1 to 128 bytes of UTF-8. Must be the same on every member. */
   readonly group: string;
-  /** This replica's id, 1 … 65,535; no other member has it. */
+  /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
   readonly self: ReplicaId;
-  /** `typed({…})`, or an implementation of the port (then C and R are Uint8Array). */
+  /** Either `typed({…})` or a raw `StateMachine`. Without a codec, C and R are Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
-  /** With a runtime, see RuntimeReplicaOptions. */
+  /** To start a replica on a shared runtime, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
-  /** Whom to ask for the group while this store knows no configuration (S10). */
+  /** Members to contact to discover the group, while this replica has no configuration. */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
-  /** What takes so long is told to `logger`: one warning for each kind and second. */
+  /** Slower operations are logged as warnings, at most once per second for each kind. */
   readonly slow?: Partial<SlowThresholds>;
   /**
-   * The way out when a command makes every replica stop that gets to it: slots whose batch is not
-   * executed, at most 1,024. Only slots that no replica has executed, and the same ones on every
-   * replica, at each start: or their states differ. See docs/guide/operations.md. Callers hear
-   * RSL_SLOT_SKIPPED.
+   * Slots whose commands are not executed, at most 1,024: a last resort for a command that crashes
+   * every replica. List only slots that no replica has executed, and pass the same list to every
+   * replica on every start, or their states diverge. Skipped commands fail with RSL_SLOT_SKIPPED.
+   * See docs/guide/operations.md.
    */
   readonly skip?: readonly Slot[];
   /**
-   * What decides around the protocol, the outermost first: `snapshots({…})` of @rsl/snapshot. Each
-   * on a channel of its own. The same on every member.
+   * Protocol extensions such as `snapshots({…})` from @rsl/snapshot, outermost first. Each needs a
+   * distinct channel. Must be the same on every member.
    */
   readonly layers?: readonly Layer[];
-  /** Lets this replica, when it leads, read without asking the others (Q2). Off unless given. */
+  /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
   readonly lease?: LeaseOptions;
   /**
-   * `thread`: protocol, log and transport run on a thread of their own, so that a state machine
-   * that blocks, or a caller, costs this replica no vote and no leadership. Log and transport must
-   * be such that can be opened there, as `fileLog` and `tcp` are. `inline`, unless given: all on
-   * the thread of the caller. See docs/decisions/0018-an-engine-on-its-own-thread.md.
+   * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
+   * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
+   * nor heartbeats. The log and transport must then support `Port.remote`, as `fileLog` and `tcp`
+   * do. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
   readonly logger?: Logger;
-  /** For tests: simulated time and chance; not with `isolation: 'thread'`. */
+  /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
   readonly clock?: Clock;
   readonly random?: Random;
 }
 
 /**
- * A lease is as safe as this bound on clocks is true, and as their machines do not stand still with
- * every clock that they have; see docs/decisions/0013-leases.md before you give one.
+ * Leader leases. They are safe only if `drift` really bounds every clock and no machine is paused
+ * together with all of its clocks. Read docs/decisions/0013-leases.md before enabling them.
  */
 export interface LeaseOptions {
   /**
-   * How long a member that grants it helps nobody else to lead, in milliseconds: at most 4,000,
-   * below `electionTimeoutMsMin` of every member, and long enough to outlive a heartbeat.
+   * How long a member that grants the lease refuses to help elect another leader. At most 4,000 ms,
+   * less than `electionTimeoutMsMin` of every member, and long enough to span a heartbeat interval.
    */
   readonly durationMs: number;
-  /** No monotonic clock of the group runs faster or slower than time by more: 0.00001 … 0.25. */
+  /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
   readonly drift: number;
 }
 
-/** Of every call that takes time. */
+/** Options common to all asynchronous calls. */
 export interface CallOptions {
-  /** How long to try, leader changes included; 10,000 unless given. 1 … 2^31 − 1. */
+  /** How long to keep trying, across leader changes: 1 to 2^31 − 1 ms. Defaults to 10,000. */
   readonly timeoutMs?: number;
-  /** Stops waiting. RSL_ABORTED if the command had not left, else RSL_OUTCOME_UNKNOWN. */
+  /** Cancels the wait: RSL_ABORTED if the command was not yet sent, else RSL_OUTCOME_UNKNOWN. */
   readonly signal?: AbortSignal;
 }
 
-/** Takes the results of one `proposeMany`, each once, in any order across leader changes. */
+/** Receives one result or error per command of a `proposeMany`. Leader changes may reorder them. */
 export interface ResultListener {
-  /** Command `i` of the call was executed, and gave this. */
+  /** Command `i` of the call was executed and returned `result`. */
   result(i: number, result: Uint8Array): void;
   /**
-   * In the place of `result`, if it is there: the result is what lies from `start` up to `end`, and
-   * is valid only during the call. For whoever takes many, and wants no object for each.
+   * If defined, called instead of `result`, which avoids an allocation per command. The result is
+   * `bytes.subarray(start, end)` and is valid only during the call.
    */
   resultRange?(i: number, bytes: Uint8Array, start: number, end: number): void;
-  /** Command `i` has no result; `outcome` says whether it may still be executed. */
+  /** Command `i` failed. `error.outcome` indicates whether it may still execute. */
   error(i: number, error: RslError): void;
 }
 
 /**
- * `linearizable`: reflects everything that was acknowledged to anybody before the call (Q1, Q2).
- * `atLeast`: reflects that slot, on any replica, newcomers too; waits for it (Q3). Whoever gives
- * the highest slot that it has seen reads its own writes, and never goes back.
- * `local`: what this replica has, possibly old (Q4).
+ * The consistency level of a read.
+ * - `linearizable`: reflects every command acknowledged to any caller before the read began.
+ * - `atLeast`: waits until the given slot has executed; works on any replica, even a non-voter.
+ *   Pass the highest slot seen so far for monotonic reads and read-your-writes.
+ * - `local`: reflects the current state of this replica, which may be stale.
  */
 export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 
-/** A member of the configuration, as one replica sees it. */
+/** A member of the configuration, as seen by one replica. */
 export interface MemberStatus {
   readonly id: ReplicaId;
   readonly store: StoreId;
   readonly role: 'voter' | 'observer';
   readonly addresses: Readonly<Record<string, string>>;
-  /** A connection to it stands now. True for this replica itself. */
+  /** Whether this replica is connected to the member. Always true for the replica itself. */
   readonly connected: boolean;
 }
 
-/** One moment of a replica; a plain object that survives JSON. */
+/** The status of a replica at one instant, as a JSON-serializable object. */
 export interface ReplicaStatus {
   readonly group: string;
   readonly self: ReplicaId;
   readonly store: StoreId;
   /**
-   * `waiting`: knows no configuration yet (bootstrap it), or asks the others what they remember of
-   * its store (S2a), which takes a majority of them. `newcomer`: its store is not a member, so
-   * it replicates without a vote; or its state is lost, and comes from others (S6).
-   * `stopped`: see `reason`.
+   * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
+   *   members that its store has not been rolled back.
+   * - `non-voter`: replicates without voting because its store is not a member, or has lost its
+   *   state and is fetching it from its peers.
+   * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
   readonly reason: { readonly code: string; readonly message: string } | undefined;
-  /** Nothing is to be done, and it goes without heartbeats until there is (`quiesceAfterMs`). */
+  /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
   readonly ballot: Ballot;
@@ -133,9 +136,9 @@ export interface ReplicaStatus {
   readonly firstSlot: Slot;
   readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
-  /** Group time of the last executed batch; 0 before the first (P10). */
+  /** The group time of the last executed batch, or 0 before the first. */
   readonly timeMs: number;
-  /** Commands of this replica's callers that wait, and their bytes. */
+  /** The number and total size of commands proposed on this replica that await a result. */
   readonly pendingCommands: number;
   readonly pendingBytes: number;
   readonly log: {
@@ -143,11 +146,11 @@ export interface ReplicaStatus {
     readonly bytesUsed: number;
     readonly bytesFree: number;
   };
-  /** Since the start: counts of what happened, by name. */
+  /** Event counts since the replica started, by name. */
   readonly counters: Readonly<Record<string, number>>;
 }
 
-/** Of integers with three exact figures; all 0 if there was nothing. */
+/** Summary of integer samples, accurate to three significant digits. All 0 without samples. */
 export interface Distribution {
   readonly count: number;
   readonly min: number;
@@ -160,230 +163,230 @@ export interface Distribution {
 }
 
 /**
- * What a replica has measured since its start or the last reset; a plain object that survives
- * JSON. `Us` is microseconds, 1 … 3,600,000,000: less counts as 1.
+ * Measurements since the start or the last reset, as a JSON-serializable object. Fields ending in
+ * `Us` are in microseconds, from 1 to 3,600,000,000; shorter durations count as 1.
  */
 export interface ReplicaMetrics {
-  /** How long it measured. */
+  /** The length of the measurement period. */
   readonly elapsedMs: number;
-  /** As in the status: since the start, also after a reset. */
+  /** The same counters as in the status. A reset does not clear them. */
   readonly counters: Readonly<Record<string, number>>;
-  /** From `propose` to the result, on the replica that was called. One command in 64. */
+  /** Latency from `propose` to the result on this replica, sampled for one command in 64. */
   readonly commandUs: Distribution;
-  /** A leader's slots, from the proposal to the decision of this and all earlier slots. */
+  /** On the leader: latency from proposing a slot until it and all earlier slots are decided. */
   readonly decideUs: Distribution;
-  /** From the append to the log until it is durable: all records of a turn together. */
+  /** Latency from a log append until it is durable. All records of one turn are one append. */
   readonly appendUs: Distribution;
-  /** One slot in the state machine; none while the log is replayed at a start. */
+  /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
-  /**
-   * Turns of the engine at its ticks, and how late they began: the delay of the event loop, with a
-   * millisecond or so that is the timer's own.
-   */
+  /** The duration of the engine turn that each tick triggers. */
   readonly turnUs: Distribution;
+  /** How late those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
   readonly turnDelayUs: Distribution;
-  /** Of executed batches, but for those without commands. */
+  /** Commands and bytes per executed batch. Excludes batches without commands. */
   readonly batchCommands: Distribution;
   readonly batchBytes: Distribution;
 }
 
 /**
- * One time as a leader. Another replica may lead already before this one has heard of it: what must
- * not be done by two at a time needs the fence.
+ * One term as leader. Another replica may become leader before this one finds out, so protect any
+ * action that requires mutual exclusion with `fencingToken`.
  */
 export interface Leadership {
   readonly ballot: Ballot;
   /**
-   * A fencing token: 20 hexadecimal digits. Of any two leaderships of the group the later one has
-   * the greater fence, compared as strings. Send it with whatever this leader asks of a system
-   * outside of the group, which keeps the greatest that it has seen and refuses what has a smaller.
+   * 20 hexadecimal digits. Compared as strings, a later leadership always has a greater token.
+   * Attach it to every request to an external system; that system should record the greatest token
+   * it has seen and reject requests with a smaller one.
    */
   readonly fencingToken: string;
   /**
-   * Fires once, when this replica follows, is about to stand anew, or ends; at once, before
-   * `following` or `stopped` is told. It may have fired when `leading` is told. What its listeners
-   * throw is uncaught, as with any AbortSignal. With `isolation: 'thread'` it fires once this
-   * thread hears of it, which while it is busy may be late.
+   * Aborts when this replica steps down, is about to campaign again, or stops. It aborts before the
+   * `following` or `stopped` event, and may already be aborted when `leading` is delivered. As with
+   * any AbortSignal, exceptions in its listeners are uncaught. With `isolation: 'thread'` it may
+   * abort late if the calling thread is busy.
    */
   readonly signal: AbortSignal;
 }
 
 /**
- * Each event's argument. Listeners run after the step that caused them, in its order: what they
- * throw is logged and changes nothing. Each `leading` is followed by at most one `recovered` of
- * the same ballot and then, unless the replica ends, by `following`.
+ * Maps each event to its payload. Listeners run in event order, after the step that caused the
+ * event; their exceptions are logged and otherwise ignored. Each `leading` is followed by at most
+ * one `recovered` with the same ballot and then, unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
-  /** This replica leads, and may not have executed everything yet. */
+  /** This replica became leader. It may not have executed all earlier slots yet. */
   leading: Leadership;
-  /** It has executed everything earlier leaders may have decided. */
+  /** The leader has executed every slot that earlier leaders may have decided. */
   recovered: Leadership;
-  /** It does not lead; undefined: it knows of nobody who does. */
+  /** This replica is not the leader. `leader` is undefined if no leader is known. */
   following: { readonly leader: ReplicaId | undefined };
-  /** The group was formed, or this replica learned of its configuration. */
+  /** The group was bootstrapped, or this replica learned of a configuration. */
   configuration: { readonly membership: Membership };
   peer: { readonly id: ReplicaId; readonly up: boolean };
   /**
-   * It does nothing any more: told once, and nothing after it. No error: it was closed. Whoever
-   * begins to listen when it has ended hears it too.
+   * The replica stopped; `error` is undefined after `close`. This is always the last event and is
+   * emitted once. Listeners added afterwards receive it too.
    */
   stopped: { readonly error: RslError | undefined };
 }
 
-/** A client's commands, each executed at most once however often it is sent (P9). */
+/** A client session. Each command executes at most once, however often it is resent. */
 export interface Session<C = Uint8Array, R = Uint8Array> {
-  /** Names it for ever, in the whole group. */
+  /** Unique within the group and never reused. */
   readonly id: SessionId;
   /**
-   * Fires when it has ended: closed, not used for its time-out, or its replica has stopped. What
-   * the state machine did for `sessionEnded` may have happened some time before.
+   * Aborts when the session is closed or expires, or its replica stops. The state machine's
+   * `sessionEnded` may have run some time earlier.
    */
   readonly ended: AbortSignal;
   /**
-   * As `Replica.propose`, and the state machine knows the session. RSL_SESSION_EXPIRED once it has
-   * ended; RSL_OVERLOADED with more than 4,096 commands that wait.
+   * Like `Replica.propose`, but the state machine also receives the session ID. Rejects with
+   * RSL_SESSION_EXPIRED after the session ends, or RSL_OVERLOADED beyond 4,096 pending commands.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** The same for many encoded commands, without a promise for each. Throws for all or none. */
+  /** Like `Replica.proposeMany`, within this session. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Ends it on every replica; resolves once it has ended here. A second call waits too. */
+  /** Ends the session on every replica, and resolves once it has ended on this one. Idempotent. */
   close(options?: CallOptions): Promise<void>;
 }
 
-/** Of one session; `timeoutMs` and `signal` are about opening it. */
+/** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
 export interface SessionOptions extends CallOptions {
   /**
-   * It ends when it has not been used for so long: 30,000 unless given, 1,000 … 86,400,000 ms in
-   * which a leader could propose. An idle session is used by its replica.
+   * The session expires after this long without use: 1,000 to 86,400,000 ms; defaults to 30,000.
+   * Only time during which a leader could propose counts. The replica keeps an idle session alive.
    */
   readonly ttlMs?: number;
 }
 
-/** Commands one after the other: command `i` lies from `places[i]` up to `places[i + 1]`. */
+/** Commands in one buffer: command `i` is `bytes.subarray(offsets[i], offsets[i + 1])`. */
 export interface PackedCommands {
   readonly bytes: Uint8Array;
   readonly offsets: Uint32Array;
 }
 
-/** Commands of one call: with bytes of their own, or of many together. */
+/** The commands of one call, either in separate buffers or packed into one. */
 export type CommandList = readonly Uint8Array[] | PackedCommands;
 
-/** Commands of a session that its client numbers itself: 1, 2, 3 … */
+/** Identifies consecutive commands of a session. The client numbers its commands from 1. */
 export interface SessionCommandRange {
   readonly session: SessionId;
   readonly firstSequence: number;
-  /** The client has the results of all sequences up to here, and sends none of them again. */
+  /** The client has the results up to and including this sequence, and will not resend those. */
   readonly acknowledged: number;
 }
 
 /**
- * For programs that stand between replicas and clients with sessions of their own: such a client
- * may send a command again, by whichever replica, and it is executed once. RSL_SESSION_EXPIRED if
- * the session has ended; RSL_RESULT_GONE if the command was executed and acknowledged before.
+ * For gateways that serve remote clients, each with its own session. Such a client may resend a
+ * command through any replica, and it still executes only once. Commands fail with
+ * RSL_SESSION_EXPIRED if the session has ended, or RSL_RESULT_GONE if already acknowledged.
  */
 export interface SessionRelay {
-  /** Opens a session that ends when it was not used for `ttlMs`: 1,000 … 86,400,000 ms. */
+  /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
-   * Throws for all or none, as `proposeMany`, and RSL_COMMAND_UNREADABLE if `decodeCommand` of the
-   * state machine's codec throws for one. The bytes are taken over.
+   * Like `Replica.proposeMany`, and takes ownership of the bytes. Throws RSL_COMMAND_UNREADABLE,
+   * accepting no command, if the state machine's `decodeCommand` throws for any of them.
    */
   propose(
-    part: SessionCommandRange,
+    range: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Nothing is to be executed, and the session goes on. */
+  /** Renews the session without executing a command. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
-  /** Ends it on every replica. RSL_SESSION_EXPIRED if it has ended. */
+  /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */
   close(session: SessionId, options?: CallOptions): Promise<void>;
 }
 
-/** What one slot came to: the same on every replica. */
+/** The commands that one slot executed. Identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
-  /** Group time, milliseconds since 1970-01-01 UTC; never goes back (P10). */
+  /** Group time, in milliseconds since the Unix epoch. Never decreases. */
   readonly timeMs: number;
   /**
-   * In the order of their execution, each command of the group once: a repeated command of a
-   * session is where it was executed. None in a slot that brought only time or news of sessions,
-   * is void, or was skipped. Bytes are valid for ever, never to be written.
+   * In execution order; a resent session command appears only in the slot that executed it. Empty
+   * if the slot only advanced time or updated sessions, or was void or skipped. Raw bytes stay
+   * valid forever and must not be modified.
    */
   readonly commands: readonly C[];
 }
 
-/** From where a stream begins, and what ends it. */
+/** Options for `Replica.executed`. */
 export interface ExecutedStreamOptions {
-  /** The first slot wanted, 1 … 2^53 − 1; the next one that this replica executes unless given. */
+  /** The first slot to yield, 1 to 2^53 − 1. Defaults to the next slot this replica executes. */
   readonly from?: Slot;
   /** Ends the stream with RSL_ABORTED. */
   readonly signal?: AbortSignal;
 }
 
-/** A running replica. All calls from the thread that started it. */
+/** A running replica. Call its methods only from the thread that started it. */
 export interface Replica<C = Uint8Array, R = Uint8Array> {
   readonly id: ReplicaId;
-  /** As they are, defaults and all. */
+  /** The limits in effect, including defaults. */
   readonly limits: Limits;
   /**
-   * Executes a command once on every replica and gives its result, from any replica: it is
-   * forwarded to the leader, and again to the next one if the first is known not to have taken it.
-   * Rejects with an RslError whose `outcome` says whether the command may still execute. Commands
-   * proposed one after the other execute in that order unless the leader changes in between.
+   * Executes a command once on every replica and resolves with its result. Works on any replica:
+   * the command is forwarded to the leader, and resent to the next leader if it is known not to
+   * have executed. Rejects with an RslError whose `outcome` indicates whether the command may still
+   * execute. Commands execute in the order proposed, unless the leader changes in between.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** The same for many encoded commands, without a promise for each. Throws for all or none. */
+  /** Proposes many encoded commands without a promise for each. If it throws, none is accepted. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Opens a session, which ends with this replica, or when it is closed. */
+  /** Opens a session, which lasts until it is closed or this replica stops. */
   openSession(options?: SessionOptions): Promise<Session<C, R>>;
-  /** Sessions of clients elsewhere. */
+  /** Manages sessions on behalf of remote clients. */
   readonly relay: SessionRelay;
   /**
-   * Resolves once this replica's state may be read at that level; gives the slot it reflects.
-   * RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED at the deadline, RSL_OVERLOADED beyond pendingReadsMax.
+   * Resolves, with the slot that the local state reflects, once that state is safe to read at
+   * `level`. Rejects with RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED on timeout, or with
+   * RSL_OVERLOADED beyond `pendingReadsMax` pending reads.
    */
   barrier(level: ReadLevel, options?: CallOptions): Promise<Slot>;
   /**
-   * The state machine has executed every slot up to here. Read it together with the state, without
-   * an `await` in between: then it is the slot that the state reflects.
+   * The last slot that the state machine has executed. To get the slot that the state reflects,
+   * read both without an `await` in between.
    */
   readonly executedThrough: Slot;
   /**
-   * What this replica executes, each slot once and in order, also slots without commands. Whoever
-   * has dealt with a slot goes on at the one after it, here or at any other replica. Nobody waits
-   * for a slow reader: the newest slots, `streamBytesMax` bytes, are kept, those from before a
-   * restart too. RSL_STREAM_BEHIND for what came before; RSL_CLOSED when this replica ends,
-   * RSL_OVERLOADED with more than `streamsMax` streams that wait. RSL_INVALID_OPTION if the state
-   * machine's codec has no `decodeCommand`; what that throws ends the stream.
+   * Streams every executed slot once and in order, including slots without commands. A consumer can
+   * resume at the next slot on any replica. There is no backpressure: the replica retains only the
+   * newest `streamBytesMax` bytes of slots, including those from before a restart.
+   *
+   * Fails with RSL_STREAM_BEHIND if the next slot is not retained, RSL_CLOSED if the replica stops,
+   * RSL_OVERLOADED beyond `streamsMax` waiting streams, or any error from `decodeCommand`. Throws
+   * RSL_INVALID_OPTION if the state machine's codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Forms the group, once in its life (S10): waits until all members named are up, learns their
-   * stores, and has all of them agree. Says `bootstrapped` once a quorum knows that, durably; `already`
-   * if this replica knows that exactly this set is formed, whoever else does. One call on one
-   * member is enough; RSL_ALREADY_BOOTSTRAPPED, RSL_BOOTSTRAP_INCOMPLETE otherwise.
+   * Creates the group; call it once, on any one member. Waits until all `members` are up and have
+   * agreed on the configuration. Resolves with `bootstrapped` once a quorum has stored it durably,
+   * or `already-bootstrapped` if this replica already has exactly these members. Otherwise rejects
+   * with RSL_ALREADY_BOOTSTRAPPED or RSL_BOOTSTRAP_INCOMPLETE.
    */
   bootstrap(
     members: readonly PeerAddress[],
     options?: CallOptions,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** This moment of it, as plain data. It goes on giving one when the replica has ended. */
+  /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
-  /** What was measured since the start, or since the last call with `reset`. */
+  /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Calls `listener` at each of these events from now on; once, however often it is given. */
+  /** Adds a listener. Adding the same listener again has no effect. */
   on<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
-  /** The listener hears of none that comes later. */
+  /** Removes a listener. */
   off<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
-  /** Ends what waits, makes the log durable, closes log and transport. A second call waits too. */
+  /** Fails pending calls, flushes the log, and closes the log and transport. Idempotent. */
   close(): Promise<void>;
 }

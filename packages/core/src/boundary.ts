@@ -1,3 +1,8 @@
+/**
+ * The interfaces between the two sides of a replica. The engine runs the protocol, log and
+ * transport, which peers wait for. The application runs the state machine and serves callers. On
+ * one thread they call each other directly; with a worker thread, each calls a proxy in `worker/`.
+ */
 import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
 import type { RslError } from './errors/errors.ts';
@@ -8,33 +13,26 @@ import type { Slot } from './paxos/slot.ts';
 import type { Value } from './paxos/value.ts';
 import type { LayerResponse, LayerRequest } from './ports/layer.ts';
 import type { PeerAddress } from './ports/transport.ts';
-import type { LeadershipTracker } from './application/leadership-tracker.ts';
 
-/**
- * A replica has two halves. The engine is protocol, log and transport: whatever others wait for.
- * The application is the state machine and the callers. On one thread they call each other; when
- * the engine has a thread of its own, each has a stand-in of the other (`./engine`).
- */
-
-/** How far the state machine has come, as far as the engine has heard. */
+/** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
-  /** Group time: the highest stamp that was executed (P10). */
+  /** Group time: the highest timestamp of any executed batch. */
   readonly timeMs: number;
-  /** The highest ballot that an executed batch was sealed in. */
+  /** The highest ballot in which an executed batch was sealed. */
   readonly highestBatchBallot: Ballot;
-  /** Group time at which the state machine wants to be woken. */
+  /** The group time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
 }
 
-/** Where the engine takes its own callers' commands from. */
+/** Supplies the engine with the commands of local callers. */
 export interface CommandSource {
-  /** Random: this start. */
+  /** A random number that identifies this start of the replica. */
   readonly epoch: number;
   /**
-   * The next commands for the leader of `ballot`, within both bounds, at least one of them. They
-   * may lie in `scratch`, if it is given.
+   * Takes queued commands for the leader of `ballot`, up to both limits but at least one if any is
+   * queued. If `scratch` is passed, the segments may be views into it.
    */
   takeSegments(
     ballot: Ballot,
@@ -42,57 +40,66 @@ export interface CommandSource {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[];
-  /** A batch sealed in `ballot` was executed: what was sent in lower ballots never will be. */
+  /** A batch of `ballot` has executed, so pending commands sent in lower ballots never will. */
   requeueBelow(ballot: Ballot): void;
 }
 
-/** What an engine asks of the half beside its state machine. */
+/** Receives the changes in this replica's leadership. */
+export interface LeadershipListener {
+  begin(ballot: Ballot): void;
+  /** The state machine has executed every slot adopted from earlier leaders. */
+  recover(ballot: Ballot): void;
+  /** Does nothing if the replica is not leading. */
+  end(): void;
+}
+
+/** The application, as seen by the engine. */
 export interface Application {
   readonly progress: ExecutionProgress;
   readonly commands: CommandSource;
-  readonly leadership: Pick<LeadershipTracker, 'begin' | 'recover' | 'end'>;
+  readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
-  /** No caller waits for anything. */
+  /** True if no command or read is pending. */
   readonly isIdle: boolean;
-  /** Takes a decided slot; in order, each once (P7). */
+  /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
-  /** For the half of a layer beside the state machine. */
-  handleLayerRequest(channel: number, order: LayerRequest): void;
-  /** A layer has replaced the state by the one after `slot`: the next to execute comes after it. */
+  /** Passes a request from the engine side of a layer to its application side. */
+  handleLayerRequest(channel: number, request: LayerRequest): void;
+  /** A layer has installed a snapshot of `slot`. Execution continues with the next slot. */
   onSnapshotInstalled(slot: Slot): void;
-  /** The read to ask for now, if callers came since the last call. */
+  /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
-  /** Ends what has waited too long; gives the reads that nobody waits for any more. */
+  /** Fails calls that are past their deadline. Returns the reads that have no waiters left. */
   expire(nowMs: number): readonly ReadId[];
-  /** A turn of the engine is over: what happened in it may be told. */
+  /** The engine has finished a turn, so the turn's events can be published. */
   onTurnEnd(): void;
-  /** The engine has ended. */
+  /** The engine has stopped. */
   close(failure: RslError | undefined): void;
 }
 
-/** What callers need of their engine. */
+/** The engine, as seen by the application. */
 export interface Engine {
-  /** Something waits for it. */
+  /** Signals that a command or read is waiting. */
   wake(): void;
-  /** It leads, and has no room for more commands (S5). */
+  /** True if this replica is the leader and is low on disk space. */
   readonly refusesCommands: boolean;
   bootstrap(
     members: readonly PeerAddress[],
     deadlineMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** From the half of a layer beside the state machine. */
-  handleLayerResponse(channel: number, answer: LayerResponse): void;
+  /** Passes a response from the application side of a layer to its engine side. */
+  handleLayerResponse(channel: number, response: LayerResponse): void;
   status(): EngineStatus;
-  /** Since the start: counts of what happened, by name. */
+  /** Event counts since the replica started. */
   counters(): Record<string, number>;
-  /** What it measured by itself; undefined if that is in its application's metrics. */
+  /** Undefined if the engine records into the application's metrics. */
   metrics(reset: boolean): EngineMetrics | undefined;
-  /** Ends what waits; nothing is said or written any more. */
+  /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;
 }
 
-/** What a replica's status says of its engine. */
+/** The engine's part of `ReplicaStatus`. */
 export type EngineStatus = Omit<
   ReplicaStatus,
   'executedThrough' | 'group' | 'pendingBytes' | 'pendingCommands' | 'self' | 'store' | 'timeMs'

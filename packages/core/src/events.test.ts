@@ -1,102 +1,103 @@
+/** Tests ordering, error isolation and the final `stopped` event of ReplicaEventEmitter. */
 import { expect, test } from 'vitest';
 import { ReplicaEventEmitter } from './events.ts';
 import { type Logger, silentLogger } from './ports/logger.ts';
 
-/** Events, and everything in its order: what listeners heard, and what was logged. */
-function stage() {
-  const happened: string[] = [];
-  const waiting: (() => void)[] = [];
+/** `history` records listener calls and logged errors, in order. */
+function createFixture() {
+  const history: string[] = [];
+  const deferred: (() => void)[] = [];
   const logger: Logger = {
     ...silentLogger,
     error: (fields, message) => {
       const { err, event } = fields as { readonly err: Error; readonly event: string };
-      happened.push(`${message}: ${event}, ${err.message}`);
+      history.push(`${message}: ${event}, ${err.message}`);
     },
   };
-  const events = new ReplicaEventEmitter(logger, (run) => waiting.push(run));
-  const tell = (): void => {
-    for (const run of waiting.splice(0)) run();
+  const events = new ReplicaEventEmitter(logger, (run) => deferred.push(run));
+  const flush = (): void => {
+    for (const run of deferred.splice(0)) run();
   };
-  return { events, happened, tell };
+  return { events, history, flush };
 }
 
 const up = { id: 2, up: true };
 
-test('listeners hear after the step that caused it, in its order', () => {
-  const { events, happened, tell } = stage();
-  events.on('peer', ({ id }) => happened.push(`peer ${id}`));
-  events.on('following', ({ leader }) => happened.push(`following ${leader}`));
+test('calls listeners in event order, after the step that emitted the events', () => {
+  const { events, history, flush } = createFixture();
+  events.on('peer', ({ id }) => history.push(`peer ${id}`));
+  events.on('following', ({ leader }) => history.push(`following ${leader}`));
   events.emit('peer', up);
   events.emit('following', { leader: 2 });
-  expect(happened).toEqual([]);
-  tell();
-  expect(happened).toEqual(['peer 2', 'following 2']);
+  expect(history).toEqual([]);
+  flush();
+  expect(history).toEqual(['peer 2', 'following 2']);
 });
 
-test('a listener that throws is logged, and the next one hears all the same', async () => {
-  const { events, happened, tell } = stage();
+test('logs a listener that throws and still calls the next one', async () => {
+  const { events, history, flush } = createFixture();
   events.on('peer', () => {
-    throw new Error('at once');
+    throw new Error('sync failure');
   });
-  // A rejection that nobody takes would end the process.
-  const rejected = Promise.reject(new Error('by a promise'));
+  // An unhandled rejection would terminate the process.
+  const rejected = Promise.reject(new Error('async failure'));
   events.on('peer', () => rejected as unknown as void);
-  events.on('peer', () => happened.push('heard'));
+  events.on('peer', () => history.push('called'));
   events.emit('peer', up);
-  tell();
+  flush();
   await rejected.catch(() => undefined);
-  expect(happened).toEqual([
-    'a listener threw: peer, at once',
-    'heard',
-    'a listener threw: peer, by a promise',
+  expect(history).toEqual([
+    'a listener threw: peer, sync failure',
+    'called',
+    'a listener threw: peer, async failure',
   ]);
 });
 
-test('a listener may change who listens', () => {
-  const { events, happened, tell } = stage();
-  const late = (): void => void happened.push('late');
-  const gone = (): void => void happened.push('gone');
+test('lets a listener add and remove listeners', () => {
+  const { events, history, flush } = createFixture();
+  const late = (): void => void history.push('late');
+  const removed = (): void => void history.push('removed');
   events.on('peer', () => {
-    events.off('peer', gone);
+    events.off('peer', removed);
     events.on('peer', late);
   });
-  events.on('peer', gone);
+  events.on('peer', removed);
   events.emit('peer', up);
-  tell();
-  expect(happened).toEqual([]);
+  flush();
+  expect(history).toEqual([]);
   events.emit('peer', up);
-  tell();
-  expect(happened).toEqual(['late']);
+  flush();
+  expect(history).toEqual(['late']);
 });
 
-test('stopped is told once, and nothing after it', () => {
-  // A listener of `stopped` lets go of what the others use.
-  const { events, happened, tell } = stage();
-  events.on('peer', () => happened.push('peer'));
-  events.on('stopped', () => happened.push('stopped'));
+test('emits stopped once and no event after it', () => {
+  // A `stopped` listener may release resources that other listeners use.
+  const { events, history, flush } = createFixture();
+  events.on('peer', () => history.push('peer'));
+  events.on('stopped', () => history.push('stopped'));
   events.emit('peer', up);
   events.emit('stopped', { error: undefined });
   events.emit('peer', up);
   events.emit('stopped', { error: undefined });
-  tell();
-  expect(happened).toEqual(['peer', 'stopped']);
+  flush();
+  expect(history).toEqual(['peer', 'stopped']);
 });
 
-test('whoever begins to listen for the end behind it is told, once', () => {
-  // A replica may end while whoever started it still opens what serves it.
-  const { events, happened, tell } = stage();
-  const late = (): void => void happened.push('late');
+test('delivers stopped once to a listener added after the replica stopped', () => {
+  // A replica may stop while its owner is still setting up listeners.
+  const { events, history, flush } = createFixture();
+  const late = (): void => void history.push('late');
   events.emit('stopped', { error: undefined });
-  events.on('stopped', () => happened.push('before it was told'));
-  tell();
-  expect(happened).toEqual(['before it was told']);
+  events.on('stopped', () => history.push('before delivery'));
+  flush();
+  expect(history).toEqual(['before delivery']);
   events.on('stopped', late);
   events.on('stopped', late);
-  events.on('stopped', () => happened.push('gone'));
-  expect(happened).toHaveLength(1);
-  tell();
-  expect(happened).toEqual(['before it was told', 'late', 'gone']);
-  events.on('peer', () => happened.push('peer'));
-  tell();
-  expect(happened).toHaveLength(3);
+  events.on('stopped', () => history.push('later'));
+  expect(history).toHaveLength(1);
+  flush();
+  expect(history).toEqual(['before delivery', 'late', 'later']);
+  events.on('peer', () => history.push('peer'));
+  flush();
+  expect(history).toHaveLength(3);
 });

@@ -1,69 +1,62 @@
+/** Delivers replica events to listeners, with the guarantees documented on `ReplicaEvents`. */
 import type { ReplicaEvents } from './api.ts';
 import type { Logger } from './ports/logger.ts';
 
-export type EmitEvent = <E extends keyof ReplicaEvents>(event: E, what: ReplicaEvents[E]) => void;
+export type EmitEvent = <E extends EventName>(event: E, payload: ReplicaEvents[E]) => void;
 
-type Listener<E extends keyof ReplicaEvents> = (event: ReplicaEvents[E]) => void;
+type EventName = keyof ReplicaEvents;
+type Listener<E extends EventName> = (event: ReplicaEvents[E]) => void;
 
-/**
- * Tells listeners what happened, in its order and after the step that caused it. What they throw,
- * at once or by a promise, is logged and changes nothing. Nothing comes after `stopped`, which also
- * those hear who begin to listen later.
- */
 export class ReplicaEventEmitter {
-  readonly #listeners = new Map<keyof ReplicaEvents, Set<Listener<never>>>();
+  readonly #listeners = new Map<EventName, Set<Listener<never>>>();
   readonly #logger: Logger;
-  readonly #soon: (run: () => void) => void;
-  #isOver = false;
-  /** What `stopped` has said, once it was told. */
-  #end: ReplicaEvents['stopped'] | undefined;
+  readonly #defer: (run: () => void) => void;
+  #isStopped = false;
+  /** Set once `stopped` has been delivered, for listeners that are added later. */
+  #stoppedPayload: ReplicaEvents['stopped'] | undefined;
 
-  constructor(logger: Logger, soon: (run: () => void) => void) {
+  constructor(logger: Logger, defer: (run: () => void) => void) {
     this.#logger = logger;
-    this.#soon = soon;
+    this.#defer = defer;
   }
 
-  on<E extends keyof ReplicaEvents>(event: E, listener: Listener<E>): void {
+  on<E extends EventName>(event: E, listener: Listener<E>): void {
     const set = this.#listeners.get(event) ?? new Set();
     if (set.has(listener as Listener<never>)) return;
     this.#listeners.set(event, set.add(listener as Listener<never>));
-    const end = this.#end;
-    if (event !== 'stopped' || end === undefined) return;
-    this.#soon(() => {
-      if (set.has(listener as Listener<never>)) this.#tell(event, listener, end as never);
+    const payload = this.#stoppedPayload;
+    if (event !== 'stopped' || payload === undefined) return;
+    this.#defer(() => {
+      if (set.has(listener as Listener<never>)) this.#invoke(event, listener, payload as never);
     });
   }
 
-  off<E extends keyof ReplicaEvents>(event: E, listener: Listener<E>): void {
+  off<E extends EventName>(event: E, listener: Listener<E>): void {
     this.#listeners.get(event)?.delete(listener as Listener<never>);
   }
 
-  emit<E extends keyof ReplicaEvents>(event: E, what: ReplicaEvents[E]): void {
-    if (this.#isOver) return;
-    if (event === 'stopped') this.#isOver = true;
+  emit<E extends EventName>(event: E, payload: ReplicaEvents[E]): void {
+    if (this.#isStopped) return;
+    if (event === 'stopped') this.#isStopped = true;
     if (event !== 'stopped' && (this.#listeners.get(event)?.size ?? 0) === 0) return;
-    this.#soon(() => {
+    this.#defer(() => {
       const listeners = this.#listeners.get(event) ?? new Set();
-      if (event === 'stopped') this.#end = what as ReplicaEvents['stopped'];
-      // Of a copy: whoever begins to listen meanwhile hears the next one.
+      if (event === 'stopped') this.#stoppedPayload = payload as ReplicaEvents['stopped'];
+      // Iterate over a copy, so that a listener added meanwhile starts with the next event.
       for (const listener of new Set(listeners)) {
-        if (listeners.has(listener)) this.#tell(event, listener as Listener<E>, what);
+        if (listeners.has(listener)) this.#invoke(event, listener as Listener<E>, payload);
       }
     });
   }
 
-  #tell<E extends keyof ReplicaEvents>(
-    event: E,
-    listener: Listener<E>,
-    what: ReplicaEvents[E],
-  ): void {
-    const threw = (error: unknown): void =>
+  #invoke<E extends EventName>(event: E, listener: Listener<E>, payload: ReplicaEvents[E]): void {
+    const logError = (error: unknown): void =>
       this.#logger.error({ err: error, event }, 'a listener threw');
     try {
-      const told: unknown = listener(what);
-      if (told instanceof Promise) told.catch(threw);
+      const returned: unknown = listener(payload);
+      if (returned instanceof Promise) returned.catch(logError);
     } catch (error) {
-      threw(error);
+      logError(error);
     }
   }
 }

@@ -1,10 +1,9 @@
 /**
- * Replicas: what a program that is one types.
+ * The main entry point: start a replica, propose commands and read the replicated state.
  *
  * @module @rsl/core
  */
 export * from './api.ts';
-export { EngineFailedError } from './worker/engine-failed-error.ts';
 export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {

@@ -1,105 +1,108 @@
+/** The limits, timings and warning thresholds of a replica, with their defaults. */
+
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Of a frame, what is kept for all that is not its value. */
+/** The part of a frame that is reserved for everything other than its values. */
 export const frameOverheadBytes = 64 * KiB;
 
-/** Every bound of a replica, with its unit in the name. Change single ones with `limits: {…}`. */
+/** The default limits. Override individual ones with `limits: {…}`. */
 export const defaultLimits = {
-  /** One command, as bytes. A larger one is refused at `propose`. */
+  /** The size of one encoded command. `propose` rejects larger commands. */
   commandBytesMax: 1 * MiB,
-  /** A batch is sealed when it holds this much; a single large command, or one more replica's
-   * share, may make it larger. */
+  /** A batch is sealed at this size. One large command or forwarded segment may overshoot it. */
   batchBytesMax: 256 * KiB,
   batchCommandsMax: 8_192,
-  /** Slots that a leader has proposed and not yet seen decided (the pipeline). */
+  /** Pipeline depth: slots that the leader has proposed and that are not yet decided. */
   slotsInFlightMax: 64,
-  /** Commands of this replica's callers that wait for a result, from the oldest to the newest that
-   * was taken in; and their bytes. */
+  /** Commands proposed on this replica, counted from the oldest pending one to the newest. */
   pendingCommandsMax: 262_144,
   pendingBytesMax: 64 * MiB,
-  /** Commands of other replicas that a leader has taken in and not yet proposed. */
+  /** Commands forwarded by other replicas that the leader has queued but not yet proposed. */
   forwardedBytesMax: 64 * MiB,
-  /** Reads of this replica's callers that wait. */
+  /** Reads pending on this replica. */
   pendingReadsMax: 65_536,
-  /** One frame on the wire. */
+  /** The size of one frame on the wire. */
   frameBytesMax: 8 * MiB,
-  /** Queued for one peer and lane. */
+  /** The send queue for one peer and lane. */
   sendQueueBytesMax: 16 * MiB,
-  /** Frames of commands on their way to a leader that has not yet said that it has them. */
+  /** Frames of forwarded commands that the leader has not yet acknowledged. */
   forwardsInFlightMax: 64,
   /**
-   * Values given to the log that are not durable yet. Beyond it a leader proposes nothing, and a
-   * follower takes in neither votes nor learned values until its disk has caught up.
+   * Values appended to the log but not yet durable. Above this, the leader stops proposing and a
+   * follower stops accepting votes and learned values until its disk catches up.
    */
   logQueueBytesMax: 64 * MiB,
   /**
-   * Room in the log that is kept for promises, no-ops and adopted values (S5): with less than this
-   * a leader takes in no commands, with less than half of it a follower takes in no values.
+   * Log space reserved for promises, no-ops and adopted values. With less free space the leader
+   * rejects commands; with less than half of it a follower rejects values.
    */
   logReserveBytes: 16 * MiB,
-  /** Recent values kept in memory to serve followers without reading the log. */
+  /** Recent values cached in memory to serve followers without reading the log. */
   cacheBytesMax: 32 * MiB,
-  /** Votes that a follower takes in beyond the first slot it misses; at least twice
-   * slotsInFlightMax, for so far its leader sends. */
+  /** How far a follower votes past its first missing slot. At least twice `slotsInFlightMax`. */
   voteAheadSlotsMax: 256,
-  /** The newest executed slots, kept for streams of them: their values, and 256 bytes each. */
+  /** Executed slots retained for `Replica.executed`. Each counts as its value plus 256 bytes. */
   streamBytesMax: 16 * MiB,
-  /** Streams of executed slots that wait for the next one. */
+  /** `Replica.executed` streams that are waiting for the next slot. */
   streamsMax: 1_024,
   /**
-   * With the engine on a thread of its own: decided slots on their way to the state machine, and
-   * commands that the engine has and did not yet propose or send on. Memory for both is taken at
-   * the start, the latter twice; the former is rounded down to a power of two, 4 KiB at least.
+   * With `isolation: 'thread'`: decided slots in flight to the state machine. Allocated at startup
+   * and rounded down to a power of two, at least 4 KiB.
    */
   slotRingBytesMax: 16 * MiB,
+  /** With `isolation: 'thread'`: commands queued in the engine. Twice this is preallocated. */
   stagedBytesMax: 4 * MiB,
-  /** Values in one 1b and in one learn-reply; whoever asked asks for the rest. */
+  /** Values in one 1b or learn-reply. The requester sends another request for the rest. */
   replyValueBytesMax: 1 * MiB,
   /** Members of one configuration. */
   membersMax: 31,
 } as const;
 
-/** Every bound, by name: integers, 1 … 2^31. */
+/** The limits of a replica: integers from 1 to 2^31. */
 export type Limits = { readonly [K in keyof typeof defaultLimits]: number };
 
-/** Durations, in milliseconds of a monotonic clock. */
+/** The default timings, in milliseconds of a monotonic clock. */
 export const defaultTimings = {
-  /** How often a replica looks at its timers. */
+  /** How often a replica checks its timers. */
   tickMs: 10,
   heartbeatMs: 50,
-  /** A follower stands after this to twice this without a leader; drawn anew each time (L5). */
+  /** A follower campaigns after a random time between this and twice this without a leader. */
   electionTimeoutMsMin: 300,
-  /** Who asks whether it may stand and hears no quorum asks again after this to twice this. */
+  /** A pre-candidate without a quorum retries after a random time between this and twice this. */
   candidateTimeoutMsMin: 200,
-  /** A leader that cannot learn what lies below its first slot stands again (R7). */
+  /** A leader that cannot learn the slots below its first slot for this long campaigns again. */
   learnStallMs: 2_000,
-  /** A leader whose own log has been silent for this long gives its place to another (L3); so does
-   * one that has learned nothing of what it lacks, if this is less than learnStallMs. */
+  /**
+   * A leader transfers leadership if its log stalls for this long. If this is less than
+   * `learnStallMs`, it also does so after this long without progress in learning missing slots.
+   */
   leaderStallMs: 1_000,
-  /** How long an unanswered learn-request is waited for. */
+  /** How long to wait for the reply to a learn-request. */
   learnRetryMs: 200,
-  /** How often a replica tells the others where its store stands, if that has changed (S2a). */
+  /** How often a replica sends its store version, if changed, so peers can detect a rollback. */
   storeVersionIntervalMs: 500,
-  /** How often a replica without a configuration asks where the group is (S10, L7). */
+  /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,
-  /** A group that has had nothing to do for so long goes without heartbeats and ticks until it has
-   * (`Sleep`); 0: never. At least electionTimeoutMsMin; the same for all members. */
+  /**
+   * A group that is idle for this long suspends heartbeats and ticks until there is work; 0 turns
+   * this off. Must be at least `electionTimeoutMsMin` and the same on every member.
+   */
   quiesceAfterMs: 0,
 } as const;
 
-/** How long something may take before the logger is warned of it, in milliseconds. */
+/** The default durations, in milliseconds, above which an operation is logged as slow. */
 export const defaultSlowThresholds = {
-  /** One slot in the state machine: votes and heartbeats wait for it. One heartbeat. */
+  /** Executing one slot, which delays votes and heartbeats. Defaults to one heartbeat interval. */
   executeMs: 50,
-  /** From the moment the log was given something until it is durable. Half of leaderStallMs. */
+  /** From a log append until it is durable. Defaults to half the default `leaderStallMs`. */
   appendMs: 500,
-  /** From the moment a turn was due until it ended. Half of electionTimeoutMsMin. */
+  /** From when a turn was due until it ended. Defaults to half the default election timeout. */
   turnMs: 150,
 } as const;
 
-/** Every threshold of a warning, by name: integers, 1 … 2^31 ms. */
+/** Thresholds for slow-operation warnings: integers from 1 to 2^31 ms. */
 export type SlowThresholds = { readonly [K in keyof typeof defaultSlowThresholds]: number };
 
-/** Every duration, by name: integers, 1 … 2^31 ms. */
+/** The timings of a replica: integers from 1 to 2^31 ms (`quiesceAfterMs` may also be 0). */
 export type Timings = { readonly [K in keyof typeof defaultTimings]: number };

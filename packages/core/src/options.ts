@@ -1,3 +1,4 @@
+/** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import type { LeaseOptions, ReplicaOptions } from './api.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
@@ -17,7 +18,7 @@ import type { PeerAddress } from './ports/transport.ts';
 export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** A way out of a few bad slots, not a way to run. */
+/** Skipping is a last resort for a few bad slots, not a mode of operation. */
 const skippedSlotsMax = 1_024;
 
 export interface ResolvedOptions {
@@ -27,13 +28,12 @@ export interface ResolvedOptions {
   readonly skip: ReadonlySet<Slot>;
 }
 
-/** Guards of the composition root: InvalidOptionError names the option, its range and the value. */
 export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
   checkGroup(options.group);
   checkInteger('self', options.self, 1, 65_535);
   for (const name of ['stateMachine', 'log', 'transport'] as const) {
     if (typeof options[name] !== 'object' || options[name] === null) {
-      throw new InvalidOptionError(name, 'is missing');
+      throw new InvalidOptionError(name, 'is required');
     }
   }
   checkIsolation(options);
@@ -41,146 +41,149 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
   const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
   const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
-  checkTogether(limits, timings);
+  checkConsistency(limits, timings);
   if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
-    const why = 'an engine with a thread of its own does not sleep; leave it out, or 0';
-    throw new InvalidOptionError('timings.quiesceAfterMs', why);
+    const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
+    throw new InvalidOptionError('timings.quiesceAfterMs', reason);
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
-  return { limits, timings, slow, skip: checkedSkip(options.skip ?? []) };
+  return { limits, timings, slow, skip: resolveSkip(options.skip ?? []) };
 }
 
-/** Of replicas and of clients alike. */
 export function checkGroup(group: unknown): void {
   const bytes = Buffer.byteLength(String(group));
   if (typeof group === 'string' && bytes >= 1 && bytes <= 128) return;
-  throw new InvalidOptionError('group', `1 to 128 bytes of UTF-8, not ${bytes}`);
+  throw new InvalidOptionError('group', `expected 1 to 128 bytes of UTF-8, got ${bytes}`);
 }
 
 function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>): void {
   if (isolation === undefined || isolation === 'inline') return;
   if (isolation !== 'thread') {
-    throw new InvalidOptionError('isolation', `inline or thread, not ${String(isolation)}`);
+    throw new InvalidOptionError(
+      'isolation',
+      `expected inline or thread, got ${String(isolation)}`,
+    );
   }
   if (clock === undefined && random === undefined) return;
-  const why = 'is on this thread, where an engine with a thread of its own cannot ask it';
-  throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', why);
+  const reason =
+    "cannot be used with isolation: 'thread', because the worker thread cannot call it";
+  throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', reason);
 }
 
 function checkLayers(layers: readonly Layer[]): void {
-  for (const [at, { channel, isLast = false, name }] of layers.entries()) {
+  for (const [index, { channel, isLast = false, name }] of layers.entries()) {
     checkInteger('layers.channel', channel, 16, 255);
-    const behind = layers.slice(at + 1);
-    if (behind.some((other) => other.channel === channel)) {
-      throw new InvalidOptionError('layers', `${name} shares channel ${channel} with another one`);
+    const later = layers.slice(index + 1);
+    if (later.some((other) => other.channel === channel)) {
+      throw new InvalidOptionError(
+        'layers',
+        `${name} shares channel ${channel} with another layer`,
+      );
     }
-    if (isLast && behind.length > 0) {
-      throw new InvalidOptionError('layers', `${name} has to be the last one; put it at the end`);
+    if (isLast && later.length > 0) {
+      throw new InvalidOptionError('layers', `${name} must be the last layer; move it to the end`);
     }
   }
 }
 
-function checkedSkip(slots: readonly Slot[]): ReadonlySet<Slot> {
+function resolveSkip(slots: readonly Slot[]): ReadonlySet<Slot> {
   checkInteger('skip.length', slots.length, 0, skippedSlotsMax);
   for (const slot of slots) checkInteger('skip', slot, 1, Number.MAX_SAFE_INTEGER);
   return new Set(slots);
 }
 
-/** Distinct ids in range, each with at least one address. */
+/** Requires distinct, valid IDs, each with at least one address. */
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {
   if (peers.length > max) {
-    throw new InvalidOptionError(option, `at most ${max} members, not ${peers.length}`);
+    throw new InvalidOptionError(option, `expected at most ${max} members, got ${peers.length}`);
   }
   const seen = new Set<number>();
   for (const { id, addresses } of peers) {
     checkInteger(`${option}.id`, id, 1, 65_535);
-    if (seen.has(id)) throw new InvalidOptionError(option, `names id ${id} twice`);
+    if (seen.has(id)) throw new InvalidOptionError(option, `ID ${id} is listed twice`);
     seen.add(id);
     if (typeof addresses !== 'object' || Object.keys(addresses).length === 0) {
-      throw new InvalidOptionError(option, `id ${id} has no address`);
+      throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
   }
 }
 
 export function checkInteger(option: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  throw new InvalidOptionError(option, `an integer from ${min} to ${max}, not ${String(value)}`);
+  const reason = `expected an integer from ${min} to ${max}, got ${String(value)}`;
+  throw new InvalidOptionError(option, reason);
 }
 
 export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   group: string,
   defaults: T,
-  given: Partial<T> | undefined,
+  overrides: Partial<T> | undefined,
   max: number,
 ): { readonly [K in keyof T]: number } {
-  const out: Record<string, number> = { ...defaults };
-  for (const [name, value] of Object.entries(given ?? {})) {
+  const merged: Record<string, number> = { ...defaults };
+  for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
-    if (!(name in defaults)) throw new InvalidOptionError(`${group}.${name}`, 'is no such option');
-    // What is off unless given can be said to be off.
+    if (!(name in defaults)) throw new InvalidOptionError(`${group}.${name}`, 'unknown option');
+    // 0 is allowed only where it is the default, and means "off".
     checkInteger(`${group}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
-    out[name] = value;
+    merged[name] = value;
   }
-  return out as { readonly [K in keyof T]: number };
+  return merged as { readonly [K in keyof T]: number };
 }
 
-function checkTogether(limits: Limits, timings: Timings): void {
-  const frameMin = Math.max(
-    limits.commandBytesMax,
-    limits.batchBytesMax,
-    limits.replyValueBytesMax,
-  );
-  if (limits.frameBytesMax < 2 * frameMin + frameOverheadBytes) {
-    const why = `at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax`;
-    throw new InvalidOptionError('limits.frameBytesMax', `${why}, plus 64 KiB`);
+function checkConsistency(limits: Limits, timings: Timings): void {
+  const { batchBytesMax, commandBytesMax, replyValueBytesMax } = limits;
+  const payloadBytesMax = Math.max(commandBytesMax, batchBytesMax, replyValueBytesMax);
+  const twiceLargest =
+    'must be at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
+  if (limits.frameBytesMax < 2 * payloadBytesMax + frameOverheadBytes) {
+    throw new InvalidOptionError('limits.frameBytesMax', `${twiceLargest}, plus 64 KiB`);
   }
-  if (limits.forwardedBytesMax < 2 * frameMin) {
-    const why =
-      'at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
-    throw new InvalidOptionError('limits.forwardedBytesMax', why);
+  if (limits.forwardedBytesMax < 2 * payloadBytesMax) {
+    throw new InvalidOptionError('limits.forwardedBytesMax', twiceLargest);
   }
-  // The number of segments of a batch has 16 bits, and each holds at least one command.
+  // A batch has a 16-bit segment count, and each segment holds at least one command.
   checkInteger('limits.batchCommandsMax', limits.batchCommandsMax, 1, 65_535);
-  // Positions in a ring have 32 bits.
+  // Ring positions are 32-bit.
   checkInteger('limits.slotRingBytesMax', limits.slotRingBytesMax, 1, 2 ** 30);
   checkInteger('limits.stagedBytesMax', limits.stagedBytesMax, 1, 2 ** 29);
   if (limits.sendQueueBytesMax < limits.frameBytesMax) {
-    throw new InvalidOptionError('limits.sendQueueBytesMax', 'at least frameBytesMax');
+    throw new InvalidOptionError('limits.sendQueueBytesMax', 'must be at least frameBytesMax');
   }
-  // With less, who misses one slot has no room for the end of the window, and so misses the next.
+  // Otherwise a follower that misses one slot drops the end of the window, and falls behind again.
   if (limits.voteAheadSlotsMax < 2 * limits.slotsInFlightMax) {
-    throw new InvalidOptionError('limits.voteAheadSlotsMax', 'at least twice slotsInFlightMax');
+    const reason = 'must be at least twice slotsInFlightMax';
+    throw new InvalidOptionError('limits.voteAheadSlotsMax', reason);
   }
   if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {
-    const why = 'at least three times heartbeatMs, or a late heartbeat looks like a dead leader';
-    throw new InvalidOptionError('timings.electionTimeoutMsMin', why);
+    const reason = 'must be at least three times heartbeatMs, to tolerate a late heartbeat';
+    throw new InvalidOptionError('timings.electionTimeoutMsMin', reason);
   }
   const { electionTimeoutMsMin, quiesceAfterMs } = timings;
   if (quiesceAfterMs !== 0 && quiesceAfterMs < electionTimeoutMsMin) {
-    const why =
-      'at least electionTimeoutMsMin, or a group falls asleep over its own election; or 0';
-    throw new InvalidOptionError('timings.quiesceAfterMs', why);
+    const reason = 'must be 0 or at least electionTimeoutMsMin, to avoid quiescing mid-election';
+    throw new InvalidOptionError('timings.quiesceAfterMs', reason);
   }
   if (timings.tickMs > timings.heartbeatMs) {
-    throw new InvalidOptionError('timings.tickMs', 'at most heartbeatMs');
+    throw new InvalidOptionError('timings.tickMs', 'must be at most heartbeatMs');
   }
 }
 
 /**
- * A lease has to end before anybody stands (L1), or it would keep the group without a leader; and
- * it has to outlive the heartbeat after the one that asked for it, or it is never held for long.
+ * A lease must expire before any follower campaigns, or it would leave the group without a leader.
+ * It must also last until the next heartbeat renews it, or it would keep lapsing.
  */
 function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void {
   if (!(drift >= driftMin && drift <= driftMax)) {
-    const why = `a fraction from ${driftMin} to ${driftMax}, not ${String(drift)}`;
-    throw new InvalidOptionError('lease.drift', why);
+    const reason = `expected a fraction from ${driftMin} to ${driftMax}, got ${String(drift)}`;
+    throw new InvalidOptionError('lease.drift', reason);
   }
-  const forMsMin = leaseMsMin(drift, timings);
-  const forMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
-  if (forMsMin > forMsMax) {
-    const why = `with ${drift} no lease of at most ${forMsMax} ms outlives a heartbeat`;
-    throw new InvalidOptionError('lease.drift', why);
+  const durationMsMin = leaseMsMin(drift, timings);
+  const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
+  if (durationMsMin > durationMsMax) {
+    const reason = `at ${drift}, no lease of at most ${durationMsMax} ms outlives a heartbeat`;
+    throw new InvalidOptionError('lease.drift', reason);
   }
-  checkInteger('lease.durationMs', durationMs, forMsMin, forMsMax);
+  checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);
 }

@@ -1,5 +1,5 @@
 /**
- * What the author of a store, a transport or a layer types: the vocabulary and the ports.
+ * The protocol types and port interfaces needed to implement a store, a transport or a layer.
  *
  * @module @rsl/core/protocol
  */

@@ -1,3 +1,4 @@
+/** The default codec, which passes commands and results through as bytes. */
 import type { CommandCodec } from './ports/state-machine.ts';
 
 const raw: CommandCodec<Uint8Array, Uint8Array> = {
@@ -6,5 +7,4 @@ const raw: CommandCodec<Uint8Array, Uint8Array> = {
   decodeResult: (bytes) => bytes,
 };
 
-/** Bytes as they are: what whoever gives no codec has said that its commands and results are. */
 export const rawCodec = <C, R>(): CommandCodec<C, R> => raw as unknown as CommandCodec<C, R>;

@@ -1,3 +1,4 @@
+/** Implements the public `Replica` interface on top of an application and an engine. */
 import type {
   CallOptions,
   ExecutedStreamOptions,
@@ -18,7 +19,6 @@ import { ProposalApi } from './proposals/proposal-api.ts';
 import { streamExecutedSlots } from './application/executed-stream.ts';
 import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
-import type { CommandSample } from './metrics/metrics.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import { systemClock } from './ports/system-clock.ts';
@@ -33,12 +33,12 @@ import type { PeerAddress } from './ports/transport.ts';
 
 const defaultTtlMs = 30_000;
 
-/** The two halves of a replica, put together. */
+/** The two sides of a started replica. */
 export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId;
-  /** Closes log and transport, once the engine has stopped. */
+  /** Closes the layers, log and transport. Call it after stopping the engine. */
   readonly close: () => Promise<void>;
 }
 
@@ -48,42 +48,38 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly limits: Limits;
 }
 
-/** What callers hold of a replica that runs. */
 export class RunningReplica<C, R> implements Replica<C, R> {
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;
-  readonly #parts: RunningReplicaContext<C, R>;
-  readonly #calls: ProposalApi<C, R>;
+  readonly #context: RunningReplicaContext<C, R>;
+  readonly #proposalApi: ProposalApi<C, R>;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly relay: SessionRelay;
   #closing: Promise<void> | undefined;
 
-  constructor(options: ReplicaOptions<C, R>, parts: RunningReplicaContext<C, R>) {
+  constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
     this.id = options.self;
-    this.limits = parts.limits;
+    this.limits = context.limits;
     this.#options = options;
-    this.#parts = parts;
-    const { application, codec } = parts;
-    const { metrics } = application;
+    this.#context = context;
+    const { application, codec } = context;
     this.#clock = options.clock ?? systemClock;
-    const sample = (count: number): CommandSample | undefined => metrics.sample(count);
-    const logger = options.logger ?? silentLogger;
-    this.#calls = new ProposalApi({
+    this.#proposalApi = new ProposalApi({
       target: application,
       codec,
       clock: this.#clock,
-      logger,
-      sample,
+      logger: options.logger ?? silentLogger,
+      sample: (count) => application.metrics.sample(count),
     });
-    this.relay = new LocalSessionRelay(this.#calls, options.stateMachine.codec);
-    // A replica that ended by itself holds no lock and no port.
-    parts.events.on('stopped', () => void this.close());
+    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
+    // A replica that stops on an error must still release its directory lock and listening port.
+    context.events.on('stopped', () => void this.close());
   }
 
   propose(command: C, options: CallOptions = {}): Promise<R> {
-    return this.#calls.propose(command, options);
+    return this.#proposalApi.propose(command, options);
   }
 
   proposeMany(
@@ -91,15 +87,13 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
-    this.#calls.proposeMany(commands, results, options);
+    this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  async openSession({
-    ttlMs = defaultTtlMs,
-    ...options
-  }: SessionOptions = {}): Promise<Session<C, R>> {
+  async openSession(sessionOptions: SessionOptions = {}): Promise<Session<C, R>> {
+    const { ttlMs = defaultTtlMs, ...options } = sessionOptions;
     const id = await this.relay.open(ttlMs, options);
-    const session = new LocalSession(id, ttlMs, this.#calls, this.relay, this.#clock);
+    const session = new LocalSession(id, ttlMs, this.#proposalApi, this.relay, this.#clock);
     this.#sessions.add(session);
     session.ended.addEventListener('abort', () => this.#sessions.delete(session));
     if (this.#closing !== undefined) session.end(new ClosedError('the replica was closed'));
@@ -107,8 +101,8 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   }
 
   async barrier(level: ReadLevel, options: CallOptions = {}): Promise<Slot> {
-    const { application } = this.#parts;
-    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
+    const { application } = this.#context;
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
@@ -117,16 +111,16 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   }
 
   get executedThrough(): Slot {
-    return this.#parts.application.progress.executedThrough;
+    return this.#context.application.progress.executedThrough;
   }
 
   executed({ from, signal }: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
-    const { application, codec } = this.#parts;
+    const { application, codec } = this.#context;
     const first = from ?? this.executedThrough + 1;
     checkInteger('from', first, 1, Number.MAX_SAFE_INTEGER);
     if (codec.decodeCommand === undefined) {
-      const why = 'has no decodeCommand, which a stream of executed commands needs';
-      throw new InvalidOptionError('stateMachine.codec', why);
+      const reason = 'must have a decodeCommand function to stream executed commands';
+      throw new InvalidOptionError('stateMachine.codec', reason);
     }
     const decode = codec.decodeCommand.bind(codec);
     const options = { clock: this.#clock, decode, from: first, signal };
@@ -141,16 +135,16 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     checkPeers('members', members, membersMax);
     checkInteger('members.length', members.length, 1, membersMax);
     if (!members.some(({ id }) => id === this.id)) {
-      checkInteger('members: this replica’s own id', 0, 1, 65_535);
+      throw new InvalidOptionError('members', `must include this replica (ID ${this.id})`);
     }
-    const { application, engine } = this.#parts;
-    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
+    const { application, engine } = this.#context;
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     application.throwIfClosed();
     return engine.bootstrap(members, deadlineMs);
   }
 
   status(): ReplicaStatus {
-    const { application, engine, store } = this.#parts;
+    const { application, engine, store } = this.#context;
     const { executedThrough, timeMs } = application.progress;
     const { commands, bytes } = application.pending;
     const status = engine.status();
@@ -159,7 +153,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       self: this.id,
       store,
       ...status,
-      // An engine on another thread was asked a little earlier.
+      // The status of an engine on a worker thread may be slightly stale.
       dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
       timeMs,
@@ -170,14 +164,14 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   }
 
   metrics({ reset = false }: { readonly reset?: boolean } = {}): ReplicaMetrics {
-    const { application, engine } = this.#parts;
+    const { application, engine } = this.#context;
     const counters = { ...engine.counters(), ...application.counters() };
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
   }
 
-  on: Replica<C, R>['on'] = (event, listener) => this.#parts.events.on(event, listener);
+  on: Replica<C, R>['on'] = (event, listener) => this.#context.events.on(event, listener);
 
-  off: Replica<C, R>['off'] = (event, listener) => this.#parts.events.off(event, listener);
+  off: Replica<C, R>['off'] = (event, listener) => this.#context.events.off(event, listener);
 
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -185,10 +179,10 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   }
 
   async #close(): Promise<void> {
-    const { close, engine } = this.#parts;
+    const { close, engine } = this.#context;
     engine.stop();
-    const why = new ClosedError('the replica that the session was opened on has ended');
-    for (const session of this.#sessions) session.end(why);
+    const error = new ClosedError('the replica that opened this session has stopped');
+    for (const session of this.#sessions) session.end(error);
     await close();
   }
 }

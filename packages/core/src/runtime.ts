@@ -1,3 +1,4 @@
+/** A runtime lets the replicas of many groups in one process share a transport. */
 import type { Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
@@ -11,54 +12,50 @@ import type { Port, ProcessContext } from './ports/port.ts';
 import type { Random } from './ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './ports/transport.ts';
 
-/** What replicas of one process share. Only the transport is needed. */
+/** Options for `openRuntime`. Only `transport` is required. */
 export interface RuntimeOptions<T extends Transport = Transport> {
-  /** Opened once, for all groups. */
+  /** Opened once and shared by all groups. */
   readonly transport: Port<T, ProcessContext>;
-  /**
-   * Where replicas have their logs that bring none of their own: opened anew for each, with its
-   * group. Whether they share files is the port's matter.
-   */
+  /** The default log, opened once per replica. The port decides whether groups share files. */
   readonly log?: Port<LogStore>;
   /**
-   * Of every replica that brings no others. `frameBytesMax` and `sendQueueBytesMax` bound what is
-   * shared: a replica has no others.
+   * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
+   * transport, so a replica cannot override them.
    */
   readonly limits?: Partial<Limits>;
   readonly logger?: Logger;
-  /** For tests: simulated time and chance. */
+  /** For tests: simulated time and randomness. */
   readonly clock?: Clock;
   readonly random?: Random;
 }
 
-/** What a replica cannot have of its own on a runtime. */
+/** Options and limits that a replica on a runtime cannot override. */
 const sharedOptions = ['transport', 'clock', 'random'] as const;
-/** Bounds of the transport: of one frame, and of one group's queue to one peer. */
 const sharedLimits = ['frameBytesMax', 'sendQueueBytesMax'] as const;
 
-/** What `startReplica` is given where a runtime has the rest. */
+/** Options for starting a replica on a runtime. */
 export interface RuntimeReplicaOptions<C, R>
   extends Omit<ReplicaOptions<C, R>, (typeof sharedOptions)[number] | 'log' | 'runtime'> {
   readonly runtime: Runtime;
-  /** The runtime's unless given. */
+  /** Defaults to the runtime's `log`. */
   readonly log?: Port<LogStore>;
 }
 
 /**
- * Opens what all replicas of this process share: `startReplica({ runtime, … })` then starts one on
- * it. Rejects with RSL_INVALID_OPTION and with the errors of the transport.
+ * Opens a runtime. Start replicas on it with `startReplica({ runtime, … })`. Rejects with
+ * RSL_INVALID_OPTION or with the transport's error.
  */
 export function openRuntime<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
   return Runtime.open(options);
 }
 
-/** One transport for the replicas of many groups. */
+/** Hosts the replicas of many groups on one transport. Create it with `openRuntime`. */
 export class Runtime<T extends Transport = Transport> {
-  /** For what it tells of itself, as `counters()` of TCP. The runtime closes it. */
+  /** Exposed for diagnostics, such as `counters()` on TCP. The runtime closes it. */
   readonly transport: T;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;
-  /** Whose replicas hold an endpoint, or are about to. */
+  /** Groups whose replica has opened an endpoint or is about to. */
   readonly #groups = new Set<string>();
   readonly #replicas = new Set<Promise<{ close(): Promise<void> }>>();
   #closing: Promise<void> | undefined;
@@ -72,7 +69,7 @@ export class Runtime<T extends Transport = Transport> {
   static async open<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
     const { transport, clock = systemClock, random = systemRandom } = options;
     if (typeof transport !== 'object' || transport === null) {
-      throw new InvalidOptionError('transport', 'is missing');
+      throw new InvalidOptionError('transport', 'is required');
     }
     const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
     const logger = options.logger ?? silentLogger;
@@ -80,27 +77,27 @@ export class Runtime<T extends Transport = Transport> {
     return new Runtime(options, context, await transport.open(context));
   }
 
-  /** Where the replicas of other processes reach those of this one. */
+  /** The address at which other processes reach the replicas on this runtime. */
   get address(): string {
     return this.transport.address;
   }
 
-  /** The groups that have a replica here. */
+  /** The names of the groups that have a replica on this runtime. */
   get groups(): readonly string[] {
     return [...this.#groups];
   }
 
-  /** For `startReplica`, which is given: a replica that has what this runtime has. */
+  /** Used by `startReplica`: calls `start` with the runtime's shared options filled in. */
   async addReplica<C, R>(
-    own: RuntimeReplicaOptions<C, R>,
+    replicaOptions: RuntimeReplicaOptions<C, R>,
     start: (options: ReplicaOptions<C, R>) => Promise<Replica<C, R>>,
   ): Promise<Replica<C, R>> {
-    const { group } = own;
+    const { group } = replicaOptions;
     if (this.#closing !== undefined) throw new ClosedError('the runtime was closed');
     if (this.#groups.has(group)) {
-      throw new InvalidOptionError('group', `this runtime has a replica of '${group}' already`);
+      throw new InvalidOptionError('group', `this runtime already has a replica of '${group}'`);
     }
-    const options = this.#completed(own);
+    const options = this.#withSharedOptions(replicaOptions);
     this.#groups.add(group);
     const starting = start(options);
     this.#replicas.add(starting);
@@ -117,53 +114,45 @@ export class Runtime<T extends Transport = Transport> {
     }
   }
 
-  /** Closes every replica, then what they shared. A second call waits too. */
+  /** Closes every replica, then the transport. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
   async #close(): Promise<void> {
-    const closed = async (starting: Promise<{ close(): Promise<void> }>): Promise<void> => {
-      const replica = await starting.catch(() => undefined);
-      await replica?.close();
-    };
-    await Promise.all([...this.#replicas].map(closed));
+    const replicas = [...this.#replicas].map((starting) => starting.catch(() => undefined));
+    await Promise.all(replicas.map(async (replica) => (await replica)?.close()));
     await this.transport.close();
   }
 
-  #completed<C, R>(own: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
+  #withSharedOptions<C, R>(options: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
     const { clock, random, logger, limits } = this.#context;
-    const names = new Map<string, unknown>(Object.entries(own));
+    const values = new Map<string, unknown>(Object.entries(options));
     for (const name of sharedOptions) {
-      if (names.get(name) === undefined) continue;
-      throw new InvalidOptionError(name, 'is the runtime’s: give it to openRuntime');
+      if (values.get(name) === undefined) continue;
+      throw new InvalidOptionError(name, 'is shared by the runtime; pass it to openRuntime');
     }
     for (const name of sharedLimits) {
-      const given = own.limits?.[name];
-      if (given === undefined || given === limits[name]) continue;
-      const why = `is the runtime’s, ${limits[name]}: give it to openRuntime`;
-      throw new InvalidOptionError(`limits.${name}`, why);
+      const value = options.limits?.[name];
+      if (value === undefined || value === limits[name]) continue;
+      const reason = `is ${limits[name]} for the whole runtime; pass it to openRuntime`;
+      throw new InvalidOptionError(`limits.${name}`, reason);
     }
-    if (own.isolation === 'thread') {
-      const why = 'the transport that is shared is on this thread: leave it out, or inline';
-      throw new InvalidOptionError('isolation', why);
+    if (options.isolation === 'thread') {
+      const reason = "must be 'inline' on a runtime, whose shared transport runs on this thread";
+      throw new InvalidOptionError('isolation', reason);
     }
-    const transport = { open: async () => this.#lend(own.group) };
-    const log = own.log ?? this.#options.log;
-    const base = {
-      clock,
-      random,
-      logger,
-      ...own,
-      limits: { ...this.#options.limits, ...own.limits },
-    };
-    // Whatever is missing is said by the checks of every replica's options.
+    const transport = { open: async () => this.#transportFor(options.group) };
+    const log = options.log ?? this.#options.log;
+    const mergedLimits = { ...this.#options.limits, ...options.limits };
+    const base = { clock, random, logger, ...options, limits: mergedLimits };
+    // `log` may still be undefined; `resolveOptions` reports that.
     return { ...base, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
   }
 
-  /** One replica's part of the transport: closing it leaves the others theirs. */
-  #lend(group: string): Transport {
+  /** Returns one group's view of the transport. Closing it does not affect other groups. */
+  #transportFor(group: string): Transport {
     const shared = this.transport;
     let endpoint: Endpoint | undefined;
     return {

@@ -1,3 +1,4 @@
+/** Adapts a state machine that works with JavaScript values to the byte-oriented interface. */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { ApplicationError, CommandFailedError, InvalidOptionError } from './errors/errors.ts';
@@ -11,49 +12,49 @@ import type {
 } from './ports/state-machine.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
-/** Where and when a command is executed; the same on every replica. */
+/** Where and when a command executes. Identical on every replica. */
 export interface CommandContext extends SlotContext {
-  /** Its place among the commands of its slot: (slot, offset) orders all commands there are. */
+  /** The command's index within its slot. `(slot, offset)` totally orders all commands. */
   readonly offset: number;
-  /** The session under which the command was sent, if there is one (P9). */
+  /** The session that sent the command, if any. */
   readonly session: SessionId | undefined;
 }
 
-/** A program in terms of its own commands `C`, results `R` and saved state `S`. */
+/** A state machine with commands of type `C`, results of type `R` and snapshots of type `S`. */
 export interface TypedStateMachine<C, R, S> {
   /**
-   * Deterministic: depends on the command, the moment and the state only. Throws an
-   * ApplicationError to answer the caller with an error; whatever else it throws stops the replica.
+   * Must be deterministic: it may depend only on the command, the context and the state. Throw an
+   * ApplicationError to return an error to the caller; any other exception stops the replica.
    */
-  execute(command: C, at: CommandContext): R;
-  /** The whole state, as plain data, as of this call; also of a state that lives on disk. */
+  execute(command: C, context: CommandContext): R;
+  /** Returns the entire current state as plain data, including any state kept on disk. */
   snapshot(): S;
-  /** Replaces the whole state by one that `snapshot` gave, as the codec brings it back. */
+  /** Replaces the entire state with a `snapshot` result that was encoded and decoded again. */
   restore(state: S): void;
   /**
-   * Around the commands of each slot, also of one without commands that only brings time: one
-   * transaction for each slot, say. Not called for slots that bring neither. What they throw stops
-   * the replica; `endSlot` is not called then, nor after a fault in `execute`.
+   * Called before the commands of each slot, for example to begin a transaction. Also called for a
+   * slot that only advances time, but not for one with neither commands nor time. An exception
+   * stops the replica.
    */
-  beginSlot?(at: SlotContext): void;
-  /** After the commands of the slot: see `beginSlot`. */
-  endSlot?(at: SlotContext): void;
+  beginSlot?(context: SlotContext): void;
+  /** Called after the commands of a slot, unless `beginSlot` or `execute` stopped the replica. */
+  endSlot?(context: SlotContext): void;
   /**
-   * For state that lives on disk by itself: the last slot whose `endSlot` is durable in it, 0 if
-   * there is none. Slots up to it are not executed again.
+   * For a state machine that persists its own state: returns the last slot whose `endSlot` is
+   * durable, or 0 if there is none. That slot and earlier ones are not executed again.
    */
   open?(): Slot | Promise<Slot>;
   /** See `StateMachine.wakeAtMs`. */
   wakeAtMs?(): number | undefined;
   /** See `StateMachine.sessionEnded`. */
-  sessionEnded?(session: SessionId, at: SlotContext): void;
+  sessionEnded?(session: SessionId, context: SlotContext): void;
 }
 
-/** Any encoding of single values; msgpack unless told otherwise. */
+/** Encodes the commands, results and snapshots of a typed state machine. */
 export interface ValueCodec {
-  /** The bytes are given away: they are not written again. */
+  /** The caller takes ownership of the returned bytes; the codec must not reuse them. */
   encode(value: unknown): Uint8Array;
-  /** What `encode` was given, as far as the encoding can tell. */
+  /** The inverse of `encode`, within the limits of the encoding. */
   decode(bytes: Uint8Array): unknown;
 }
 
@@ -61,25 +62,25 @@ const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 
 /**
- * Plain data: numbers, strings, booleans, null, arrays, objects, Uint8Array, Date. A Map comes back
- * as an object and a Set as an array: save their entries.
+ * The default codec. Supports numbers, strings, booleans, null, arrays, objects, Uint8Array and
+ * Date. A Map decodes as an object and a Set as an array, so store their entries instead.
  */
 export const msgpack: ValueCodec = {
-  // The packer writes into one buffer again and again: what it gives has to be copied.
+  // The packer reuses its buffer, so the result must be copied.
   encode: (value) => Uint8Array.prototype.slice.call(packr.pack(value)),
   decode: (bytes) => unpackr.unpack(bytes),
 };
 
 /**
- * Makes a state machine of bytes out of one of values. An ApplicationError that `execute` throws is
- * the result of its command; any other exception stops the replica.
+ * Wraps a typed state machine for `startReplica`. `codec` defaults to `msgpack`. Throws
+ * RSL_INVALID_OPTION if `machine` has no `execute` function.
  */
 export function typed<C, R, S>(
   machine: TypedStateMachine<C, R, S>,
   codec: ValueCodec = msgpack,
 ): StateMachine & { readonly codec: CommandCodec<C, R> } {
   if (typeof machine.execute !== 'function') {
-    throw new InvalidOptionError('stateMachine', 'has no function `execute`');
+    throw new InvalidOptionError('stateMachine', 'must have an `execute` function');
   }
   const open = machine.open?.bind(machine);
   const wakeAtMs = machine.wakeAtMs?.bind(machine);
@@ -88,19 +89,19 @@ export function typed<C, R, S>(
     codec: {
       encodeCommand: (command) => codec.encode(command),
       decodeCommand: (bytes) => codec.decode(bytes) as C,
-      decodeResult: (bytes) => decodedResult(codec, bytes) as R,
+      decodeResult: (bytes) => decodeResult(codec, bytes) as R,
     },
     execute: (batch, results) => executeAll(machine, codec, batch, results),
-    // Encoded at once, so that later executions do not change it.
+    // Encode immediately, before later commands can change the state.
     save: () => [codec.encode(machine.snapshot())],
-    load: async (chunks) => machine.restore(codec.decode(await joined(chunks)) as S),
+    load: async (chunks) => machine.restore(codec.decode(await concatChunks(chunks)) as S),
     ...(open === undefined ? {} : { open: async () => await open() }),
     ...(wakeAtMs === undefined ? {} : { wakeAtMs }),
     ...(sessionEnded === undefined ? {} : { sessionEnded }),
   };
 }
 
-const nothing = new Uint8Array(0);
+const emptyBytes = new Uint8Array(0);
 
 function executeAll<C, R, S>(
   machine: TypedStateMachine<C, R, S>,
@@ -113,42 +114,42 @@ function executeAll<C, R, S>(
   for (let offset = 0; offset < batch.count; offset += 1) {
     const bytes = batch.bytes.subarray(batch.start(offset), batch.end(offset));
     const command = codec.decode(bytes) as C;
-    const wanted = results.isWanted(offset);
-    const at: CommandContext = { slot, offset, timeMs, live, session: batch.session(offset) };
-    let answer = nothing;
+    const isWanted = results.isWanted(offset);
+    const context: CommandContext = { slot, offset, timeMs, live, session: batch.session(offset) };
+    let encoded = emptyBytes;
     try {
-      const result = machine.execute(command, at);
-      if (wanted) answer = marked(valueMark, codec.encode(result));
+      const result = machine.execute(command, context);
+      if (isWanted) encoded = prependTag(valueTag, codec.encode(result));
     } catch (error) {
       if (!(error instanceof ApplicationError)) throw error;
       const { code, message, data } = error;
-      if (wanted) answer = marked(errorMark, codec.encode([code, message, data]));
+      if (isWanted) encoded = prependTag(errorTag, codec.encode([code, message, data]));
     }
-    results.push(answer);
+    results.push(encoded);
   }
   machine.endSlot?.({ slot, timeMs, live });
 }
 
-// The first byte of a result.
-const valueMark = 0;
-const errorMark = 1;
+// The first byte of an encoded result.
+const valueTag = 0;
+const errorTag = 1;
 
-function marked(mark: number, bytes: Uint8Array): Uint8Array<ArrayBuffer> {
+function prependTag(tag: number, bytes: Uint8Array): Uint8Array<ArrayBuffer> {
   const result = new Uint8Array(1 + bytes.length);
-  result[0] = mark;
+  result[0] = tag;
   result.set(bytes, 1);
   return result;
 }
 
-/** CommandFailedError if the result is an ApplicationError. */
-function decodedResult(codec: ValueCodec, bytes: Uint8Array): unknown {
+/** Throws CommandFailedError if the result encodes an ApplicationError. */
+function decodeResult(codec: ValueCodec, bytes: Uint8Array): unknown {
   const value = codec.decode(bytes.subarray(1));
-  if (bytes[0] === valueMark) return value;
+  if (bytes[0] === valueTag) return value;
   const [code, message, data] = value as [string, string, unknown];
   throw new CommandFailedError(code, message, data);
 }
 
-async function joined(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+async function concatChunks(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const chunk of chunks) parts.push(chunk);
   return Buffer.concat(parts);

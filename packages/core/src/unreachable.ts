@@ -1,4 +1,4 @@
-/** Makes a switch total: a new kind then fails to compile wherever it is not handled. */
+/** Makes a switch exhaustive: an unhandled case becomes a compile error. */
 export function unreachable(value: never): never {
   throw new TypeError(`unreachable: ${JSON.stringify(value)}`);
 }

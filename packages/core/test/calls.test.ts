@@ -1,3 +1,4 @@
+/** Tests how calls on a replica fail: timeouts, aborts, limits, crashes and invalid options. */
 import { type Logger, type Replica, StorageError, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -9,72 +10,72 @@ afterEach(async () => {
   await cluster.close();
 });
 
-test('without a leader a command never leaves, and says so', async () => {
+test('without a leader, commands and reads time out with RSL_NOT_LEADER', async () => {
   cluster = new Cluster();
   await cluster.start(1);
-  const alone = cluster.replica(1).propose(bytesOf('a'), { timeoutMs: 50 });
-  await expect(alone).rejects.toMatchObject({ code: 'RSL_NOT_LEADER', outcome: 'not-executed' });
+  const call = cluster.replica(1).propose(bytesOf('a'), { timeoutMs: 50 });
+  await expect(call).rejects.toMatchObject({ code: 'RSL_NOT_LEADER', outcome: 'not-executed' });
   const read = cluster.replica(1).barrier('linearizable', { timeoutMs: 50 });
   await expect(read).rejects.toMatchObject({ code: 'RSL_NOT_LEADER' });
 });
 
-test('a deadline that passes after the proposal leaves the outcome unknown', async () => {
+test('a timeout after a command was proposed reports an unknown outcome', async () => {
   cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   for (const id of cluster.ids) if (id !== leader.id) await cluster.stop(id);
-  const lonely = leader.propose(bytesOf('a'), { timeoutMs: 100 });
-  await expect(lonely).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN', outcome: 'unknown' });
+  const call = leader.propose(bytesOf('a'), { timeoutMs: 100 });
+  await expect(call).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN', outcome: 'unknown' });
 });
 
-test('an AbortSignal ends the wait, and says whether the command had left', async () => {
+test('an AbortSignal rejects unsent commands and reads with RSL_ABORTED', async () => {
   cluster = new Cluster();
   await cluster.start(1);
-  const stop = new AbortController();
-  const call = cluster.replica(1).propose(bytesOf('a'), { signal: stop.signal });
-  stop.abort(new Error('changed my mind'));
+  const controller = new AbortController();
+  const call = cluster.replica(1).propose(bytesOf('a'), { signal: controller.signal });
+  controller.abort(new Error('cancelled'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_ABORTED', outcome: 'not-executed' });
-  const late = cluster.replica(1).propose(bytesOf('a'), { signal: stop.signal });
+  const late = cluster.replica(1).propose(bytesOf('a'), { signal: controller.signal });
   await expect(late).rejects.toMatchObject({ code: 'RSL_ABORTED' });
-  const read = cluster.replica(1).barrier('linearizable', { signal: stop.signal });
+  const read = cluster.replica(1).barrier('linearizable', { signal: controller.signal });
   await expect(read).rejects.toMatchObject({ code: 'RSL_ABORTED' });
 });
 
-test('a full queue refuses, whole, and takes again when there is room', async () => {
+test('a call that would overflow the queue is rejected whole, and a smaller one fits', async () => {
   cluster = await new Cluster({ limits: { pendingCommandsMax: 4 } }).bootstrap();
   const replica = cluster.replica(1);
-  const five = Array.from({ length: 5 }, (_, i) => `command ${i}`);
-  await expect(proposeAll(replica, five)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
-  expect(await proposeAll(replica, five.slice(1))).toHaveLength(4);
+  const fiveCommands = Array.from({ length: 5 }, (_, i) => `command ${i}`);
+  await expect(proposeAll(replica, fiveCommands)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
+  expect(await proposeAll(replica, fiveCommands.slice(1))).toHaveLength(4);
 });
 
-test('an oversized command is refused before it leaves', async () => {
+test('a command larger than commandBytesMax is rejected', async () => {
   cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).bootstrap();
   const call = cluster.replica(1).propose(bytesOf('nine byte'));
   await expect(call).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
   expect(textOf(await cluster.replica(1).propose(bytesOf('eight by')))).toMatch(/^\d+\.0$/);
 });
 
-test('a command of the largest size goes through from any replica', async () => {
+test('a command of the maximum size succeeds on every replica', async () => {
   cluster = await new Cluster().bootstrap();
   const large = new Uint8Array(1024 * 1024).fill(65);
   for (const id of cluster.ids) expect(await cluster.replica(id).propose(large)).toBeDefined();
 });
 
-test('closing answers what waits, and later calls are refused', async () => {
+test('closing a replica rejects pending and later calls', async () => {
   cluster = new Cluster();
   await cluster.start(1);
   const replica = cluster.replica(1);
   const call = expect(replica.propose(bytesOf('a'))).rejects;
-  const answered = call.toMatchObject({ code: 'RSL_CLOSED', outcome: 'not-executed' });
+  const rejection = call.toMatchObject({ code: 'RSL_CLOSED', outcome: 'not-executed' });
   await replica.close();
-  await answered;
+  await rejection;
   await expect(replica.propose(bytesOf('b'))).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   await expect(replica.barrier('linearizable')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   expect(replica.status()).toMatchObject({ state: 'stopped', reason: undefined });
 });
 
-test('an exception in the state machine stops that replica, and says where', async () => {
-  // Only on replica 1, which no deterministic machine would do: so the others can go on.
+test('an exception in the state machine stops that replica and is logged', async () => {
+  // The machine is deliberately nondeterministic: only replica 1 throws, so the others continue.
   const errors: string[] = [];
   const logger: Logger = {
     debug() {},
@@ -92,15 +93,15 @@ test('an exception in the state machine stops that replica, and says where', asy
       restore: () => {},
     });
   cluster = await new Cluster({ machine, logger }).bootstrap();
-  const two = cluster.replica(2) as unknown as Replica<number, number>;
-  expect(await two.propose(13)).toBe(13);
-  await until('it has stopped', () => cluster.replica(1).status().state === 'stopped');
+  const healthy = cluster.replica(2) as unknown as Replica<number, number>;
+  expect(await healthy.propose(13)).toBe(13);
+  await until('replica 1 to stop', () => cluster.replica(1).status().state === 'stopped');
   expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
-  expect(errors).toContain('the replica stops');
-  expect(await two.propose(14)).toBe(14);
+  expect(errors).toContain('replica failed');
+  expect(await healthy.propose(14)).toBe(14);
 });
 
-test('a state machine that gives too few results is stopped, not believed', async () => {
+test('a state machine that returns too few results stops its replica', async () => {
   const machine = () => ({ execute() {}, save: () => [], async load() {} });
   cluster = await new Cluster({ replicas: 1, machine }).bootstrap();
   const call = cluster.replica(1).propose(bytesOf('a'));
@@ -108,12 +109,12 @@ test('a state machine that gives too few results is stopped, not believed', asyn
   expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
 });
 
-test('a failed write stops the replica, and the others go on (S4)', async () => {
+test('a failed write stops the replica, and the others continue (S4)', async () => {
   cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   const disk = cluster.disks.get(leader.id);
   if (disk !== undefined) {
-    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'the disk is gone');
+    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
   }
   const stopped = new Promise((resolve) => leader.on('stopped', resolve));
   void leader.propose(bytesOf('a')).catch(() => {});
@@ -122,7 +123,7 @@ test('a failed write stops the replica, and the others go on (S4)', async () => 
   expect(await proposeAll(await cluster.leader(), ['b'])).toHaveLength(1);
 });
 
-const options = {
+const validOptions = {
   group: 'options',
   self: 1,
   stateMachine: typed({ execute: (n: number) => n, snapshot: () => 0, restore: () => {} }),
@@ -162,10 +163,10 @@ test.each([
       timings: { heartbeatMs: 50, tickMs: 50, electionTimeoutMsMin: 150 },
     },
   ],
-])('an option out of range is named: %s', async (option, change) => {
+])('startReplica rejects an invalid option and names it: %s', async (option, overrides) => {
   cluster = new Cluster();
-  const given = { ...options, ...change } as typeof options;
-  await expect(startReplica(given)).rejects.toMatchObject({
+  const invalidOptions = { ...validOptions, ...overrides } as typeof validOptions;
+  await expect(startReplica(invalidOptions)).rejects.toMatchObject({
     code: 'RSL_INVALID_OPTION',
     option,
   });

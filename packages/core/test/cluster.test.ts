@@ -1,5 +1,6 @@
+/** End-to-end tests of replication, failover, catch-up and bootstrap. */
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, memberAt, proposeAll, textOf, until } from './cluster.ts';
+import { bytesOf, Cluster, peerAddressOf, proposeAll, textOf, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -7,7 +8,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-test('any replica takes a command, and all execute the same', async () => {
+test('every replica accepts commands, and all reach the same state', async () => {
   cluster = await new Cluster().bootstrap();
   const results = new Set<string>();
   for (const id of [1, 2, 3]) {
@@ -18,7 +19,7 @@ test('any replica takes a command, and all execute the same', async () => {
   expect(new Set([1, 2, 3].map((id) => cluster.digest(id))).size).toBe(1);
 });
 
-test('many commands of one call keep their order and get their own results', async () => {
+test('the commands of one proposeMany execute in order across batches', async () => {
   cluster = await new Cluster({ limits: { batchCommandsMax: 7 } }).bootstrap();
   const follower = await cluster.follower();
   const commands = Array.from({ length: 100 }, (_, i) => `command ${i}`);
@@ -29,22 +30,22 @@ test('many commands of one call keep their order and get their own results', asy
   expect(positions).toEqual(sorted);
 });
 
-test('when the leader goes, the others go on, and nothing acknowledged is missing', async () => {
+test('the group survives the loss of its leader, which catches up after a restart', async () => {
   cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   await proposeAll(leader, ['a', 'b', 'c']);
   await cluster.stop(leader.id);
-  const next = await cluster.leader();
-  expect(await proposeAll(next, ['d'])).toHaveLength(1);
+  const nextLeader = await cluster.leader();
+  expect(await proposeAll(nextLeader, ['d'])).toHaveLength(1);
   await cluster.start(leader.id);
-  await until('the old leader has caught up', () => {
+  await until('the old leader to catch up', () => {
     return new Set(cluster.ids.map((id) => cluster.digest(id))).size === 1;
   });
 });
 
-test('a command that waits on a follower outlives the leader that it was sent to', async () => {
-  // The follower learns from the first batch of the next leader that its command was not
-  // executed and never will be; only then it sends it again.
+test('commands pending on a follower survive a leader change', async () => {
+  // The follower resends a command only after the first batch of the next leader has executed,
+  // which proves that the earlier attempt never will.
   cluster = await new Cluster().bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
@@ -56,7 +57,7 @@ test('a command that waits on a follower outlives the leader that it was sent to
   expect(new Set(positions).size).toBe(200);
 });
 
-test('a follower that was away catches up from the logs of the others', async () => {
+test('a restarted follower catches up from the logs of its peers', async () => {
   cluster = await new Cluster({
     limits: { cacheBytesMax: 4_096, replyValueBytesMax: 2_048 },
   }).bootstrap();
@@ -70,10 +71,10 @@ test('a follower that was away catches up from the logs of the others', async ()
     );
   }
   await cluster.start(follower.id);
-  await until('it has caught up', () => cluster.digest(follower.id) === cluster.digest(leader.id));
+  await until('equal digests', () => cluster.digest(follower.id) === cluster.digest(leader.id));
 });
 
-test('a whole group comes back with its state', async () => {
+test('the group recovers after all of its replicas restart', async () => {
   cluster = await new Cluster().bootstrap();
   await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   for (const id of cluster.ids) await cluster.replica(id).barrier('linearizable');
@@ -88,32 +89,32 @@ test('a whole group comes back with its state', async () => {
   expect(digest).not.toBe(0);
 });
 
-test('a group of one needs nobody', async () => {
+test('a single-replica group serves commands and reads', async () => {
   cluster = await new Cluster({ replicas: 1 }).bootstrap();
   expect(await proposeAll(cluster.replica(1), ['a', 'b'])).toHaveLength(2);
   expect(await cluster.replica(1).barrier('linearizable')).toBeGreaterThan(0);
 });
 
-test('a member that lost its store replicates, and does not vote (S2)', async () => {
+test('a member that lost its store replicates but does not vote (S2)', async () => {
   cluster = await new Cluster().bootstrap();
   const follower = await cluster.follower();
   await proposeAll(await cluster.leader(), ['a', 'b']);
   await cluster.stop(follower.id);
   cluster.disks.delete(follower.id);
-  const back = await cluster.start(follower.id);
-  await until('it knows where it is', () => back.status().state === 'non-voter');
+  const nonVoter = await cluster.start(follower.id);
+  await until('the replica to rejoin', () => nonVoter.status().state === 'non-voter');
   const leader = await cluster.leader();
-  await until('it has learned', () => cluster.digest(back.id) === cluster.digest(leader.id));
+  await until('equal digests', () => cluster.digest(nonVoter.id) === cluster.digest(leader.id));
 
-  // With one of the two others gone there is no quorum: it must not make one.
-  const other = cluster.ids.find((id) => id !== back.id && id !== leader.id) as number;
-  await cluster.stop(other);
-  const alone = leader.propose(bytesOf('c'), { timeoutMs: 1_500 });
-  await expect(alone).rejects.toMatchObject({ code: expect.stringMatching(/RSL_/) as string });
-  expect(back.status().state).toBe('non-voter');
+  // The leader and the non-voter must not count as a quorum.
+  const voterId = cluster.ids.find((id) => id !== nonVoter.id && id !== leader.id) as number;
+  await cluster.stop(voterId);
+  const call = leader.propose(bytesOf('c'), { timeoutMs: 1_500 });
+  await expect(call).rejects.toMatchObject({ code: expect.stringMatching(/RSL_/) as string });
+  expect(nonVoter.status().state).toBe('non-voter');
 });
 
-test('a group is formed once, by all that are named (S10)', async () => {
+test('a group is bootstrapped only once, and only when all members are up (S10)', async () => {
   cluster = new Cluster();
   await cluster.start(1);
   await cluster.start(2);
@@ -124,43 +125,43 @@ test('a group is formed once, by all that are named (S10)', async () => {
   expect(await cluster.replica(1).bootstrap(cluster.members)).toBe('bootstrapped');
   await cluster.leader();
   expect(await cluster.replica(3).bootstrap(cluster.members)).toBe('already-bootstrapped');
-  const others = cluster.replica(2).bootstrap([memberAt(1), memberAt(2)]);
-  await expect(others).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
+  const conflicting = cluster.replica(2).bootstrap([peerAddressOf(1), peerAddressOf(2)]);
+  await expect(conflicting).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
 });
 
-test('two operators with different members cannot form two groups (S10)', async () => {
+test('concurrent bootstraps with overlapping members cannot both succeed (S10)', async () => {
   cluster = new Cluster({ replicas: 4 });
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  const one = cluster.replica(1).bootstrap([1, 2, 3].map(memberAt), { timeoutMs: 3_000 });
-  const two = cluster.replica(4).bootstrap([2, 3, 4].map(memberAt), { timeoutMs: 3_000 });
-  const outcomes = await Promise.allSettled([one, two]);
+  const first = cluster.replica(1).bootstrap([1, 2, 3].map(peerAddressOf), { timeoutMs: 3_000 });
+  const second = cluster.replica(4).bootstrap([2, 3, 4].map(peerAddressOf), { timeoutMs: 3_000 });
+  const outcomes = await Promise.allSettled([first, second]);
   expect(outcomes.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
 });
 
-test('a promise that is larger than all that may be queued for a peer makes a leader', async () => {
+test('elects a leader even if a 1b is larger than the send queue', async () => {
   const KiB = 1_024;
   const commandBytesMax = 16 * KiB;
-  const most = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
-  const queue = { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB };
-  cluster = await new Cluster({ limits: { ...most, ...queue } }).bootstrap();
+  const valueLimits = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
+  const queueLimits = { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB };
+  cluster = await new Cluster({ limits: { ...valueLimits, ...queueLimits } }).bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
-  const votes = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
-  // It hears of no vote: followers vote for more than they could tell at once, undecided.
+  const recordCount = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
+  // Drop the 2b messages, so that the followers accumulate votes for undecided slots.
   cluster.shouldDeliver = (_, to, lane) => to !== leader.id || lane === 'bulk';
-  const lost: Promise<unknown>[] = [];
-  // Twice what may be queued, and no more: a leader that hears nothing does not lead for long.
+  const pending: Promise<unknown>[] = [];
+  // Just twice the size of the send queue, because a leader without replies soon steps down.
   const slots = 16;
   for (let i = 0; i < slots; i += 1) {
-    const before = votes();
+    const before = recordCount();
     const command = leader.propose(new Uint8Array(commandBytesMax).fill(i));
-    lost.push(command.catch(() => 'its outcome is unknown'));
-    await until('a vote', () => votes() > before);
+    pending.push(command.catch(() => 'outcome unknown'));
+    await until('a vote', () => recordCount() > before);
   }
   expect(follower.status().executedThrough).toBeLessThan(slots);
   await cluster.stop(leader.id);
   cluster.shouldDeliver = () => true;
-  const next = await cluster.leader();
-  expect(await next.barrier('linearizable')).toBeGreaterThanOrEqual(slots);
-  await Promise.all(lost);
+  const nextLeader = await cluster.leader();
+  expect(await nextLeader.barrier('linearizable')).toBeGreaterThanOrEqual(slots);
+  await Promise.all(pending);
 });

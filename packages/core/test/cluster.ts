@@ -1,3 +1,4 @@
+/** An in-process cluster with simulated time and in-memory ports, for end-to-end tests. */
 import { afterAll } from 'vitest';
 import {
   type LeaseOptions,
@@ -36,26 +37,25 @@ export interface ClusterOptions {
   readonly lease?: LeaseOptions;
   readonly machine?: (id: number) => StateMachine;
   readonly logger?: Logger;
-  readonly clients?: MemoryClientNetwork;
+  readonly clientNetwork?: MemoryClientNetwork;
   readonly layers?: (id: number) => readonly Layer[];
 }
 
-export const memberAt = (
+export const peerAddressOf = (
   id: number,
 ): { id: number; addresses: { memory: string; client: string } } => ({
   id,
   addresses: { memory: `memory:${id}`, client: `client:${id}` },
 });
 
-/** How replicas of all clusters of a test file start: set by `test/integration/apart`. */
+/** Set by the files in integration/worker, which rerun a test file with in-process workers. */
 export const clusterMode: { useWorker: boolean } = { useWorker: false };
 
-/** Replicas in one process with simulated time and in-memory ports. */
 export class Cluster {
   readonly #options: ClusterOptions;
-  /** Frames that get through; changed by a test that loses some. */
+  /** Replace this to drop frames. */
   shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
-  /** Given to every replica that is started from now on. */
+  /** The `skip` option for replicas that are started later. */
   skip: readonly number[] = [];
   readonly network = new MemoryNetwork({
     deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
@@ -71,8 +71,8 @@ export class Cluster {
     this.ids = Array.from({ length: options.replicas ?? 3 }, (_, i) => i + 1);
   }
 
-  get members(): ReturnType<typeof memberAt>[] {
-    return this.ids.map(memberAt);
+  get members(): ReturnType<typeof peerAddressOf>[] {
+    return this.ids.map(peerAddressOf);
   }
 
   async start(id: number): Promise<Replica> {
@@ -98,17 +98,17 @@ export class Cluster {
       ...(this.#options.lease === undefined ? {} : { lease: this.#options.lease }),
     });
     this.replicas.set(id, replica);
-    const listen = this.#options.clients?.listener(`client:${id}`);
+    const listen = this.#options.clientNetwork?.listener(`client:${id}`);
     if (listen !== undefined) {
       this.servers.set(id, await serveClients(replica, { listen, stateMachine, clock }));
     }
     return replica;
   }
 
-  /** A client that knows all replicas, or these. */
+  /** Connects a client. By default, it has the addresses of all replicas. */
   client(options: Partial<ClientOptions> = {}): Client {
-    const network = this.#options.clients;
-    if (network === undefined) throw new Error('this cluster takes no clients in');
+    const network = this.#options.clientNetwork;
+    if (network === undefined) throw new Error('set the clientNetwork option to connect clients');
     const addresses = this.ids.map((id) => `client:${id}`);
     return connectClient({
       group: 'tested',
@@ -129,20 +129,20 @@ export class Cluster {
 
   replica(id: number): Replica {
     const replica = this.replicas.get(id);
-    if (replica === undefined) throw new Error(`replica ${id} does not run`);
+    if (replica === undefined) throw new Error(`replica ${id} is not running`);
     return replica;
   }
 
-  /** The replica that the others follow, too. */
+  /** Waits until all running replicas agree on a leader, and returns it. */
   async leader(): Promise<Replica> {
-    let found: Replica | undefined;
+    let leader: Replica | undefined;
     await until('a leader', () => {
       const running = [...this.replicas.values()].filter((r) => r.status().state !== 'stopped');
-      found = running.find((r) => r.status().state === 'leader');
+      leader = running.find((r) => r.status().state === 'leader');
       const ids = running.map((r) => r.status().leader);
-      return found !== undefined && ids.every((id) => id === found?.id);
+      return leader !== undefined && ids.every((id) => id === leader?.id);
     });
-    return found as Replica;
+    return leader as Replica;
   }
 
   async follower(): Promise<Replica> {
@@ -167,30 +167,30 @@ export class Cluster {
   }
 }
 
-/** Shared by all replicas of a test file, so that the file runs the same way every time. */
+/** Shared by all replicas in a test file, so that the file runs deterministically. */
 export const clock = new SimulatedClock();
 const random = new SeededRandom(1);
 afterAll(() => clock.cancelTimers());
 
-export const until = (what: string, holds: () => boolean): Promise<void> =>
-  clock.until(what, holds);
+export const until = (description: string, condition: () => boolean): Promise<void> =>
+  clock.until(description, condition);
 
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** One promise for the results of `proposeMany`, errors by their code. */
+/** Calls `proposeMany`, and resolves with the result text or error code of each command. */
 export function proposeAll(replica: Replica, commands: readonly string[]): Promise<string[]> {
   return new Promise((resolve) => {
     const results: string[] = [];
-    let left = commands.length;
-    const take = (i: number, text: string): void => {
+    let remaining = commands.length;
+    const settle = (i: number, text: string): void => {
       results[i] = text;
-      left -= 1;
-      if (left === 0) resolve(results);
+      remaining -= 1;
+      if (remaining === 0) resolve(results);
     };
     replica.proposeMany(commands.map(bytesOf), {
-      result: (i, bytes) => take(i, textOf(bytes)),
-      error: (i, error) => take(i, error.code),
+      result: (i, bytes) => settle(i, textOf(bytes)),
+      error: (i, error) => settle(i, error.code),
     });
   });
 }

@@ -1,24 +1,24 @@
+/** Renders docs/reference/errors.md from the table of error codes. */
 import { errorCodes } from '../src/errors/errors.ts';
 
 const outcomes = {
-  'not-executed': 'The command did not execute and never will. Sending it again is safe.',
-  executed: 'It has executed, once, on every replica. Do not send it again.',
-  unknown:
-    'It may have executed, may still execute, once, or never. Read back before sending again.',
-  none: 'The error is not about one command.',
+  'not-executed': 'The command did not execute and never will. It is safe to retry.',
+  executed: 'The command executed once on every replica. Do not retry it.',
+  unknown: 'The command may have executed, or may still execute. Check the state before retrying.',
+  none: 'The error does not concern a single command.',
 } as const;
 
-const head = `# Errors
+const introduction = `# Errors
 
-Generated from \`packages/core/src/errors/errors.ts\` by \`tools/repo/write-error-docs.ts\`.
+Generated from \`packages/core/src/errors/codes.ts\` by \`tools/repo/write-error-docs.ts\`.
 Do not edit it.
 
-Every error of these packages has a \`code\`, an \`outcome\` and a message that says what to do.
-A code never changes once it is released. Compare codes, not classes or messages.
+Every error from these packages has a \`code\`, an \`outcome\` and a descriptive message.
+Codes never change once released, so match on codes rather than on classes or messages.
 
 `;
 
-/** The whole of docs/reference/errors.md. The tool writes it, and a test compares it. */
+/** A tool writes the result to the file, and a test checks that the file is up to date. */
 export function renderErrorsDocument(): string {
   const codes = Object.entries(errorCodes).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const sections = codes.map(([code, { class: name, outcome, meaning, action }]) =>
@@ -29,10 +29,10 @@ export function renderErrorsDocument(): string {
       `**What to do.** ${action}\n`,
     ].join('\n\n'),
   );
-  return `${head}${outcomeTable()}\n${sections.join('\n')}`;
+  return `${introduction}${renderOutcomeTable()}\n${sections.join('\n')}`;
 }
 
-function outcomeTable(): string {
-  const rows = Object.entries(outcomes).map(([outcome, what]) => `| \`${outcome}\` | ${what} |`);
-  return `## What an outcome says\n\n| outcome | meaning |\n|---|---|\n${rows.join('\n')}\n`;
+function renderOutcomeTable(): string {
+  const rows = Object.entries(outcomes).map(([outcome, text]) => `| \`${outcome}\` | ${text} |`);
+  return `## Outcomes\n\n| Outcome | Meaning |\n|---|---|\n${rows.join('\n')}\n`;
 }

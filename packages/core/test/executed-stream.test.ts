@@ -1,3 +1,4 @@
+/** End-to-end tests of `Replica.executed`. */
 import type { ExecutedSlot, Replica } from '@rsl/core';
 import { startReplica, typed } from '@rsl/core';
 import { MemoryDisk, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
@@ -10,44 +11,44 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** Reads until so many commands have come. */
+/** Reads whole slots until it has at least `commandCount` commands. */
 async function read(
   stream: AsyncIterable<ExecutedSlot>,
-  commands: number,
+  commandCount: number,
 ): Promise<{ readonly slots: number[]; readonly texts: string[]; readonly last: number }> {
   const slots: number[] = [];
   const texts: string[] = [];
   for await (const item of stream) {
     slots.push(item.slot);
     texts.push(...item.commands.map(textOf));
-    if (texts.length >= commands) break;
+    if (texts.length >= commandCount) break;
   }
   return { slots, texts, last: slots.at(-1) ?? 0 };
 }
 
-const codeOf = (promise: Promise<unknown>): Promise<string> =>
+const errorCodeOf = (promise: Promise<unknown>): Promise<string> =>
   promise.then(
     () => 'no error',
     ({ code }: { readonly code: string }) => code,
   );
 
-const next = (stream: AsyncIterable<ExecutedSlot>) => stream[Symbol.asyncIterator]().next();
+const firstItemOf = (stream: AsyncIterable<ExecutedSlot>) => stream[Symbol.asyncIterator]().next();
 
-test('every replica tells the same, each slot once and in order, from any slot on', async () => {
+test('every replica streams the same slots, once each and in order', async () => {
   cluster = await new Cluster().bootstrap();
   const names = Array.from({ length: 200 }, (_, i) => `command ${i}`);
   const live = read(cluster.replica(2).executed({ from: 1 }), names.length);
   for (const name of names) await cluster.replica(1 + (name.length % 3)).propose(bytesOf(name));
-  const heard = await live;
-  expect(heard.texts).toEqual(names);
-  expect(heard.slots).toEqual(heard.slots.map((_, i) => i + 1));
+  const streamed = await live;
+  expect(streamed.texts).toEqual(names);
+  expect(streamed.slots).toEqual(streamed.slots.map((_, i) => i + 1));
   for (const id of cluster.ids) {
-    await cluster.replica(id).barrier({ atLeast: heard.last });
-    expect(await read(cluster.replica(id).executed({ from: 1 }), names.length)).toEqual(heard);
+    await cluster.replica(id).barrier({ atLeast: streamed.last });
+    expect(await read(cluster.replica(id).executed({ from: 1 }), names.length)).toEqual(streamed);
   }
 });
 
-test('who has dealt with a slot goes on at the next one, at another replica too', async () => {
+test('a consumer can resume at the next slot on another replica', async () => {
   cluster = await new Cluster().bootstrap();
   const names = Array.from({ length: 60 }, (_, i) => `command ${i}`);
   const done = proposeAll(cluster.replica(1), names);
@@ -62,17 +63,17 @@ test('who has dealt with a slot goes on at the next one, at another replica too'
   await done;
 });
 
-test('a repeated command of a session is told once, words about sessions not at all', async () => {
+test('streams a resent session command once, and omits session control commands', async () => {
   cluster = await new Cluster().bootstrap();
   const replica = cluster.replica(1);
   const session = await replica.relay.open(5_000);
   const send = (firstSequence: number, ...texts: string[]): Promise<void> =>
     new Promise((resolve, reject) => {
-      let left = texts.length;
+      let remaining = texts.length;
       const part = { session, firstSequence, acknowledged: 0 };
       const result = (): void => {
-        left -= 1;
-        if (left === 0) resolve();
+        remaining -= 1;
+        if (remaining === 0) resolve();
       };
       replica.relay.propose(part, texts.map(bytesOf), { result, error: (_, e) => reject(e) });
     });
@@ -85,7 +86,7 @@ test('a repeated command of a session is told once, words about sessions not at 
   expect((await read(replica.executed({ from: 1 }), 4)).texts).toEqual(['a', 'b', 'c', 'end']);
 });
 
-test('a slot that was skipped is told, and its commands are not', async () => {
+test('streams a skipped slot without its commands', async () => {
   cluster = await new Cluster({ replicas: 1 }).bootstrap();
   const slot = Number(textOf(await cluster.replica(1).propose(bytesOf('poison'))).split('.')[0]);
   await cluster.stop(1);
@@ -97,7 +98,7 @@ test('a slot that was skipped is told, and its commands are not', async () => {
   expect([slots.includes(slot), texts]).toEqual([true, ['b']]);
 });
 
-test('group time comes with each slot, and never goes back', async () => {
+test('each slot carries the group time, which never decreases', async () => {
   cluster = await new Cluster().bootstrap();
   await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   const times: number[] = [];
@@ -109,7 +110,7 @@ test('group time comes with each slot, and never goes back', async () => {
   expect(times.at(-1)).toBeGreaterThan(0);
 });
 
-test('who is behind what is kept is told where it may begin, and begins anew', async () => {
+test('a stream that falls behind fails with the oldest slot that is still retained', async () => {
   cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
   const replica = cluster.replica(1);
   const stream = replica.executed({ from: 1 })[Symbol.asyncIterator]();
@@ -119,17 +120,19 @@ test('who is behind what is kept is told where it may begin, and begins anew', a
   expect(error).toMatchObject({ code: 'RSL_STREAM_BEHIND', slot: 2, outcome: 'none' });
   expect(await stream.next()).toEqual({ done: true, value: undefined });
   const { firstSlot } = error as { readonly firstSlot: number };
-  expect((await next(replica.executed({ from: firstSlot }))).value).toMatchObject({
+  expect((await firstItemOf(replica.executed({ from: firstSlot }))).value).toMatchObject({
     slot: firstSlot,
   });
-  expect(await codeOf(next(replica.executed({ from: firstSlot - 1 })))).toBe('RSL_STREAM_BEHIND');
+  expect(await errorCodeOf(firstItemOf(replica.executed({ from: firstSlot - 1 })))).toBe(
+    'RSL_STREAM_BEHIND',
+  );
   const from = replica.executedThrough + 1;
   const fresh = read(replica.executed({ from }), 1);
   await replica.propose(bytesOf('fresh'));
   expect((await fresh).texts).toEqual(['fresh']);
 });
 
-test('nobody waits for a slow reader', async () => {
+test('a slow consumer does not block the replica', async () => {
   cluster = await new Cluster({ limits: { streamBytesMax: 4_096 } }).bootstrap();
   const replica = cluster.replica(1);
   const slow = replica.executed({ from: 1 })[Symbol.asyncIterator]();
@@ -142,18 +145,17 @@ test('nobody waits for a slow reader', async () => {
   await slow.return?.();
 });
 
-test('a replica gets its turn however much is read at once', async () => {
-  // What is kept could be handed over without one turn of the event loop: the replica would not
-  // vote meanwhile.
+test('a stream yields to the event loop while it reads a backlog', async () => {
+  // Delivering all retained slots in microtasks would keep the replica from voting.
   cluster = await new Cluster().bootstrap();
   const replica = cluster.replica(1);
   const command = new Uint8Array(100_000);
   await Promise.all(Array.from({ length: 20 }, () => replica.propose(command)));
   let turns = 0;
-  let isOver = false;
+  let isDone = false;
   const turn = (): void => {
     turns += 1;
-    if (!isOver) setImmediate(turn);
+    if (!isDone) setImmediate(turn);
   };
   setImmediate(turn);
   let bytes = 0;
@@ -161,33 +163,33 @@ test('a replica gets its turn however much is read at once', async () => {
     for (const { length } of commands) bytes += length;
     if (bytes === 20 * command.length) break;
   }
-  isOver = true;
+  isDone = true;
   expect(turns).toBeGreaterThanOrEqual(4);
 });
 
-test('the end of the replica, or a signal, ends a stream that waits', async () => {
+test('a waiting stream fails when its signal aborts or the replica closes', async () => {
   cluster = await new Cluster().bootstrap();
   const replica = cluster.replica(1);
-  const stop = new AbortController();
+  const controller = new AbortController();
   const [aborted, closed] = [
-    codeOf(next(replica.executed({ from: 1_000, signal: stop.signal }))),
-    codeOf(next(replica.executed({ from: 1_000 }))),
+    errorCodeOf(firstItemOf(replica.executed({ from: 1_000, signal: controller.signal }))),
+    errorCodeOf(firstItemOf(replica.executed({ from: 1_000 }))),
   ];
-  stop.abort();
+  controller.abort();
   expect(await aborted).toBe('RSL_ABORTED');
-  expect(await codeOf(next(replica.executed({ from: 1, signal: stop.signal })))).toBe(
-    'RSL_ABORTED',
-  );
+  expect(
+    await errorCodeOf(firstItemOf(replica.executed({ from: 1, signal: controller.signal }))),
+  ).toBe('RSL_ABORTED');
   await cluster.stop(1);
   expect(await closed).toBe('RSL_CLOSED');
-  expect(await codeOf(next(replica.executed({ from: 1 })))).toBe('RSL_CLOSED');
+  expect(await errorCodeOf(firstItemOf(replica.executed({ from: 1 })))).toBe('RSL_CLOSED');
 });
 
-test('what is no slot is refused, before anything is read', async () => {
+test('throws synchronously for an invalid start slot', async () => {
   cluster = new Cluster();
-  const alone = await cluster.start(1);
+  const replica = await cluster.start(1);
   for (const from of [0, -1, 1.5, Number.NaN, 2 ** 53]) {
-    expect(() => alone.executed({ from })).toThrowError(
+    expect(() => replica.executed({ from })).toThrowError(
       expect.objectContaining({ code: 'RSL_INVALID_OPTION', option: 'from' }) as Error,
     );
   }
@@ -195,7 +197,7 @@ test('what is no slot is refused, before anything is read', async () => {
 
 type Add = { readonly add: number };
 
-function adding() {
+function createAddMachine() {
   return typed<Add, number, number>({
     execute: ({ add }) => add,
     snapshot: () => 0,
@@ -203,7 +205,7 @@ function adding() {
   });
 }
 
-async function alone<C, R>(
+async function startSingleReplica<C, R>(
   disk: MemoryDisk,
   stateMachine: Parameters<typeof startReplica<C, R>>[0]['stateMachine'],
 ): Promise<Replica<C, R>> {
@@ -214,13 +216,13 @@ async function alone<C, R>(
   return replica;
 }
 
-test('a typed machine has its own commands back, those from before a restart too', async () => {
+test('streams decoded commands of a typed machine, including replayed ones', async () => {
   cluster = new Cluster();
   const disk = new MemoryDisk();
-  const before = await alone(disk, adding());
+  const before = await startSingleReplica(disk, createAddMachine());
   await before.propose({ add: 5 });
   await before.close();
-  const replica = await alone(disk, adding());
+  const replica = await startSingleReplica(disk, createAddMachine());
   await replica.propose({ add: 6 });
   const commands: Add[] = [];
   for await (const slot of replica.executed({ from: 1 })) {
@@ -231,15 +233,15 @@ test('a typed machine has its own commands back, those from before a restart too
   await replica.close();
 });
 
-test('a codec that cannot decode commands has no streams, and says so', async () => {
+test('throws if the codec has no decodeCommand', async () => {
   cluster = new Cluster();
-  const machine = adding();
+  const machine = createAddMachine();
   const codec = {
     encodeCommand: (command: Add) => machine.codec.encodeCommand(command),
     decodeResult: (bytes: Uint8Array) => machine.codec.decodeResult(bytes),
   };
-  const replica = await alone(new MemoryDisk(), { ...machine, codec });
+  const replica = await startSingleReplica(new MemoryDisk(), { ...machine, codec });
   expect(() => replica.executed()).toThrowError(/decodeCommand/);
-  await until('it leads', () => replica.status().state === 'leader');
+  await until('a leader', () => replica.status().state === 'leader');
   await replica.close();
 });

@@ -1,3 +1,4 @@
+/** A fake client transport that lets a test act as the replicas that a client connects to. */
 import {
   encodeClientMessage,
   type ClientMessage,
@@ -11,13 +12,13 @@ import type {
   ClientConnector,
 } from '../src/ports/client-transport.ts';
 
-/** One connection of a client, the other side of which the test plays. */
+/** The replica's end of one client connection. */
 export class FakeReplica {
   readonly address: string;
   readonly on: ClientConnectionEvents & { open(): void };
   readonly received: ClientMessage[] = [];
   isClosed = false;
-  /** False: nothing more is taken. */
+  /** While false, the client's sends are refused, as under backpressure. */
   isWritable = true;
   frameBytesMax = Infinity;
 
@@ -35,21 +36,22 @@ export class FakeReplica {
     this.send({ kind: 'welcome', replica: 7, leader, commandBytesMax: 1_000 });
   }
 
-  /** What it has heard of this kind since the last call. */
+  /** Removes and returns the received messages of this kind. */
   takeReceived<K extends ClientMessageKind>(kind: K): (ClientMessage & { kind: K })[] {
-    const taken = this.received.filter((m): m is ClientMessage & { kind: K } => m.kind === kind);
-    for (const message of taken) this.received.splice(this.received.indexOf(message), 1);
-    return taken;
+    const messages = this.received.filter((m): m is ClientMessage & { kind: K } => m.kind === kind);
+    for (const message of messages) this.received.splice(this.received.indexOf(message), 1);
+    return messages;
   }
 }
 
-/** Every connection that a client has tried, oldest first. */
+/** Creates a `FakeReplica` for each connection attempt. */
 export class FakeConnector implements ClientConnector {
+  /** Oldest first. */
   readonly all: FakeReplica[] = [];
 
   get last(): FakeReplica {
     const last = this.all.at(-1);
-    if (last === undefined) throw new Error('nobody has dialed');
+    if (last === undefined) throw new Error('the client has not tried to connect');
     return last;
   }
 

@@ -1,3 +1,4 @@
+/** The sample messages whose encodings are stored in fixtures/frames.json. */
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSegment } from '../src/codec/segment.ts';
 import { sealValue } from '../src/codec/checksum.ts';
@@ -14,7 +15,7 @@ import type { Message } from '../src/paxos/messages.ts';
 import { noOp, type Value } from '../src/paxos/value.ts';
 import { encodeControl } from '../src/sessions/control.ts';
 
-/** Said by every golden frame. */
+/** The envelope of every golden frame. */
 export const envelope: Envelope = {
   group: '0123456789abcdef',
   configuration: 7,
@@ -22,14 +23,14 @@ export const envelope: Envelope = {
 };
 
 const ballot: Ballot = { configuration: 7, round: 258, proposer: 3 };
-const lower: Ballot = { configuration: 7, round: 257, proposer: 2 };
+const lowerBallot: Ballot = { configuration: 7, round: 257, proposer: 2 };
 const cookie = Uint8Array.of(0xc0, 0x0c, 0x1e);
 const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(text));
 
 const origin = { origin: 2, epoch: 2 ** 40 + 5 };
 export const segment = encodeSegment({ ...origin, firstSequence: 9 }, commands);
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
-/** One of each kind. */
+/** A plain segment, a session segment and a control segment. */
 const segments = Buffer.concat([
   segment,
   encodeSegment({ ...origin, firstSequence: 12, session }, commands),
@@ -39,7 +40,7 @@ const segments = Buffer.concat([
     encodeControl({ kind: 'keep-alive', key: session, acknowledged: 2 ** 35 + 9 }),
   ]),
 ]);
-export const batch: Value = sealBatch(1_700_000_000_123, lower, [segment]);
+export const batch: Value = sealBatch(1_700_000_000_123, lowerBallot, [segment]);
 const stop: Value = sealValue(Uint8Array.of(2, 0x51, 0x52));
 
 export const membership: Membership = {
@@ -63,9 +64,9 @@ export const membershipWithInitialState: Membership = {
   initialState: { slot: 999, digest: '0123456789abcdef'.repeat(4) },
 };
 
-/** One of each kind, with every field different from what it is by default. */
+/** One message of each kind, with non-default values so that a dropped field is detected. */
 export const messages: readonly Message[] = [
-  { kind: '1a', ballot, fromSlot: 17, releasedLease: lower, cookie },
+  { kind: '1a', ballot, fromSlot: 17, releasedLease: lowerBallot, cookie },
   {
     kind: '1b',
     ballot,
@@ -74,14 +75,14 @@ export const messages: readonly Message[] = [
     firstSlot: 5,
     decidedThrough: 16,
     reports: [
-      { slot: 17, state: 'voted', ballot: lower, value: batch },
+      { slot: 17, state: 'voted', ballot: lowerBallot, value: batch },
       { slot: 18, state: 'decided', value: noOp },
-      { slot: 19, state: 'lost', ballot: lower },
+      { slot: 19, state: 'lost', ballot: lowerBallot },
     ],
   },
   { kind: '2a', ballot, base: 17, slot: 21, decidedThrough: 20, cookie, value: batch },
   { kind: '2b', ballot, through: 21, payload: 0x0102_0304_0506_0708n },
-  { kind: 'nack', ballot: lower, promised: ballot },
+  { kind: 'nack', ballot: lowerBallot, promised: ballot },
   { kind: 'heartbeat', ballot, base: 17, decidedThrough: 20, round: 2 ** 33 + 1, leaseMs: 250 },
   { kind: 'lease-grant', ballot, round: 2 ** 33 + 1 },
   { kind: 'heartbeat-reply', ballot, round: 2 ** 33 + 1, executedThrough: 19, isDiskFull: true },

@@ -1,3 +1,4 @@
+/** A minimal layer for tests, which broadcasts text and records the events that it observes. */
 import { crc32 } from 'node:zlib';
 import type {
   ApplicationLayerContext,
@@ -11,11 +12,10 @@ import type {
   Slot,
 } from '@rsl/core/protocol';
 
-interface Said {
+interface GossipMessage {
   readonly text: string;
 }
 
-/** What a replica's gossip has seen, in its order. */
 export type GossipEvent =
   | { readonly kind: 'received'; readonly from: number; readonly text: string }
   | { readonly kind: 'connection'; readonly peer: number; readonly up: boolean }
@@ -27,7 +27,7 @@ const codec: LayerCodec = {
   kindOf: () => 1,
   laneOf: () => 'votes',
   write(message, out) {
-    const bytes = Buffer.from((message as Said).text);
+    const bytes = Buffer.from((message as GossipMessage).text);
     out.value({ bytes, checksum: crc32(bytes) });
   },
   read: (frame) =>
@@ -36,8 +36,8 @@ const codec: LayerCodec = {
       : undefined,
 };
 
-/** Says to all others what it is told to, and tells what it has heard. */
-class Gossip implements Protocol {
+/** The engine side: broadcasts each response, and reports received messages and connections. */
+class GossipProtocol implements Protocol {
   readonly #inner: Protocol;
 
   constructor(inner: Protocol) {
@@ -63,7 +63,7 @@ class Gossip implements Protocol {
       }
       case 'layer-message': {
         const { from, message } = input;
-        const request = { kind: 'received', from, text: (message as Said).text };
+        const request = { kind: 'received', from, text: (message as GossipMessage).text };
         return [{ kind: 'layer-request', channel, request }];
       }
       case 'connection':
@@ -74,28 +74,28 @@ class Gossip implements Protocol {
   }
 }
 
-/** The half beside the state machine: the test's hands and eyes. */
+/** The application side, through which a test drives and observes the layer. */
 export class GossipApplicationLayer implements ApplicationLayer {
   readonly events: GossipEvent[] = [];
   isClosed = false;
-  #host: ApplicationLayerContext | undefined;
+  #context: ApplicationLayerContext | undefined;
 
-  async start(host: ApplicationLayerContext): Promise<void> {
-    this.#host = host;
-    // Before there is anybody to say it to: it must not get lost on the way to the other half.
-    host.respond({ text: 'I begin' });
+  async start(context: ApplicationLayerContext): Promise<void> {
+    this.#context = context;
+    // The engine side has not started yet, so this response must be queued until it has.
+    context.respond({ text: 'starting' });
   }
 
   broadcast(text: string): void {
-    this.#host?.respond({ text });
+    this.#context?.respond({ text });
   }
 
   fail(error: Error): void {
-    this.#host?.fail(error);
+    this.#context?.fail(error);
   }
 
-  onRequest(order: object): void {
-    this.events.push(order as GossipEvent);
+  onRequest(request: object): void {
+    this.events.push(request as GossipEvent);
   }
 
   onExecuted(slot: Slot): void {
@@ -107,15 +107,15 @@ export class GossipApplicationLayer implements ApplicationLayer {
   }
 }
 
-export function createGossipLayer(beside: GossipApplicationLayer): Layer {
+export function createGossipLayer(application: GossipApplicationLayer): Layer {
   const engine: EngineLayer = {
     codec,
-    wrap: (inner) => (membership, restored) => new Gossip(inner(membership, restored)),
+    wrap: (inner) => (membership, restored) => new GossipProtocol(inner(membership, restored)),
   };
   return {
     name: 'gossip',
     channel: gossipChannel,
     engine: { open: async () => engine },
-    application: { open: async () => beside },
+    application: { open: async () => application },
   };
 }

@@ -1,78 +1,80 @@
+/** Tests how a replica connects the two sides of a layer, using the gossip layer. */
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, until } from './cluster.ts';
 import { createGossipLayer, GossipApplicationLayer, type GossipEvent } from './gossip-layer.ts';
 
 let cluster: Cluster;
-let besides: Map<number, GossipApplicationLayer>;
+let applications: Map<number, GossipApplicationLayer>;
 
 afterEach(async () => {
   await cluster.close();
 });
 
-async function gossiping(): Promise<void> {
-  besides = new Map();
+async function startCluster(): Promise<void> {
+  applications = new Map();
   const layers = (id: number): ReturnType<typeof createGossipLayer>[] => {
-    const beside = new GossipApplicationLayer();
-    besides.set(id, beside);
-    return [createGossipLayer(beside)];
+    const application = new GossipApplicationLayer();
+    applications.set(id, application);
+    return [createGossipLayer(application)];
   };
   cluster = await new Cluster({ layers }).bootstrap();
 }
 
-const at = (id: number): GossipApplicationLayer => besides.get(id) as GossipApplicationLayer;
+const layerOf = (id: number): GossipApplicationLayer =>
+  applications.get(id) as GossipApplicationLayer;
 
-const sawOf = (id: number, kind: GossipEvent['kind']): GossipEvent[] =>
-  at(id).events.filter((seen) => seen.kind === kind);
+const eventsOf = (id: number, kind: GossipEvent['kind']): GossipEvent[] =>
+  layerOf(id).events.filter((event) => event.kind === kind);
 
-const heard = (id: number, from: number, text: string): boolean =>
-  sawOf(id, 'received').some((seen) => 'from' in seen && seen.from === from && seen.text === text);
+const hasReceived = (id: number, from: number, text: string): boolean =>
+  eventsOf(id, 'received').some((e) => 'from' in e && e.from === from && e.text === text);
 
-test('a layer is heard by its own kind on the other replicas', async () => {
-  await gossiping();
-  at(2).broadcast('good morning');
+test('a layer message reaches the same layer on the other replicas', async () => {
+  await startCluster();
+  layerOf(2).broadcast('hello');
   await until(
-    'both have heard it',
-    () => heard(1, 2, 'good morning') && heard(3, 2, 'good morning'),
+    'both peers to receive it',
+    () => hasReceived(1, 2, 'hello') && hasReceived(3, 2, 'hello'),
   );
-  expect(heard(2, 2, 'good morning')).toBe(false);
+  expect(hasReceived(2, 2, 'hello')).toBe(false);
 });
 
-test('what its half beside the state machine says at the start is not lost', async () => {
-  await gossiping();
+test('a response that the application side sends during startup is not lost', async () => {
+  await startCluster();
   await cluster.stop(3);
   await cluster.start(3);
-  await until('the others have heard it again', () => {
-    const times = sawOf(1, 'received').filter((s) => 'from' in s && s.from === 3);
-    return times.length >= 1;
+  await until('the startup message of replica 3', () => {
+    const messages = eventsOf(1, 'received').filter((e) => 'from' in e && e.from === 3);
+    return messages.length >= 1;
   });
 });
 
-test('a layer sees connections come and go', async () => {
-  await gossiping();
-  await until('1 sees both', () => {
-    return new Set(sawOf(1, 'connection').map((s) => 'peer' in s && s.peer)).size === 2;
+test('a layer is notified when peers connect and disconnect', async () => {
+  await startCluster();
+  await until('both peers to connect', () => {
+    return new Set(eventsOf(1, 'connection').map((e) => 'peer' in e && e.peer)).size === 2;
   });
   await cluster.stop(3);
-  await until('1 sees it go', () => {
-    const last = sawOf(1, 'connection').findLast((s) => 'peer' in s && s.peer === 3);
+  await until('replica 3 to disconnect', () => {
+    const last = eventsOf(1, 'connection').findLast((e) => 'peer' in e && e.peer === 3);
     return last?.kind === 'connection' && !last.up;
   });
 });
 
-test('its half beside the state machine sees each slot right after it was executed', async () => {
-  await gossiping();
+test('the application side is notified of every executed slot, in order', async () => {
+  await startCluster();
   for (let i = 0; i < 5; i += 1) await cluster.replica(2).propose(bytesOf(`command ${i}`));
   await cluster.replica(3).barrier('linearizable');
-  const slots = sawOf(3, 'executed').map((seen) => ('slot' in seen ? seen.slot : 0));
+  const slots = eventsOf(3, 'executed').map((event) => ('slot' in event ? event.slot : 0));
   expect(slots.length).toBeGreaterThan(0);
   expect(slots).toEqual(slots.map((_, i) => (slots[0] as number) + i));
   expect(slots.at(-1)).toBe(cluster.replica(3).status().executedThrough);
 });
 
-test('a layer that cannot go on ends its replica, and is closed with it', async () => {
-  await gossiping();
-  at(2).fail(new Error('the gossip has run out'));
-  await until('it stops', () => cluster.replica(2).status().state === 'stopped');
-  expect(cluster.replica(2).status().reason?.message).toMatch('the gossip has run out');
-  await until('it is closed', () => at(2).isClosed);
+test('a layer failure stops the replica, which closes the layer', async () => {
+  await startCluster();
+  layerOf(2).fail(new Error('injected layer failure'));
+  await until('replica 2 to stop', () => cluster.replica(2).status().state === 'stopped');
+  expect(cluster.replica(2).status().reason?.message).toMatch('injected layer failure');
+  await until('the layer to close', () => layerOf(2).isClosed);
 });

@@ -1,3 +1,4 @@
+/** Tests the leadership events, their AbortSignal and their fencing token. */
 import type { Leadership, Replica } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, until } from './cluster.ts';
@@ -8,94 +9,100 @@ afterEach(async () => {
   await cluster.close();
 });
 
-interface Heard {
+interface Recording {
   readonly events: string[];
   readonly leaderships: Leadership[];
 }
 
-/** What a replica says about itself, and at each word how its last signal stood. */
-function listen(replica: Replica): Heard {
+/** Records leadership events, each with the state of the latest leadership's signal. */
+function recordEvents(replica: Replica): Recording {
   const events: string[] = [];
   const leaderships: Leadership[] = [];
-  const signal = (): string => (leaderships.at(-1)?.signal.aborted ? 'ended' : 'leads');
+  const signalState = (): string => (leaderships.at(-1)?.signal.aborted ? 'aborted' : 'active');
   replica.on('leading', (leadership) => {
     leaderships.push(leadership);
-    events.push(`leading ${signal()}`);
+    events.push(`leading ${signalState()}`);
   });
   replica.on('recovered', (leadership) => {
     expect(leadership).toBe(leaderships.at(-1));
-    events.push(`recovered ${signal()}`);
+    events.push(`recovered ${signalState()}`);
   });
   replica.on('following', () => {
-    if (leaderships.length > 0) events.push(`following ${signal()}`);
+    if (leaderships.length > 0) events.push(`following ${signalState()}`);
   });
-  replica.on('stopped', () => events.push(`stopped ${signal()}`));
+  replica.on('stopped', () => events.push(`stopped ${signalState()}`));
   return { events, leaderships };
 }
 
-async function listened(): Promise<Map<number, Heard>> {
+async function startRecordedCluster(): Promise<Map<number, Recording>> {
   cluster = new Cluster();
-  const heard = new Map<number, Heard>();
-  for (const id of cluster.ids) heard.set(id, listen(await cluster.start(id)));
+  const recordings = new Map<number, Recording>();
+  for (const id of cluster.ids) recordings.set(id, recordEvents(await cluster.start(id)));
   await cluster.replica(1).bootstrap(cluster.members);
-  return heard;
+  return recordings;
 }
 
-test('its signal fires before a leader follows; the next one’s fence is greater', async () => {
-  const heard = await listened();
+test('a deposed leader aborts its signal, and its successor has a higher token', async () => {
+  const recordings = await startRecordedCluster();
   const leader = await cluster.leader();
-  const own = heard.get(leader.id) as Heard;
-  await until('it has recovered', () => own.events.includes('recovered leads'));
+  const oldRecording = recordings.get(leader.id) as Recording;
+  await until('the recovered event', () => oldRecording.events.includes('recovered active'));
 
-  // Cut off, it hears no quorum; meanwhile the others find another leader.
+  // Isolate the leader, so that it steps down and the others elect a new one.
   cluster.shouldDeliver = (from, to) => from !== leader.id && to !== leader.id;
-  await until('it follows', () => own.events.some((event) => event.startsWith('following')));
-  const all = cluster.ids.map((id) => cluster.replica(id));
-  await until('another leads', () =>
-    all.some((each) => each.id !== leader.id && each.status().state === 'leader'),
+  await until('a step-down', () =>
+    oldRecording.events.some((event) => event.startsWith('following')),
+  );
+  const replicas = cluster.ids.map((id) => cluster.replica(id));
+  await until('a new leader', () =>
+    replicas.some((replica) => replica.id !== leader.id && replica.status().state === 'leader'),
   );
   cluster.shouldDeliver = () => true;
-  const next = await cluster.leader();
-  const theirs = heard.get(next.id) as Heard;
-  await until('it was told', () => theirs.leaderships.length > 0);
-  expect(own.events.slice(0, 3)).toEqual(['leading leads', 'recovered leads', 'following ended']);
-  const [mine, other] = [
-    own.leaderships[0]?.fencingToken ?? '',
-    theirs.leaderships.at(-1)?.fencingToken ?? '',
+  const nextLeader = await cluster.leader();
+  const newRecording = recordings.get(nextLeader.id) as Recording;
+  await until('the leading event', () => newRecording.leaderships.length > 0);
+  expect(oldRecording.events.slice(0, 3)).toEqual([
+    'leading active',
+    'recovered active',
+    'following aborted',
+  ]);
+  const [oldToken, newToken] = [
+    oldRecording.leaderships[0]?.fencingToken ?? '',
+    newRecording.leaderships.at(-1)?.fencingToken ?? '',
   ];
-  expect(mine).toHaveLength(20);
-  expect(mine < other).toBe(true);
+  expect(oldToken).toHaveLength(20);
+  expect(oldToken < newToken).toBe(true);
 });
 
-test('who is closed leads no more from that call on, and says so last', async () => {
-  const heard = await listened();
+test('close aborts the signal synchronously, and "stopped" is the last event', async () => {
+  const recordings = await startRecordedCluster();
   const leader = await cluster.leader();
-  const { events, leaderships } = heard.get(leader.id) as Heard;
-  await until('it has recovered', () => events.includes('recovered leads'));
+  const { events, leaderships } = recordings.get(leader.id) as Recording;
+  await until('the recovered event', () => events.includes('recovered active'));
   const signal = leaderships.at(-1)?.signal;
-  const fired: string[] = [];
-  signal?.addEventListener('abort', () => fired.push(leader.status().state));
+  const statesAtAbort: string[] = [];
+  signal?.addEventListener('abort', () => statesAtAbort.push(leader.status().state));
   const closed = leader.close();
   expect(signal?.aborted).toBe(true);
-  expect(fired).toEqual(['stopped']);
+  expect(statesAtAbort).toEqual(['stopped']);
   await closed;
   cluster.replicas.delete(leader.id);
-  await until('it was told', () => events.at(-1) === 'stopped ended');
-  await (await cluster.leader()).propose(bytesOf('the others go on'));
+  await until('the stopped event', () => events.at(-1) === 'stopped aborted');
+  await (await cluster.leader()).propose(bytesOf('after the close'));
   expect(events.filter((event) => event.startsWith('stopped'))).toHaveLength(1);
 });
 
-test('a listener that throws changes nothing', async () => {
+test('a listener that throws does not affect the replica or other listeners', async () => {
   cluster = new Cluster({ replicas: 1 });
   const replica = await cluster.start(1);
   for (const event of ['leading', 'recovered', 'configuration'] as const) {
     replica.on(event, () => {
-      throw new Error('the test says so');
+      throw new Error('injected failure');
     });
   }
-  const { events } = listen(replica);
+  const { events } = recordEvents(replica);
   await replica.bootstrap(cluster.members);
   await replica.propose(bytesOf('a'));
-  await until('it was told', () => events.length === 2);
-  expect(events).toEqual(['leading leads', 'recovered leads']);
+  await until('both events', () => events.length === 2);
+  expect(events).toEqual(['leading active', 'recovered active']);
 });

@@ -1,3 +1,4 @@
+/** Runs the conformance suites against the in-memory log, transport and snapshot store. */
 import {
   failingLogStoreCases,
   fullLogStoreCases,
@@ -21,7 +22,7 @@ import { describe, test } from 'vitest';
 import { systemClock } from '../src/ports/system-clock.ts';
 
 const context = (self: number, limits: Partial<Limits> = {}): PortContext => ({
-  group: 'kit',
+  group: 'conformance',
   self,
   limits: { ...defaultLimits, ...limits },
   clock: systemClock,
@@ -29,7 +30,7 @@ const context = (self: number, limits: Partial<Limits> = {}): PortContext => ({
   logger: silentLogger,
 });
 
-describe('the memory log', () => {
+describe('memoryLog', () => {
   for (const { name, run } of logStoreCases) {
     test(name, async () => {
       const disk = new MemoryDisk();
@@ -42,7 +43,7 @@ describe('the memory log', () => {
       await run(async () => ({
         log: await memoryLog({ disk }).open(context(1)),
         fail: () => {
-          disk.failure = new StorageError('RSL_STORAGE_FAILED', 'the test says so');
+          disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
         },
       }));
     });
@@ -59,7 +60,7 @@ describe('the memory log', () => {
   }
 });
 
-describe('the memory transport', () => {
+describe('memoryTransport', () => {
   for (const { name, run } of transportCases) {
     test(name, async () => {
       const network = new MemoryNetwork();
@@ -74,20 +75,20 @@ describe('the memory transport', () => {
   }
 });
 
-describe('the memory snapshots', () => {
+describe('memorySnapshots', () => {
   for (const { name, run } of snapshotStoreCases) {
     test(name, async () => {
-      const shelf = new MemorySnapshotDisk();
-      await run(() => memorySnapshots(shelf).open(context(1)));
+      const disk = new MemorySnapshotDisk();
+      await run(() => memorySnapshots(disk).open(context(1)));
     });
   }
   for (const { name, run } of fullSnapshotStoreCases) {
     test(name, async () => {
-      const shelf = new MemorySnapshotDisk();
+      const disk = new MemorySnapshotDisk();
       await run(async () => ({
-        store: await memorySnapshots(shelf).open(context(1)),
-        fill: () => void (shelf.bytesFree = 100_000),
-        free: () => void (shelf.bytesFree = Infinity),
+        store: await memorySnapshots(disk).open(context(1)),
+        fill: () => void (disk.bytesFree = 100_000),
+        free: () => void (disk.bytesFree = Infinity),
       }));
     });
   }

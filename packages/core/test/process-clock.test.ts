@@ -1,7 +1,8 @@
+/** Tests that the clock of a simulated process is monotonic. */
 import { expect, test } from 'vitest';
 import { MachineClock, ProcessClock, SimWorld } from '../src/simulator/world.ts';
 
-test('time does not go back in a process that blocks while its clock becomes slower', () => {
+test('time never decreases if the machine clock slows down while a process is paused', () => {
   const world = new SimWorld();
   const machine = new MachineClock(world, 1.5);
   const clock = new ProcessClock(world, machine);

@@ -1,3 +1,4 @@
+/** End-to-end tests of `atLeast` reads, and of linearizable reads with leases. */
 import { type DigestMachine, MemoryDisk } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
@@ -8,98 +9,101 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** The slot that a command was executed in: its result says so. */
-async function slotOf(text: string, id: number): Promise<number> {
+/** Proposes a command on replica `id`, and returns the slot that executed it. */
+async function proposeForSlot(text: string, id: number): Promise<number> {
   return Number(textOf(await cluster.replica(id).propose(bytesOf(text))).split('.')[0]);
 }
 
-test('whoever gives the slot it has seen reads its own writes on any replica (Q3)', async () => {
+test('atLeast provides read-your-writes on every replica (Q3)', async () => {
   cluster = await new Cluster().bootstrap();
   for (const [i, id] of cluster.ids.entries()) {
-    const slot = await slotOf(`command ${i}`, id);
-    for (const other of cluster.ids) {
-      const at = await cluster.replica(other).barrier({ atLeast: slot }, { timeoutMs: 2_000 });
-      expect(at).toBeGreaterThanOrEqual(slot);
-      expect((cluster.machines.get(other) as DigestMachine).slot).toBeGreaterThanOrEqual(slot);
+    const slot = await proposeForSlot(`command ${i}`, id);
+    for (const otherId of cluster.ids) {
+      const readSlot = await cluster
+        .replica(otherId)
+        .barrier({ atLeast: slot }, { timeoutMs: 2_000 });
+      expect(readSlot).toBeGreaterThanOrEqual(slot);
+      expect((cluster.machines.get(otherId) as DigestMachine).slot).toBeGreaterThanOrEqual(slot);
     }
   }
   expect(await cluster.replica(1).barrier({ atLeast: 0 }, { timeoutMs: 2_000 })).toBeGreaterThan(0);
 });
 
-test('a slot that is already executed needs no leader, and no group', async () => {
+test('atLeast needs no leader or quorum for a slot that is already executed', async () => {
   cluster = await new Cluster().bootstrap();
-  const slot = await slotOf('a', 1);
-  const lonely = await cluster.follower();
-  await lonely.barrier({ atLeast: slot });
-  for (const id of cluster.ids) if (id !== lonely.id) await cluster.stop(id);
-  expect(await lonely.barrier({ atLeast: slot })).toBeGreaterThanOrEqual(slot);
-  const next = lonely.barrier({ atLeast: slot + 1_000 }, { timeoutMs: 50 });
-  await expect(next).rejects.toMatchObject({ code: 'RSL_SLOT_NOT_REACHED', outcome: 'none' });
+  const slot = await proposeForSlot('a', 1);
+  const follower = await cluster.follower();
+  await follower.barrier({ atLeast: slot });
+  for (const id of cluster.ids) if (id !== follower.id) await cluster.stop(id);
+  expect(await follower.barrier({ atLeast: slot })).toBeGreaterThanOrEqual(slot);
+  const unreached = follower.barrier({ atLeast: slot + 1_000 }, { timeoutMs: 50 });
+  await expect(unreached).rejects.toMatchObject({ code: 'RSL_SLOT_NOT_REACHED', outcome: 'none' });
 });
 
-test('a replica that is behind answers once it has caught up', async () => {
+test('atLeast waits until a lagging replica has caught up', async () => {
   cluster = await new Cluster().bootstrap();
-  const behind = await cluster.follower();
-  cluster.shouldDeliver = (_, to) => to !== behind.id;
-  const other = cluster.ids.find((id) => id !== behind.id) as number;
-  const slot = await slotOf('a', other);
-  let isThere = false;
-  const read = behind.barrier({ atLeast: slot }).then((at) => {
-    isThere = true;
-    return at;
+  const lagging = await cluster.follower();
+  cluster.shouldDeliver = (_, to) => to !== lagging.id;
+  const otherId = cluster.ids.find((id) => id !== lagging.id) as number;
+  const slot = await proposeForSlot('a', otherId);
+  let isResolved = false;
+  const read = lagging.barrier({ atLeast: slot }).then((readSlot) => {
+    isResolved = true;
+    return readSlot;
   });
-  await proposeAll(cluster.replica(other), ['b', 'c']);
-  expect([isThere, behind.status().executedThrough < slot]).toEqual([false, true]);
+  await proposeAll(cluster.replica(otherId), ['b', 'c']);
+  expect([isResolved, lagging.status().executedThrough < slot]).toEqual([false, true]);
   cluster.shouldDeliver = () => true;
   expect(await read).toBeGreaterThanOrEqual(slot);
 });
 
-test('a newcomer, which has no vote, serves it too (S2)', async () => {
+test('a non-voter serves atLeast reads (S2)', async () => {
   cluster = await new Cluster().bootstrap();
-  const slot = await slotOf('a', 1);
+  const slot = await proposeForSlot('a', 1);
   const id = (await cluster.follower()).id;
   await cluster.stop(id);
   cluster.disks.set(id, new MemoryDisk());
-  const newcomer = await cluster.start(id);
-  expect(await newcomer.barrier({ atLeast: slot })).toBeGreaterThanOrEqual(slot);
-  expect(newcomer.status().state).toBe('non-voter');
+  const nonVoter = await cluster.start(id);
+  expect(await nonVoter.barrier({ atLeast: slot })).toBeGreaterThanOrEqual(slot);
+  expect(nonVoter.status().state).toBe('non-voter');
 });
 
-test('a replica that knows no group yet waits, and an AbortSignal ends that', async () => {
+test('atLeast waits on a replica without a group until its signal aborts', async () => {
   cluster = new Cluster();
-  const alone = await cluster.start(1);
-  const stop = new AbortController();
-  const read = alone.barrier({ atLeast: 1 }, { signal: stop.signal });
-  stop.abort();
+  const replica = await cluster.start(1);
+  const controller = new AbortController();
+  const read = replica.barrier({ atLeast: 1 }, { signal: controller.signal });
+  controller.abort();
   await expect(read).rejects.toMatchObject({ code: 'RSL_ABORTED' });
 });
 
-test('what is no slot is refused', async () => {
+test('atLeast rejects an invalid slot, and any slot after close', async () => {
   cluster = new Cluster();
-  const alone = await cluster.start(1);
+  const replica = await cluster.start(1);
   for (const atLeast of [-1, 1.5, Number.NaN, 2 ** 53]) {
-    const read = alone.barrier({ atLeast });
+    const read = replica.barrier({ atLeast });
     await expect(read).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION', option: 'atLeast' });
   }
-  await alone.close();
-  await expect(alone.barrier({ atLeast: 1 })).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  await replica.close();
+  await expect(replica.barrier({ atLeast: 1 })).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
-test('with leases all replicas read what was acknowledged, under an heir too', async () => {
+test('with leases, reads reflect acknowledged commands across a leader change', async () => {
   cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
   for (let round = 0; round < 2; round += 1) {
     const running = [...cluster.replicas.keys()];
     for (const id of running) {
-      const slot = await slotOf(`command ${round}.${id}`, id);
-      const reads = running.map((other) => cluster.replica(other).barrier('linearizable'));
-      for (const at of await Promise.all(reads)) expect(at).toBeGreaterThanOrEqual(slot);
+      const slot = await proposeForSlot(`command ${round}.${id}`, id);
+      const reads = running.map((otherId) => cluster.replica(otherId).barrier('linearizable'));
+      for (const readSlot of await Promise.all(reads))
+        expect(readSlot).toBeGreaterThanOrEqual(slot);
     }
     if (round === 0) await cluster.stop((await cluster.leader()).id);
   }
 });
 
-test('what a member has granted outlives it in its log (Q2)', async () => {
+test('a follower persists the duration of the lease that it grants (Q2)', async () => {
   cluster = await new Cluster({ lease: { durationMs: 250, drift: 0.001 } }).bootstrap();
   const { id } = await cluster.follower();
-  await until('a lease is granted', () => cluster.disks.get(id)?.leaseMs === 250);
+  await until('the lease record', () => cluster.disks.get(id)?.leaseMs === 250);
 });

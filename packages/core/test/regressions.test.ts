@@ -1,3 +1,4 @@
+/** End-to-end regression tests for edge cases in restart, bootstrap and reads. */
 import { getEventListeners } from 'node:events';
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
@@ -9,8 +10,8 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** State that outlives its process by itself, as on a disk of its own. */
-class Lasting implements StateMachine {
+/** Acts as a state machine that persists its own state, when reused across restarts. */
+class PersistentMachine implements StateMachine {
   readonly executed: string[] = [];
   slot = 0;
 
@@ -35,10 +36,10 @@ class Lasting implements StateMachine {
   }
 }
 
-test('a state that is ahead of what the log has proved executes nothing twice', async () => {
-  // "Decided through" is written now and then; the state on its own disk may reflect more.
-  const state = new Lasting();
-  cluster = await new Cluster({ replicas: 1, machine: () => state }).bootstrap();
+test('a state machine that is ahead of the decided-through record repeats nothing', async () => {
+  // That record is written only periodically, so a persistent state machine can be ahead of it.
+  const machine = new PersistentMachine();
+  cluster = await new Cluster({ replicas: 1, machine: () => machine }).bootstrap();
   const commands = Array.from({ length: 20 }, (_, i) => `command ${i}`);
   for (const command of commands) await cluster.replica(1).propose(bytesOf(command));
   cluster.disks.get(1)?.crash();
@@ -47,7 +48,7 @@ test('a state that is ahead of what the log has proved executes nothing twice', 
   await cluster.start(1);
   await cluster.leader();
   await cluster.replica(1).propose(bytesOf('afterwards'));
-  expect(state.executed).toEqual([...commands, 'afterwards']);
+  expect(machine.executed).toEqual([...commands, 'afterwards']);
 
   function withoutDecidedThrough() {
     const records = cluster.disks.get(1)?.records ?? [];
@@ -55,17 +56,17 @@ test('a state that is ahead of what the log has proved executes nothing twice', 
   }
 });
 
-test('two operators who write addresses differently form one group (S10)', async () => {
-  // The group is its name and stores: a fingerprint with addresses in it would lock members out.
+test('concurrent bootstraps that differ only in addresses create one group (S10)', async () => {
+  // If the fingerprint included addresses, the members would drop each other's frames.
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
-  const other = cluster.members.map((m) => ({
+  const withExtraAddresses = cluster.members.map((m) => ({
     ...m,
     addresses: { ...m.addresses, other: `elsewhere-${m.id}` },
   }));
   const outcomes = await Promise.all([
     cluster.replica(1).bootstrap(cluster.members),
-    cluster.replica(3).bootstrap(other),
+    cluster.replica(3).bootstrap(withExtraAddresses),
   ]);
   expect(outcomes).toContain('bootstrapped');
   await cluster.leader();
@@ -76,7 +77,7 @@ test('two operators who write addresses differently form one group (S10)', async
   }
 });
 
-test('a read that is asked for before the group is formed is answered after it', async () => {
+test('a read issued before bootstrap resolves afterwards', async () => {
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   const early = cluster.replica(2).barrier('linearizable', { timeoutMs: 20_000 });
@@ -85,7 +86,7 @@ test('a read that is asked for before the group is formed is answered after it',
   expect(await early).toBeGreaterThanOrEqual(0);
 });
 
-test('calls let go of the caller’s signal', async () => {
+test('completed calls remove their listeners from the AbortSignal', async () => {
   cluster = await new Cluster({ replicas: 1 }).bootstrap();
   const { signal } = new AbortController();
   for (let i = 0; i < 20; i += 1) {
@@ -95,7 +96,7 @@ test('calls let go of the caller’s signal', async () => {
   expect(getEventListeners(signal, 'abort')).toHaveLength(0);
 });
 
-test('reads that nobody answers are bounded, and forgotten at their deadlines', async () => {
+test('pending reads are bounded, and free their capacity when they time out', async () => {
   cluster = new Cluster({ limits: { pendingReadsMax: 3 } });
   await cluster.start(1);
   const read = () => cluster.replica(1).barrier('linearizable', { timeoutMs: 30 });

@@ -1,3 +1,4 @@
+/** Sets up a RequestDispatcher with fake replicas and a manually advanced clock. */
 import { checkSegment, iterateCommands, encodeSegment } from '../src/codec/segment.ts';
 import type { Clock } from '../src/ports/clock.ts';
 import { silentLogger } from '../src/ports/logger.ts';
@@ -9,17 +10,17 @@ import { defaultClientLimits, defaultClientTimings } from '../src/client/client-
 import { RequestDispatcher } from '../src/client/request-dispatcher.ts';
 
 export const ttlMs = 3_000;
-export const sessionName = { slot: 5, offset: 2 };
+export const sessionKey = { slot: 5, offset: 2 };
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (result: Uint8Array): string => new TextDecoder().decode(result);
 
-/** A courier whose time and replicas the test plays. */
+/** `turn` runs all deferred callbacks. `wait` advances the clock and ticks first. */
 export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 5_000) {
   const replicas = new FakeConnector();
-  const soon: (() => void)[] = [];
+  const deferred: (() => void)[] = [];
   let nowMs = 1_000;
-  const clock = { nowMs: () => nowMs, defer: (run) => void soon.push(run) } as Clock;
-  const courier = new RequestDispatcher({
+  const clock = { nowMs: () => nowMs, defer: (run) => void deferred.push(run) } as Clock;
+  const dispatcher = new RequestDispatcher({
     group: 'tested',
     addresses,
     connector: replicas,
@@ -36,36 +37,36 @@ export function createFixture(addresses: readonly string[] = ['a'], timeoutMs = 
   const turn = async (): Promise<void> => {
     for (;;) {
       for (let i = 0; i < 5; i += 1) await Promise.resolve();
-      const runs = soon.splice(0);
-      if (runs.length === 0) return;
-      for (const run of runs) run();
+      const callbacks = deferred.splice(0);
+      if (callbacks.length === 0) return;
+      for (const run of callbacks) run();
     }
   };
   const wait = async (ms: number): Promise<void> => {
     nowMs += ms;
-    courier.onTick();
+    dispatcher.onTick();
     await turn();
   };
   const propose = (...commands: string[]): number => {
-    const sink = {
+    const listener = {
       result: (i: number, result: Uint8Array) =>
         void outcomes.push(`${commands[i]}: ${text(result)}`),
       error: (i: number, { code }: { code: string }) =>
         void outcomes.push(`${commands[i]}: ${code}`),
     };
-    return courier.propose(commands.map(bytes), sink, nowMs + timeoutMs);
+    return dispatcher.propose(commands.map(bytes), listener, nowMs + timeoutMs);
   };
-  return { courier, outcomes, propose, replicas, turn, wait };
+  return { dispatcher, outcomes, propose, replicas, turn, wait };
 }
 
-/** What it was given to do: session, acknowledged, first sequence, commands. */
+/** Takes the received segments, as `<session> after <acknowledged>, <sequence>: <commands>`. */
 export function takeCommands(replica: FakeReplica): string[] {
   return replica.takeReceived('commands').map(({ segment }) => {
     const header = checkSegment(segment);
     const { session } = header;
     const commands = [...iterateCommands(segment, header)].map(text).join();
-    const of = `${session?.slot}.${session?.offset}`;
-    return `${of} after ${session?.acknowledged}, ${session?.firstSequence}: ${commands}`;
+    const sessionId = `${session?.slot}.${session?.offset}`;
+    return `${sessionId} after ${session?.acknowledged}, ${session?.firstSequence}: ${commands}`;
   });
 }
 
@@ -74,7 +75,7 @@ export const sendResults = (
   firstSequence: number,
   ...results: string[]
 ): void => {
-  const session = { ...sessionName, firstSequence, acknowledged: 0 };
+  const session = { ...sessionKey, firstSequence, acknowledged: 0 };
   const segment = encodeSegment(
     { origin: 0, epoch: 0, firstSequence, session },
     results.map(bytes),
@@ -89,10 +90,10 @@ export const sendFailure = (
   outcome: Outcome = 'unknown',
 ): void => {
   const error = { code, outcome, message: 'no' };
-  replica.send({ kind: 'failed', ...sessionName, sequence, error });
+  replica.send({ kind: 'failed', ...sessionKey, sequence, error });
 };
 
-/** Connected, with a session, and these commands given to the replica. */
+/** Connects a fixture. If there are commands, also opens a session and sends them. */
 export const createConnectedFixture = (...commands: string[]) =>
   createConnectedFixtureAt(['a'], ...commands);
 
@@ -100,22 +101,23 @@ export async function createConnectedFixtureAt(
   addresses: readonly string[],
   ...commands: string[]
 ) {
-  const all = createFixture(addresses);
-  await all.turn();
-  all.replicas.last.acceptConnection();
-  if (commands.length > 0) all.propose(...commands);
-  await all.turn();
-  if (commands.length > 0) await openSession(all.replicas.last, all.turn);
-  return all;
+  const fixture = createFixture(addresses);
+  await fixture.turn();
+  fixture.replicas.last.acceptConnection();
+  if (commands.length > 0) fixture.propose(...commands);
+  await fixture.turn();
+  if (commands.length > 0) await openSession(fixture.replicas.last, fixture.turn);
+  return fixture;
 }
 
+/** Responds to the client's pending request to open a session. */
 export async function openSession(
   replica: FakeReplica,
   turn: () => Promise<void>,
-  as = sessionName,
+  key = sessionKey,
 ): Promise<void> {
-  const [ask] = replica.takeReceived('request');
-  if (ask?.body.what !== 'open') throw new Error('it asks for no session');
-  replica.send({ kind: 'response', number: ask.number, slot: 0, bytes: encodeSessionKey(as) });
+  const [request] = replica.takeReceived('request');
+  if (request?.body.what !== 'open') throw new Error('the client has not requested a session');
+  replica.send({ kind: 'response', number: request.number, slot: 0, bytes: encodeSessionKey(key) });
   await turn();
 }

@@ -1,3 +1,4 @@
+/** Tests replicas of several groups that share a runtime and its transport. */
 import { until } from './real-time.ts';
 import {
   type RuntimeReplicaOptions,
@@ -25,11 +26,12 @@ afterEach(async () => {
 
 const ids = [1, 2, 3];
 const members = ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
-const nameOf = (i: number): string => `group ${i}`;
-const invalid = (option: string) => expect.objectContaining({ code: 'RSL_INVALID_OPTION', option });
+const groupNameOf = (i: number): string => `group ${i}`;
+const invalidOption = (option: string) =>
+  expect.objectContaining({ code: 'RSL_INVALID_OPTION', option });
 
-/** A log for each group, as one port. */
-function logs(): Port<LogStore> {
+/** Returns a log port that has a separate disk for each group. */
+function createLogPort(): Port<LogStore> {
   const disks = new Map<string, MemoryDisk>();
   return {
     open: (context) => {
@@ -40,140 +42,147 @@ function logs(): Port<LogStore> {
   };
 }
 
-async function runtimeAt(network: MemoryNetwork, id: number): Promise<Runtime> {
+async function openTestRuntime(network: MemoryNetwork, id: number): Promise<Runtime> {
   const transport = memoryTransport(network, `memory:${id}`);
-  const runtime = await openRuntime({ transport, log: logs() });
+  const runtime = await openRuntime({ transport, log: createLogPort() });
   opened.push(runtime);
   return runtime;
 }
 
-const started = (
+const startOn = (
   runtime: Runtime,
   self: number,
   group: string,
-  more: Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>> = {},
+  overrides: Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>> = {},
 ): Promise<Replica> =>
-  startReplica({ runtime, group, self, stateMachine: new DigestMachine(), ...more });
+  startReplica({ runtime, group, self, stateMachine: new DigestMachine(), ...overrides });
 
-test('twenty groups on three runtimes: one is closed, leaders move, commands go on', async () => {
+test('twenty groups on three runtimes fail over when one runtime closes', async () => {
   const network = new MemoryNetwork();
-  const runtimes = await Promise.all(ids.map((id) => runtimeAt(network, id)));
-  const groups = Array.from({ length: 20 }, (_, i) => nameOf(i));
+  const runtimes = await Promise.all(ids.map((id) => openTestRuntime(network, id)));
+  const groups = Array.from({ length: 20 }, (_, i) => groupNameOf(i));
   const replicas = new Map<string, Replica[]>();
   for (const group of groups) {
     const peers = members;
-    const all = ids.map((id, at) => started(runtimes[at] as Runtime, id, group, { peers }));
-    replicas.set(group, await Promise.all(all));
+    const starting = ids.map((id, i) => startOn(runtimes[i] as Runtime, id, group, { peers }));
+    replicas.set(group, await Promise.all(starting));
   }
-  const of = (group: string, id: number): Replica =>
+  const replicaOf = (group: string, id: number): Replica =>
     replicas.get(group)?.[id - 1] ?? expect.unreachable();
-  await Promise.all(groups.map((group) => of(group, 1).bootstrap(members)));
+  await Promise.all(groups.map((group) => replicaOf(group, 1).bootstrap(members)));
   const command = Buffer.from('a command');
-  const patient = { timeoutMs: 20_000 };
+  const longTimeout = { timeoutMs: 20_000 };
   await Promise.all(
-    groups.flatMap((group) => ids.map((id) => of(group, id).propose(command, patient))),
+    groups.flatMap((group) => ids.map((id) => replicaOf(group, id).propose(command, longTimeout))),
   );
   expect(network.transports.size).toBe(3);
   expect(runtimes[0]?.groups).toEqual(groups);
 
-  const led = (id: number) => groups.filter((group) => of(group, id).status().state === 'leader');
-  const victim = ids.toSorted((a, b) => led(b).length - led(a).length)[0] ?? 1;
-  const moving = led(victim);
-  expect(moving.length).toBeGreaterThan(0);
+  const groupsLedBy = (id: number) =>
+    groups.filter((group) => replicaOf(group, id).status().state === 'leader');
+  const victim = ids.toSorted((a, b) => groupsLedBy(b).length - groupsLedBy(a).length)[0] ?? 1;
+  const failedOver = groupsLedBy(victim);
+  expect(failedOver.length).toBeGreaterThan(0);
   await runtimes[victim - 1]?.close();
-  for (const group of groups) expect(of(group, victim).status().state).toBe('stopped');
+  for (const group of groups) expect(replicaOf(group, victim).status().state).toBe('stopped');
 
   const alive = ids.filter((id) => id !== victim);
   await Promise.all(
-    groups.flatMap((group) => alive.map((id) => of(group, id).propose(command, patient))),
+    groups.flatMap((group) =>
+      alive.map((id) => replicaOf(group, id).propose(command, longTimeout)),
+    ),
   );
-  for (const group of moving) {
-    const states = alive.map((id) => of(group, id).status().state);
+  for (const group of failedOver) {
+    const states = alive.map((id) => replicaOf(group, id).status().state);
     expect(new Set(states)).toEqual(new Set(['follower', 'leader']));
   }
 });
 
-test('a replica that closes leaves the others theirs, and may be started again', async () => {
+test('a replica can close and restart without affecting others on its runtime', async () => {
   const network = new MemoryNetwork();
-  const runtime = await runtimeAt(network, 1);
-  const alone = members.slice(0, 1);
-  const stays = await started(runtime, 1, 'stays');
-  await stays.bootstrap(alone);
-  for (let life = 1; life <= 3; life++) {
-    const goes = await started(runtime, 1, 'goes');
-    await goes.bootstrap(alone);
-    await goes.propose(Buffer.from('x'));
+  const runtime = await openTestRuntime(network, 1);
+  const singleMember = members.slice(0, 1);
+  const stable = await startOn(runtime, 1, 'stays');
+  await stable.bootstrap(singleMember);
+  for (let incarnation = 1; incarnation <= 3; incarnation++) {
+    const restarted = await startOn(runtime, 1, 'goes');
+    await restarted.bootstrap(singleMember);
+    await restarted.propose(Buffer.from('x'));
     expect(runtime.groups).toEqual(['stays', 'goes']);
-    await goes.close();
+    await restarted.close();
     expect(runtime.groups).toEqual(['stays']);
     expect(network.transports.size).toBe(1);
   }
-  await stays.propose(Buffer.from('still here'));
+  await stable.propose(Buffer.from('still here'));
 });
 
-test('a log of its own is used instead of the runtime’s', async () => {
-  const runtime = await runtimeAt(new MemoryNetwork(), 1);
+test('a replica can use its own log instead of the one from the runtime', async () => {
+  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
   const disk = new MemoryDisk();
   const log = memoryLog({ disk });
-  const first = await started(runtime, 1, 'own', { log });
+  const first = await startOn(runtime, 1, 'own', { log });
   await first.bootstrap(members.slice(0, 1));
-  await first.propose(Buffer.from('kept'));
+  await first.propose(Buffer.from('durable'));
   const { executedThrough } = first.status();
   await first.close();
-  const second = await started(runtime, 1, 'own', { log });
-  await until('it is there again', () => second.status().executedThrough >= executedThrough);
+  const second = await startOn(runtime, 1, 'own', { log });
+  await until('the log is replayed', () => second.status().executedThrough >= executedThrough);
 });
 
-test('closing a runtime closes its replicas, those that are starting too', async () => {
+test('closing a runtime closes its replicas, including those still starting', async () => {
   const network = new MemoryNetwork();
-  const runtime = await runtimeAt(network, 1);
-  const running = await started(runtime, 1, 'runs');
-  const ends: string[] = [];
-  running.on('stopped', () => ends.push('stopped'));
-  const starting = started(runtime, 1, 'starts');
+  const runtime = await openTestRuntime(network, 1);
+  const running = await startOn(runtime, 1, 'runs');
+  const events: string[] = [];
+  running.on('stopped', () => events.push('stopped'));
+  const starting = startOn(runtime, 1, 'starts');
   await Promise.all([runtime.close(), runtime.close()]);
   expect(running.status().state).toBe('stopped');
   expect((await starting).status().state).toBe('stopped');
   expect(network.transports.size).toBe(0);
   expect(runtime.groups).toEqual([]);
-  await until('it is told', () => ends.length === 1);
-  await expect(started(runtime, 1, 'late')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  await until('the stopped event is emitted', () => events.length === 1);
+  await expect(startOn(runtime, 1, 'late')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
 });
 
-test('one replica of a group, and nothing of its own that is shared', async () => {
-  const runtime = await runtimeAt(new MemoryNetwork(), 1);
-  await started(runtime, 1, 'one');
-  await expect(started(runtime, 2, 'one')).rejects.toEqual(invalid('group'));
+test('rejects a duplicate group, and options that conflict with the shared transport', async () => {
+  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
+  await startOn(runtime, 1, 'one');
+  await expect(startOn(runtime, 2, 'one')).rejects.toEqual(invalidOption('group'));
   const transport = memoryTransport(new MemoryNetwork(), 'another');
-  const more = { transport } as Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>>;
-  await expect(started(runtime, 1, 'two', more)).rejects.toEqual(invalid('transport'));
-  const wide = { limits: { frameBytesMax: 16 * 1024 * 1024 } };
-  await expect(started(runtime, 1, 'two', wide)).rejects.toEqual(invalid('limits.frameBytesMax'));
-  const own = { limits: { membersMax: 5 } };
-  expect((await started(runtime, 1, 'two', own)).limits.membersMax).toBe(5);
+  const overrides = { transport } as Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>>;
+  await expect(startOn(runtime, 1, 'two', overrides)).rejects.toEqual(invalidOption('transport'));
+  const largerFrames = { limits: { frameBytesMax: 16 * 1024 * 1024 } };
+  await expect(startOn(runtime, 1, 'two', largerFrames)).rejects.toEqual(
+    invalidOption('limits.frameBytesMax'),
+  );
+  const ownLimits = { limits: { membersMax: 5 } };
+  expect((await startOn(runtime, 1, 'two', ownLimits)).limits.membersMax).toBe(5);
 });
 
-test('a replica on a runtime has its engine on the runtime’s thread, and is told so', async () => {
-  const runtime = await runtimeAt(new MemoryNetwork(), 1);
-  const starting = started(runtime, 1, 'own thread', { isolation: 'thread' });
-  await expect(starting).rejects.toEqual(invalid('isolation'));
+test('rejects a replica with isolation "thread"', async () => {
+  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
+  const starting = startOn(runtime, 1, 'own thread', { isolation: 'thread' });
+  await expect(starting).rejects.toEqual(invalidOption('isolation'));
 });
 
-test('a start that fails leaves the group free, and the runtime open', async () => {
-  const runtime = await runtimeAt(new MemoryNetwork(), 1);
+test('a failed start releases the group name and keeps the runtime usable', async () => {
+  const runtime = await openTestRuntime(new MemoryNetwork(), 1);
   const log = { open: () => Promise.reject(new Error('no disk')) };
-  await expect(started(runtime, 1, 'one', { log })).rejects.toThrow('no disk');
+  await expect(startOn(runtime, 1, 'one', { log })).rejects.toThrow('no disk');
   expect(runtime.groups).toEqual([]);
-  expect((await started(runtime, 1, 'one')).status().state).toBe('waiting');
+  expect((await startOn(runtime, 1, 'one')).status().state).toBe('waiting');
 });
 
-test('a runtime needs a transport, and says so', async () => {
+test('requires a transport, valid limits, and a log for each replica', async () => {
   const options = {} as Parameters<typeof openRuntime>[0];
-  await expect(openRuntime(options)).rejects.toEqual(invalid('transport'));
+  await expect(openRuntime(options)).rejects.toEqual(invalidOption('transport'));
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
   const limits = { frameBytesMax: 0 };
-  await expect(openRuntime({ transport, limits })).rejects.toEqual(invalid('limits.frameBytesMax'));
-  const without = await openRuntime({ transport });
-  opened.push(without);
-  await expect(started(without, 1, 'one')).rejects.toEqual(invalid('log'));
+  await expect(openRuntime({ transport, limits })).rejects.toEqual(
+    invalidOption('limits.frameBytesMax'),
+  );
+  const withoutLog = await openRuntime({ transport });
+  opened.push(withoutLog);
+  await expect(startOn(withoutLog, 1, 'one')).rejects.toEqual(invalidOption('log'));
 });

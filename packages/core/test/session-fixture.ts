@@ -1,3 +1,4 @@
+/** A cluster and helpers for testing sessions. */
 import type {
   Batch,
   ResultListener,
@@ -9,7 +10,7 @@ import type {
 import { DigestMachine } from '@rsl/core/testing';
 import { bytesOf, Cluster, type ClusterOptions, textOf } from './cluster.ts';
 
-/** Tells what it executed, and which sessions ended when. */
+/** Records each executed command, its session, and the slot and time of each session end. */
 export class SessionRecorder extends DigestMachine {
   readonly executed: string[];
   readonly sessions: (string | undefined)[] = [];
@@ -21,9 +22,9 @@ export class SessionRecorder extends DigestMachine {
     this.executed = executed;
   }
 
-  override execute(batch: Batch, results: BatchResults): void {
+  override execute(batch: Batch, listener: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) this.sessions.push(batch.session(i));
-    super.execute(batch, results);
+    super.execute(batch, listener);
   }
 
   sessionEnded(session: string, { slot, timeMs }: SlotContext): void {
@@ -31,7 +32,7 @@ export class SessionRecorder extends DigestMachine {
   }
 }
 
-/** Replicas whose state machines tell what becomes of sessions. */
+/** A cluster whose state machines are `SessionRecorder`s. */
 export class SessionCluster extends Cluster {
   constructor(options: ClusterOptions = {}) {
     super({ machine: () => new SessionRecorder(), ...options });
@@ -41,7 +42,6 @@ export class SessionCluster extends Cluster {
     return this.machines.get(id) as SessionRecorder;
   }
 
-  /** The leader, and two others. */
   async leaderAndFollowers(): Promise<readonly [leader: Replica, a: Replica, b: Replica]> {
     const leader = await this.leader();
     const [a, b] = this.ids.filter((id) => id !== leader.id);
@@ -52,10 +52,10 @@ export class SessionCluster extends Cluster {
     for (const replica of this.replicas.values()) await replica.barrier('linearizable');
   }
 
-  /** On every replica that runs, so many times. */
+  /** Returns how often each running replica has executed `command`. */
   timesExecuted(command: string): number[] {
     return [...this.replicas.keys()].map(
-      (id) => this.machine(id).executed.filter((each) => each === command).length,
+      (id) => this.machine(id).executed.filter((executed) => executed === command).length,
     );
   }
 
@@ -66,24 +66,24 @@ export class SessionCluster extends Cluster {
   }
 }
 
-/** What a client hears that sends these sequences by this replica: results, or codes of errors. */
+/** Relays session commands through `replica`. Resolves with each result text or error code. */
 export function relayAll(
-  by: Replica,
-  part: SessionCommandRange,
+  replica: Replica,
+  range: SessionCommandRange,
   commands: readonly string[],
 ): Promise<string[]> {
   return new Promise((resolve) => {
-    const heard: string[] = [];
-    let left = commands.length;
-    const hear = (i: number, text: string): void => {
-      heard[i] = text;
-      left -= 1;
-      if (left === 0) resolve(heard);
+    const outcomes: string[] = [];
+    let remaining = commands.length;
+    const settle = (i: number, text: string): void => {
+      outcomes[i] = text;
+      remaining -= 1;
+      if (remaining === 0) resolve(outcomes);
     };
-    const results: ResultListener = {
-      result: (i, bytes) => hear(i, textOf(bytes)),
-      error: (i, error) => hear(i, error.code),
+    const listener: ResultListener = {
+      result: (i, bytes) => settle(i, textOf(bytes)),
+      error: (i, error) => settle(i, error.code),
     };
-    by.relay.propose(part, commands.map(bytesOf), results);
+    replica.relay.propose(range, commands.map(bytesOf), listener);
   });
 }

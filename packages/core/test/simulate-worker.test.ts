@@ -1,12 +1,13 @@
+/** Checks that simulations with worker engines are deterministic. */
 import { Simulation } from '@rsl/core/simulator';
 import { expect, test } from 'vitest';
 
-// So little memory between the halves that it is full whenever a state machine stands still.
+// These buffers are small enough to fill up whenever a state machine stalls.
 const limits = { slotRingBytesMax: 4_096, stagedBytesMax: 4_096 };
-const short = { durationMs: 10_000, faultPhaseMs: 4_000, useWorker: true, limits };
+const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000, useWorker: true, limits };
 
-test('with engines apart one seed gives one trace', async () => {
-  const once = await new Simulation({ seed: 7, ...short }).run();
-  const again = await new Simulation({ seed: 7, ...short }).run();
-  expect(again).toEqual(once);
+test('the same seed produces the same report with worker engines', async () => {
+  const first = await new Simulation({ seed: 7, ...shortRun }).run();
+  const second = await new Simulation({ seed: 7, ...shortRun }).run();
+  expect(second).toEqual(first);
 });

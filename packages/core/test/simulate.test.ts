@@ -1,64 +1,69 @@
+/** Smoke tests of the simulator. Longer runs are in integration/simulate-seeds.test.ts. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { CheckFailedError, Simulation } from '@rsl/core/simulator';
 import { DigestMachine } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 
-const short = { durationMs: 10_000, faultPhaseMs: 4_000 };
+const shortRun = { durationMs: 10_000, faultPhaseMs: 4_000 };
 
-test('one seed gives one trace', async () => {
-  const once = await new Simulation({ seed: 7, ...short }).run();
-  const again = await new Simulation({ seed: 7, ...short }).run();
-  expect(again).toEqual(once);
+test('the same seed produces the same report', async () => {
+  const first = await new Simulation({ seed: 7, ...shortRun }).run();
+  const second = await new Simulation({ seed: 7, ...shortRun }).run();
+  expect(second).toEqual(first);
 });
 
-test('what waits for a promise goes on between two events', async () => {
-  // A turn of the real event loop is made only where it is needed, and that changes nothing.
-  const asNeeded = await new Simulation({ seed: 15, ...short }).run();
-  const always = await new Simulation({ seed: 15, ...short, settle: 'always' }).run();
+test('both settle modes produce the same report', async () => {
+  // `as-needed` skips turns of the real event loop, yet promises must still settle between events.
+  const asNeeded = await new Simulation({ seed: 15, ...shortRun }).run();
+  const always = await new Simulation({ seed: 15, ...shortRun, settle: 'always' }).run();
   expect(always).toEqual(asNeeded);
 });
 
-test('a whole seed is at least 60 s, 500 commands and 5 faults', async () => {
+test('a default run covers at least 60 s, 500 commands and 5 faults', async () => {
   const { simulatedMs, executed, faults } = await new Simulation({ seed: 3 }).run();
   expect(simulatedMs).toBeGreaterThanOrEqual(60_000);
   expect(executed).toBeGreaterThanOrEqual(500);
   expect(Object.values(faults).reduce((a, b) => a + b)).toBeGreaterThanOrEqual(5);
 });
 
-test('good weather has no faults', async () => {
+test('injects no faults with faults "none"', async () => {
   const report = await new Simulation({ seed: 1, faults: 'none', durationMs: 5_000 }).run();
   expect(report.faults).toEqual({});
   expect(report.acknowledged).toBeGreaterThan(50);
 });
 
-test('at night, when clients want nothing, whole groups sleep', async () => {
+test('groups quiesce during the idle phase if quiescence is enabled', async () => {
   const timings = { electionTimeoutMsMin: 300, heartbeatMs: 50, quiesceAfterMs: 1_000 };
-  const weather = { faults: 'none', durationMs: 20_000, faultPhaseMs: 2_000, replicas: 3 } as const;
-  const report = await new Simulation({ seed: 1, timings, ...weather }).run();
+  const options = { faults: 'none', durationMs: 20_000, faultPhaseMs: 2_000, replicas: 3 } as const;
+  const report = await new Simulation({ seed: 1, timings, ...options }).run();
   expect(report.quiescentSamples).toBeGreaterThanOrEqual(6);
-  const awake = await new Simulation({ seed: 1, timings: { quiesceAfterMs: 0 }, ...weather }).run();
-  expect(awake.quiescentSamples).toBe(0);
+  const disabled = await new Simulation({
+    seed: 1,
+    timings: { quiesceAfterMs: 0 },
+    ...options,
+  }).run();
+  expect(disabled.quiescentSamples).toBe(0);
 });
 
-/** Counts what it is given; `differs` makes it count more on some replicas. */
+/** Counts commands. A non-zero `skew` makes it diverge from other instances. */
 class Counter extends DigestMachine {
-  readonly #more: number;
+  readonly #skew: number;
   count = 0;
 
-  constructor(more = 0) {
+  constructor(skew = 0) {
     super();
-    this.#more = more;
+    this.#skew = skew;
   }
 
   override execute(batch: Batch, results: BatchResults): void {
     for (let i = 0; i < batch.count; i += 1) {
-      this.count += 1 + this.#more;
+      this.count += 1 + this.#skew;
       results.push(Buffer.from(`${this.count}`));
     }
   }
 
   override query(): Uint8Array {
-    throw new Error('it answers no queries');
+    throw new Error('queries are not supported');
   }
 
   override save(): Uint8Array[] {
@@ -66,36 +71,36 @@ class Counter extends DigestMachine {
   }
 }
 
-test('users test their state machines and clients in it', async () => {
+test('runs a custom state machine and workload', async () => {
   const counts: number[] = [];
   const simulation = new Simulation({
     seed: 5,
-    ...short,
+    ...shortRun,
     stateMachine: () => new Counter(),
     workload: async (turn) => {
       counts.push(Number(Buffer.from(await turn.propose(Buffer.from('count'))).toString()));
     },
   });
   const { acknowledged } = await simulation.run();
-  // Every caller got another number: nothing was executed twice, and nothing forgotten.
+  // Distinct results show that no acknowledged increment was lost.
   expect(new Set(counts).size).toBe(counts.length);
   expect(counts).toHaveLength(acknowledged);
 });
 
-test('state machines that go different ways are found out', async () => {
-  let made = 0;
-  const stateMachine = (): StateMachine => new Counter((made += 1) % 2);
-  const simulation = new Simulation({ seed: 5, ...short, faults: 'none', stateMachine });
+test('detects state machines that diverge', async () => {
+  let created = 0;
+  const stateMachine = (): StateMachine => new Counter((created += 1) % 2);
+  const simulation = new Simulation({ seed: 5, ...shortRun, faults: 'none', stateMachine });
   await expect(simulation.run()).rejects.toThrow(/the state of replica \d differs|has two results/);
 });
 
-test('a state machine that throws fails the seed', async () => {
+test('fails if the state machine throws', async () => {
   const stateMachine = (): StateMachine =>
     Object.assign(new DigestMachine(), {
       execute: () => {
-        throw new Error('not today');
+        throw new Error('injected failure');
       },
     });
-  const simulation = new Simulation({ seed: 5, ...short, faults: 'none', stateMachine });
+  const simulation = new Simulation({ seed: 5, ...shortRun, faults: 'none', stateMachine });
   await expect(simulation.run()).rejects.toThrow(CheckFailedError);
 });

@@ -1,3 +1,4 @@
+/** End-to-end tests of the `skip` option, which recovers a group from a poison command. */
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
@@ -10,28 +11,28 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** Fails at one command, always. */
-class Poisoned extends DigestMachine {
+/** Always throws on the command `poison`. */
+class PoisonableMachine extends DigestMachine {
   override execute(batch: Batch, results: BatchResults): void {
-    if (Buffer.from(batch.bytes).includes('poison')) throw new Error('it cannot stand that');
+    if (Buffer.from(batch.bytes).includes('poison')) throw new Error('cannot execute poison');
     super.execute(batch, results);
   }
 }
 
 const reasonOf = (id: number): string => cluster.replica(id).status().reason?.message ?? '';
 
-/** A group that has executed something, then met one command, and is stopped: its slot. */
-async function poisoned(): Promise<number> {
-  cluster = await new Cluster({ machine: () => new Poisoned() }).bootstrap();
+/** Crashes a new group with a poison command, stops every replica, and returns the slot. */
+async function poisonCluster(): Promise<number> {
+  cluster = await new Cluster({ machine: () => new PoisonableMachine() }).bootstrap();
   await proposeAll(cluster.replica(1), ['a', 'b']);
   const call = cluster.replica(2).propose(bytesOf('poison'));
-  const heard = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
-  await until('the leader has stopped', () =>
-    cluster.ids.some((id) => reasonOf(id).includes('it cannot stand that')),
+  const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
+  await until('a replica to fail', () =>
+    cluster.ids.some((id) => reasonOf(id).includes('cannot execute poison')),
   );
   const [, slot] = /failed at slot (\d+)/.exec(cluster.ids.map(reasonOf).join()) ?? [];
   for (const id of cluster.ids) await cluster.stop(id);
-  await heard;
+  await rejection;
   return Number(slot);
 }
 
@@ -40,44 +41,44 @@ async function restart(): Promise<void> {
   for (const id of cluster.ids) await cluster.start(id);
 }
 
-const caughtUp = (): Promise<void> =>
-  until('all have executed the same', () => {
-    const through = cluster.ids.map((id) => cluster.replica(id).status().executedThrough);
-    return new Set(through).size === 1;
+const waitForSameSlot = (): Promise<void> =>
+  until('all replicas to reach the same slot', () => {
+    const slots = cluster.ids.map((id) => cluster.replica(id).status().executedThrough);
+    return new Set(slots).size === 1;
   });
 
-test('a group that one command stopped goes on without its slot, with equal states', async () => {
-  const slot = await poisoned();
-  // It is in a majority's logs: started again, they meet it again.
-  const again = await Promise.allSettled(cluster.ids.map((id) => cluster.start(id)));
-  await until('it has stopped again', () => {
-    const refused = again.filter(({ status }) => status === 'rejected').length;
+test('skipping the slot of a poison command recovers the group with equal states', async () => {
+  const slot = await poisonCluster();
+  // A majority has the command in its log, so a plain restart fails again.
+  const starts = await Promise.allSettled(cluster.ids.map((id) => cluster.start(id)));
+  await until('a majority to fail again', () => {
+    const failedStarts = starts.filter(({ status }) => status === 'rejected').length;
     const stopped = [...cluster.replicas.values()].filter(
-      (each) => each.status().reason?.code === 'RSL_STATE_MACHINE_FAILED',
+      (replica) => replica.status().reason?.code === 'RSL_STATE_MACHINE_FAILED',
     ).length;
-    return refused + stopped >= 2;
+    return failedStarts + stopped >= 2;
   });
 
   cluster.skip = [slot];
   await restart();
   await proposeAll(await cluster.leader(), ['c', 'd']);
-  await caughtUp();
+  await waitForSameSlot();
   expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
   for (const id of cluster.ids) expect(cluster.replica(id).status().counters['skips']).toBe(1);
 
-  // And the same after one more start, as long as it is told.
+  // The states still match after another restart with the same skip list.
   const before = cluster.digest(1);
   await restart();
   await cluster.replica(1).barrier('linearizable');
   await cluster.leader();
-  await caughtUp();
+  await waitForSameSlot();
   expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
   expect(before).not.toBe(0);
 });
 
-test('who waits for a command of a skipped slot hears that it was not executed', async () => {
+test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', async () => {
   cluster = new Cluster({ replicas: 1 });
-  // The slots of the first leader, its empty first batch included.
+  // The empty first batch of the leader takes one of these slots, and commands take the rest.
   cluster.skip = [1, 2, 3];
   await cluster.bootstrap();
   const outcomes: string[] = [];

@@ -1,3 +1,4 @@
+/** Tests that the simulator's SnapshotChecker detects each kind of violation. */
 import { DigestMachine, MemorySnapshotDisk } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { MemoryDisk } from '../src/testing/memory-disk.ts';
@@ -8,85 +9,89 @@ import {
   RecordingStateMachine,
 } from '../src/simulator/recording-state-machine.ts';
 
-/** A process that is nothing but its media, and who watches it. */
-function watched() {
+/** Attaches a checker to a fake process that has only an ID and disks. */
+function createFixture() {
   const process = {
     id: 1,
     disk: new MemoryDisk(),
     snapshotDisk: new MemorySnapshotDisk(),
   } as SimProcess;
-  const watch = new SnapshotChecker();
-  watch.attachDisks(process, (run) => run());
+  const checker = new SnapshotChecker();
+  checker.attachDisks(process, (run) => run());
   const { disk, snapshotDisk } = process;
-  const keep = (slot: number): void => {
+  const commitSnapshot = (slot: number): void => {
     const membership = { group: 'g', number: 1, firstSlot: 1, members: [], previous: [] };
     const meta = { slot, membership, layout: 1, bytes: 9, digest: `${slot}` };
     snapshotDisk.put({ meta, bytes: new Uint8Array(9) });
     snapshotDisk.on.committed('save');
   };
-  return { process, watch, disk, shelf: snapshotDisk, keep };
+  return { process, checker, disk, snapshotDisk, commitSnapshot };
 }
 
-test('a log that is cut beyond its snapshots is found out', () => {
-  const { disk, keep } = watched();
-  keep(10);
+test('detects a log that is truncated beyond the latest snapshot', () => {
+  const { disk, commitSnapshot } = createFixture();
+  commitSnapshot(10);
   disk.truncate(11);
-  expect(() => disk.truncate(12)).toThrow(/cuts its log before 12, and has a snapshot of 10/);
+  expect(() => disk.truncate(12)).toThrow(
+    /truncated its log below 12, but its snapshot ends at 10/,
+  );
 });
 
-for (const why of ['discarded', 'quarantined'] as const) {
-  test(`whoever gives up what its log goes on behind is found out: ${why}`, () => {
-    const { disk, keep, shelf } = watched();
-    keep(10);
-    keep(20);
+for (const reason of ['discarded', 'quarantined'] as const) {
+  test(`detects the removal of the last snapshot that connects to the log: ${reason}`, () => {
+    const { disk, commitSnapshot, snapshotDisk } = createFixture();
+    commitSnapshot(10);
+    commitSnapshot(20);
     disk.truncate(15);
-    shelf.remove([10], why);
-    expect(() => shelf.remove([20], why)).toThrow(/gives its snapshots of 20 up/);
+    snapshotDisk.remove([10], reason);
+    expect(() => snapshotDisk.remove([20], reason)).toThrow(/the snapshots at 20, but its log/);
   });
 }
 
-test('the last good snapshot behind which a log goes on is never lost', () => {
-  const { disk, keep, shelf } = watched();
-  keep(10);
-  keep(20);
+test('repairs a corrupt snapshot once the log depends on it', () => {
+  const { disk, commitSnapshot, snapshotDisk } = createFixture();
+  commitSnapshot(10);
+  commitSnapshot(20);
   disk.truncate(11);
-  shelf.damage(20, 1);
-  expect(shelf.intactSlots).toEqual([10]);
+  snapshotDisk.damage(20, 1);
+  expect(snapshotDisk.intactSlots).toEqual([10]);
   disk.truncate(12);
-  expect(shelf.intactSlots).toEqual([10, 20]);
+  expect(snapshotDisk.intactSlots).toEqual([10, 20]);
 });
 
-test('more snapshots than the options say are found out', () => {
-  const { keep, shelf } = watched();
-  shelf.snapshotsMax = 1;
-  for (const slot of [1, 2, 3]) keep(slot);
-  expect(() => keep(4)).toThrow('has 4 snapshots, beyond 3');
+test('detects too many snapshots', () => {
+  const { commitSnapshot, snapshotDisk } = createFixture();
+  snapshotDisk.snapshotsMax = 1;
+  for (const slot of [1, 2, 3]) commitSnapshot(slot);
+  expect(() => commitSnapshot(4)).toThrow('has 4 snapshots, more than 3');
 });
 
-test('a state that nobody saved, and two that differ after the same slots, are found out', () => {
-  const { process } = watched();
-  const seen: StateSummary = { slot: 3, digest: 7, stateChecksum: 1 };
-  process.onState('saved', seen);
-  process.onState('loaded', seen);
-  expect(() => process.onState('loaded', { ...seen, stateChecksum: 2 })).toThrow(/that nobody had/);
-  expect(() => process.onState('loaded', { ...seen, slot: 4 })).toThrow(/that nobody had/);
-  expect(() => process.onState('saved', { ...seen, stateChecksum: 2 })).toThrow(/differs \(P7\)/);
+test('detects a loaded state that was never saved, and differing saves of one slot', () => {
+  const { process } = createFixture();
+  const summary: StateSummary = { slot: 3, digest: 7, stateChecksum: 1 };
+  process.onState('saved', summary);
+  process.onState('loaded', summary);
+  expect(() => process.onState('loaded', { ...summary, stateChecksum: 2 })).toThrow(/never saved/);
+  expect(() => process.onState('loaded', { ...summary, slot: 4 })).toThrow(/never saved/);
+  expect(() => process.onState('saved', { ...summary, stateChecksum: 2 })).toThrow(
+    /differs \(P7\)/,
+  );
 });
 
-test('a witness says the same of a state when it is saved and when it is loaded', async () => {
-  const seen: [string, StateSummary][] = [];
-  const witness = (): RecordingStateMachine =>
+test('RecordingStateMachine reports the same summary on save and on load', async () => {
+  const reports: [string, StateSummary][] = [];
+  const createRecorder = (): RecordingStateMachine =>
     new RecordingStateMachine(
       new DigestMachine(),
       () => {},
-      (what, state) => void seen.push([what, state]),
+      (event, state) => void reports.push([event, state]),
     );
-  const from = witness();
-  Object.assign(from, { slot: 5, digest: 6 });
-  const saved = async function* (): AsyncGenerator<Uint8Array> {
-    yield* from.save();
+  const source = createRecorder();
+  Object.assign(source, { slot: 5, digest: 6 });
+  const savedChunks = async function* (): AsyncGenerator<Uint8Array> {
+    yield* source.save();
   };
-  await witness().load(saved());
-  expect(seen.map(([what]) => what)).toEqual(['saved', 'loaded']);
-  expect(seen[1]?.[1]).toEqual(seen[0]?.[1]);
+  await createRecorder().load(savedChunks());
+  expect(reports.map(([event]) => event)).toEqual(['saved', 'loaded']);
+  expect(reports[1]?.[1]).toEqual(reports[0]?.[1]);
 });

@@ -1,8 +1,7 @@
+/** A store restored from an older copy has forgotten its promises, so it must not vote (S2a). */
 import type { MemoryDisk } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, until } from './cluster.ts';
-
-// S2a: a store that was put back to an earlier copy has forgotten what it promised.
 
 let cluster: Cluster;
 
@@ -13,12 +12,12 @@ const propose = async (text: string): Promise<void> => {
   await leader.propose(bytesOf(text));
 };
 
-test('an older copy of a store stops, and comes back as another store without a vote', async () => {
+test('a rolled-back store stops, then rejoins as a non-voter with a new store ID', async () => {
   cluster = await new Cluster({ timings: { storeVersionIntervalMs: 10 } }).bootstrap();
   await propose('before');
   const copy = (cluster.disks.get(3) as MemoryDisk).copy();
   const { store } = cluster.replica(3).status();
-  // A start of its own in between: its count is told at the handshake, whatever the timing.
+  // A restart raises the start count, which peers learn on connecting regardless of timing.
   await cluster.stop(3);
   await cluster.start(3);
   await cluster.leader();
@@ -26,26 +25,26 @@ test('an older copy of a store stops, and comes back as another store without a 
   await cluster.stop(3);
 
   cluster.disks.set(3, copy);
-  const put = await cluster.start(3);
-  await until('it has stopped', () => put.status().state === 'stopped');
-  expect(put.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
+  const rolledBack = await cluster.start(3);
+  await until('replica 3 to stop', () => rolledBack.status().state === 'stopped');
+  expect(rolledBack.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
   expect(copy.store).not.toBe(store);
 
   await cluster.stop(3);
-  const again = await cluster.start(3);
-  expect(again.status().store).toBe(copy.store);
-  await until('it learns', () => again.status().state === 'non-voter');
+  const rejoined = await cluster.start(3);
+  expect(rejoined.status().store).toBe(copy.store);
+  await until('replica 3 to rejoin', () => rejoined.status().state === 'non-voter');
   await propose('without its vote');
   const leader = await cluster.leader();
   await until(
-    'it has caught up',
-    () => again.status().executedThrough >= leader.status().executedThrough,
+    'replica 3 to catch up',
+    () => rejoined.status().executedThrough >= leader.status().executedThrough,
   );
-  expect(again.status().members.map((m) => m.store)).toContain(store);
+  expect(rejoined.status().members.map((m) => m.store)).toContain(store);
 });
 
-test('a copy from before the group was formed is told apart by the group itself', async () => {
-  // It has agreed to nothing, and a group that names it exists: it must not wait for ever.
+test('detects a rollback to a copy from before the bootstrap', async () => {
+  // The copy never accepted the membership that includes it. It must fail, not wait forever.
   cluster = new Cluster();
   await Promise.all(cluster.ids.map((id) => cluster.start(id)));
   const copy = (cluster.disks.get(3) as MemoryDisk).copy();
@@ -53,16 +52,16 @@ test('a copy from before the group was formed is told apart by the group itself'
   await cluster.leader();
   await cluster.stop(3);
   cluster.disks.set(3, copy);
-  const put = await cluster.start(3);
-  await until('it has stopped', () => put.status().state === 'stopped');
-  expect(put.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
+  const rolledBack = await cluster.start(3);
+  await until('replica 3 to stop', () => rolledBack.status().state === 'stopped');
+  expect(rolledBack.status().reason?.code).toBe('RSL_STORE_ROLLBACK');
   await cluster.stop(3);
-  const again = await cluster.start(3);
-  await until('it learns', () => again.status().state === 'non-voter');
+  const rejoined = await cluster.start(3);
+  await until('replica 3 to rejoin', () => rejoined.status().state === 'non-voter');
 });
 
-test('copied files are another store from the start', async () => {
-  // The original may still run somewhere: two of one store would vote twice.
+test('copied log files get a new store ID at startup', async () => {
+  // The original may still be running, and two replicas with one store ID could vote twice.
   cluster = await new Cluster().bootstrap();
   await propose('before');
   await cluster.stop(3);
@@ -71,16 +70,16 @@ test('copied files are another store from the start', async () => {
   disk.copied = 'files';
   const copy = await cluster.start(3);
   expect(copy.status().store).not.toBe(store);
-  await until('it learns', () => copy.status().state === 'non-voter');
+  await until('replica 3 to rejoin', () => copy.status().state === 'non-voter');
 });
 
-test('the files of another device are the same store', async () => {
+test('log files keep their store ID if only the device number has changed', async () => {
   cluster = await new Cluster().bootstrap();
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
   const { store } = disk;
   disk.copied = 'device';
-  const same = await cluster.start(3);
-  expect(same.status().store).toBe(store);
-  await until('it takes part', () => same.status().state === 'follower');
+  const replica = await cluster.start(3);
+  expect(replica.status().store).toBe(store);
+  await until('replica 3 to rejoin', () => replica.status().state === 'follower');
 });

@@ -1,3 +1,4 @@
+/** Tests `typed` state machines: application errors, slot hooks, persistence and msgpack. */
 import {
   ApplicationError,
   type CommandFailedError,
@@ -21,14 +22,14 @@ afterEach(async () => {
 
 type Withdraw = { readonly amount: number } | 'fault';
 
-/** Takes money, and counts even those who get none. */
+/** Handles withdrawals. `attempts` also counts the ones that fail. */
 class Account implements TypedStateMachine<Withdraw, number, unknown> {
   balance = 10;
   attempts = 0;
 
   execute(command: Withdraw): number {
     this.attempts += 1;
-    if (command === 'fault') throw new Error('a fault in the program');
+    if (command === 'fault') throw new Error('injected bug');
     const { amount } = command;
     if (amount > this.balance) {
       throw new ApplicationError('insufficient-funds', `only ${this.balance} are left`, {
@@ -48,7 +49,7 @@ class Account implements TypedStateMachine<Withdraw, number, unknown> {
   }
 }
 
-async function accounts() {
+async function startAccountCluster() {
   const machines = new Map<number, Account>();
   const machine = (id: number): StateMachine => {
     const account = new Account();
@@ -56,15 +57,15 @@ async function accounts() {
     return typed(account);
   };
   cluster = await new Cluster({ machine }).bootstrap();
-  const at = (id: number): Replica<Withdraw, number> =>
+  const replicaOf = (id: number): Replica<Withdraw, number> =>
     cluster?.replica(id) as unknown as Replica<Withdraw, number>;
-  return { at, cluster, machines };
+  return { replicaOf, cluster, machines };
 }
 
-test('an ApplicationError is the result of its command on every replica, all go on', async () => {
-  const { at, cluster: group, machines } = await accounts();
-  expect(await at(1).propose({ amount: 4 })).toBe(6);
-  const error = await at(2)
+test('an ApplicationError fails only its command, and the replicas continue', async () => {
+  const { replicaOf, cluster: group, machines } = await startAccountCluster();
+  expect(await replicaOf(1).propose({ amount: 4 })).toBe(6);
+  const error = await replicaOf(2)
     .propose({ amount: 9 })
     .then(
       () => undefined,
@@ -78,15 +79,15 @@ test('an ApplicationError is the result of its command on every replica, all go 
     message: 'only 6 are left',
     data: { missing: 3 },
   });
-  expect(await at(3).propose({ amount: 6 })).toBe(0);
-  for (const id of group.ids) await at(id).barrier('linearizable');
-  // What it had changed before it threw stays, everywhere.
+  expect(await replicaOf(3).propose({ amount: 6 })).toBe(0);
+  for (const id of group.ids) await replicaOf(id).barrier('linearizable');
+  // The increment before the throw is not rolled back on any replica.
   const states = [...machines.values()].map((account) => account.snapshot());
   expect(states).toEqual([1, 2, 3].map(() => [0, 3]));
 });
 
-/** Executes commands as one slot; gives what came out. */
-function executed(machine: StateMachine, slot: number, ...commands: Uint8Array[]): Uint8Array[] {
+/** Executes `commands` as one slot and returns the results. Result 1 is marked as not wanted. */
+function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Array[]): Uint8Array[] {
   const results: Uint8Array[] = [];
   const ends = commands.map((_, i) =>
     commands.slice(0, i + 1).reduce((sum, { length }) => sum + length, 0),
@@ -107,52 +108,52 @@ function executed(machine: StateMachine, slot: number, ...commands: Uint8Array[]
   return results;
 }
 
-/** Says what is done to it. */
-class Told implements TypedStateMachine<string, string, string[]> {
-  readonly did: string[] = [];
+/** Records the calls to its hooks, and each successful command. */
+class HookRecorder implements TypedStateMachine<string, string, string[]> {
+  readonly calls: string[] = [];
 
   beginSlot({ slot, timeMs, live }: SlotContext): void {
-    this.did.push(`begin ${slot} ${timeMs} ${live}`);
+    this.calls.push(`begin ${slot} ${timeMs} ${live}`);
   }
 
   execute(command: string, { slot, offset }: CommandContext): string {
     if (command === 'fault') throw new Error('a fault');
-    if (command === 'no') throw new ApplicationError('no', 'not this one');
-    this.did.push(`${command} ${slot}.${offset}`);
+    if (command === 'reject') throw new ApplicationError('rejected', 'the command was rejected');
+    this.calls.push(`${command} ${slot}.${offset}`);
     return command;
   }
 
   endSlot({ slot }: SlotContext): void {
-    this.did.push(`end ${slot}`);
+    this.calls.push(`end ${slot}`);
   }
 
   snapshot(): string[] {
-    return this.did;
+    return this.calls;
   }
 
   restore(): void {}
 }
 
-test('beginSlot and endSlot stand around the commands of each slot, also of none', () => {
-  const told = new Told();
-  const machine = typed(told);
-  const [a, no, b] = ['a', 'no', 'b'].map((each) => machine.codec.encodeCommand(each));
-  executed(machine, 3, a as Uint8Array, no as Uint8Array, b as Uint8Array);
-  executed(machine, 4);
-  const slots = ['begin 3 5 true', 'a 3.0', 'b 3.2', 'end 3', 'begin 4 5 true', 'end 4'];
-  expect(told.did).toEqual(slots);
+test('calls beginSlot and endSlot around every slot, even an empty one', () => {
+  const recorder = new HookRecorder();
+  const machine = typed(recorder);
+  const [a, rejected, b] = ['a', 'reject', 'b'].map((text) => machine.codec.encodeCommand(text));
+  executeSlot(machine, 3, a as Uint8Array, rejected as Uint8Array, b as Uint8Array);
+  executeSlot(machine, 4);
+  const expected = ['begin 3 5 true', 'a 3.0', 'b 3.2', 'end 3', 'begin 4 5 true', 'end 4'];
+  expect(recorder.calls).toEqual(expected);
 });
 
-test('a fault leaves its slot open: nobody ends it', () => {
-  // Whoever has a transaction for each slot must not make half of one durable.
-  const told = new Told();
-  const machine = typed(told);
+test('does not call endSlot after an unexpected exception', () => {
+  // A machine that commits a transaction in endSlot must not commit half of a slot.
+  const recorder = new HookRecorder();
+  const machine = typed(recorder);
   const fault = machine.codec.encodeCommand('fault');
-  expect(() => executed(machine, 3, fault)).toThrow('a fault');
-  expect(told.did).toEqual(['begin 3 5 true']);
+  expect(() => executeSlot(machine, 3, fault)).toThrow('a fault');
+  expect(recorder.calls).toEqual(['begin 3 5 true']);
 });
 
-test('a value and an error that look the same are told apart; only who waits gets bytes', () => {
+test('distinguishes a result from an identical-looking error, and omits unwanted results', () => {
   const machine = typed({
     execute: (command: string): unknown => {
       if (command === 'throw') throw new ApplicationError('code', 'message');
@@ -162,8 +163,9 @@ test('a value and an error that look the same are told apart; only who waits get
     restore: () => {},
   });
   const { codec } = machine;
-  const give = codec.encodeCommand('give');
-  const [value, unwanted, error] = executed(machine, 1, give, give, codec.encodeCommand('throw'));
+  const succeed = codec.encodeCommand('return');
+  const fail = codec.encodeCommand('throw');
+  const [value, unwanted, error] = executeSlot(machine, 1, succeed, succeed, fail);
   expect(codec.decodeResult(value as Uint8Array)).toEqual(['code', 'message', undefined]);
   expect(unwanted).toHaveLength(0);
   expect(() => codec.decodeResult(error as Uint8Array)).toThrowError(
@@ -171,22 +173,23 @@ test('a value and an error that look the same are told apart; only who waits get
   );
 });
 
-test('whatever else is thrown is a fault, and stops every replica that gets there', async () => {
-  // The third one cannot: it has no quorum any more.
-  const { at, cluster: group } = await accounts();
-  const call = at(1).propose('fault');
-  const heard = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
-  const stopped = (): number[] => group.ids.filter((id) => at(id).status().state === 'stopped');
-  await until('a majority has stopped', () => stopped().length >= 2);
+test('any other exception stops every replica that executes the command', async () => {
+  // The third replica may never learn the decision, because the quorum is gone.
+  const { replicaOf, cluster: group } = await startAccountCluster();
+  const call = replicaOf(1).propose('fault');
+  const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
+  const stopped = (): number[] =>
+    group.ids.filter((id) => replicaOf(id).status().state === 'stopped');
+  await until('a majority to stop', () => stopped().length >= 2);
   for (const id of stopped()) {
-    expect(at(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
-    expect(at(id).status().reason?.message).toMatch(/slot \d+: a fault in the program.*skip: \[/);
+    expect(replicaOf(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
+    expect(replicaOf(id).status().reason?.message).toMatch(/slot \d+: injected bug.*skip: \[/);
   }
   await group.close();
-  await heard;
+  await rejection;
 });
 
-test('a state on a disk says through which slot, and nothing is executed twice', async () => {
+test('a persistent machine reports its slot in open, so nothing executes twice', async () => {
   const disk = { slot: 0, commands: [] as string[] };
   const machine = (): StateMachine => {
     let transaction: string[] = [];
@@ -214,12 +217,12 @@ test('a state on a disk says through which slot, and nothing is executed twice',
   expect(disk.commands).toEqual(['a', 'b', 'c']);
 });
 
-test('msgpack brings plain data back; of a Map it makes an object, of a Set an array', () => {
-  const again = (value: unknown): unknown => msgpack.decode(msgpack.encode(value));
+test('msgpack round-trips plain data, but decodes a Map as an object and a Set as an array', () => {
+  const roundTrip = (value: unknown): unknown => msgpack.decode(msgpack.encode(value));
   const plain = { n: 1.5, text: 'x', yes: true, none: null, list: [1, { a: [] }], at: new Date(7) };
-  expect(again(plain)).toEqual(plain);
-  expect(again(Uint8Array.of(1, 2))).toEqual(Buffer.from([1, 2]));
-  // Whoever has a Map in its state must not restore what this gives as one.
-  expect(again(new Map([[1, 'a']]))).toEqual({ 1: 'a' });
-  expect(again(new Set([1]))).toEqual([1]);
+  expect(roundTrip(plain)).toEqual(plain);
+  expect(roundTrip(Uint8Array.of(1, 2))).toEqual(Buffer.from([1, 2]));
+  // A state machine with a Map or Set in its state must rebuild it in `restore`.
+  expect(roundTrip(new Map([[1, 'a']]))).toEqual({ 1: 'a' });
+  expect(roundTrip(new Set([1]))).toEqual([1]);
 });

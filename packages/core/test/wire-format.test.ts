@@ -1,3 +1,4 @@
+/** Compares the encoding of every message with the golden bytes in fixtures/frames.json. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { BatchReader } from '../src/codec/batch.ts';
@@ -12,20 +13,23 @@ import {
 import { crc32 } from '../src/codec/checksum.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
 import { defaultLimits } from '../src/limits.ts';
-import { batch, envelope, frameOf, frameOfEngineMessage } from './frame-samples.ts';
 import {
-  membershipWithInitialState,
+  batch,
   engineMessages,
+  envelope,
+  frameOf,
+  frameOfEngineMessage,
   membership,
+  membershipWithInitialState,
   messages,
   segment,
 } from './frame-samples.ts';
 
-// The bytes of a released version never change: replicas of two versions talk to each other, and a
-// log outlives the program that wrote it. A change here is a new format, with a new number.
+// Released encodings must never change: replicas of different versions exchange frames and read
+// old logs. Any change to these bytes is a new format and needs a new version number.
 const file = new URL('fixtures/frames.json', import.meta.url);
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-const now: Record<string, string> = Object.fromEntries([
+const actual: Record<string, string> = Object.fromEntries([
   ...messages.map((message) => [message.kind, hex(frameOf(message))]),
   ...engineMessages.map((message) => [message.kind, hex(frameOfEngineMessage(message))]),
   ['batch (no frame)', hex(batch.bytes)],
@@ -36,28 +40,28 @@ const now: Record<string, string> = Object.fromEntries([
   ],
 ]);
 if (process.env['RSL_WRITE_FIXTURES'] === 'yes') {
-  writeFileSync(file, `${JSON.stringify(now, null, 2)}\n`);
+  writeFileSync(file, `${JSON.stringify(actual, null, 2)}\n`);
 }
 const golden = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
 const goldenBytes = (name: string): Uint8Array =>
   Uint8Array.from(Buffer.from(golden[name] ?? '', 'hex'));
 
-test('there is a golden frame of every kind of message', () => {
+test('every message kind has a golden frame', () => {
   const kinds = [...Object.keys(messageKinds), ...Object.keys(engineMessageKinds)];
-  const others = [
+  const unframed = [
     'batch (no frame)',
     'membership (no frame)',
     'membership that began with a backup (no frame)',
   ];
-  expect(Object.keys(golden).toSorted()).toEqual([...kinds, ...others].toSorted());
+  expect(Object.keys(golden).toSorted()).toEqual([...kinds, ...unframed].toSorted());
 });
 
-test('no two kinds share their numbers', () => {
+test('every message kind has a unique wire code', () => {
   const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds)].map(String);
   expect(new Set(codes).size).toBe(codes.length);
 });
 
-describe('messages of the protocol', () => {
+describe('Paxos messages match their golden frames', () => {
   test.each(messages.map((message) => [message.kind, message] as const))('%s', (kind, message) => {
     expect(hex(frameOf(message))).toBe(golden[kind]);
     const frame = readFrame(goldenBytes(kind));
@@ -67,16 +71,19 @@ describe('messages of the protocol', () => {
   });
 });
 
-describe('messages of the hosts', () => {
-  test.each(engineMessages.map((one) => [one.kind, one] as const))('%s', (kind, message) => {
-    expect(hex(frameOfEngineMessage(message))).toBe(golden[kind]);
-    const frame = readFrame(goldenBytes(kind));
-    expect([frame.channel, frame.kind]).toEqual(engineMessageKinds[kind]);
-    expect(readEngineMessage(frame, defaultLimits.membersMax)).toEqual(message);
-  });
+describe('engine messages match their golden frames', () => {
+  test.each(engineMessages.map((message) => [message.kind, message] as const))(
+    '%s',
+    (kind, message) => {
+      expect(hex(frameOfEngineMessage(message))).toBe(golden[kind]);
+      const frame = readFrame(goldenBytes(kind));
+      expect([frame.channel, frame.kind]).toEqual(engineMessageKinds[kind]);
+      expect(readEngineMessage(frame, defaultLimits.membersMax)).toEqual(message);
+    },
+  );
 });
 
-test('a batch', () => {
+test('a batch matches its golden bytes', () => {
   const bytes = goldenBytes('batch (no frame)');
   expect(hex(batch.bytes)).toBe(hex(bytes));
   const reader = new BatchReader();
@@ -90,15 +97,17 @@ test('a batch', () => {
   expect(reader.segments).toEqual([checkSegment(segment)]);
 });
 
-test('a membership, and a fingerprint that addresses do not change', () => {
+test('a membership matches its golden bytes, and its fingerprint ignores addresses', () => {
   const bytes = goldenBytes('membership (no frame)');
   expect(hex(encodeMembership(membership))).toBe(hex(bytes));
   expect(decodeMembership(bytes, defaultLimits.membersMax)).toEqual(membership);
-  const other = goldenBytes('membership that began with a backup (no frame)');
-  expect(hex(encodeMembership(membershipWithInitialState))).toBe(hex(other));
-  expect(decodeMembership(other, defaultLimits.membersMax)).toEqual(membershipWithInitialState);
-  const elsewhere = membership.members.map((m) => ({ ...m, addresses: { tcp: 'moved:1' } }));
-  expect(fingerprintOf({ ...membership, members: elsewhere })).toBe(fingerprintOf(membership));
+  const restoredBytes = goldenBytes('membership that began with a backup (no frame)');
+  expect(hex(encodeMembership(membershipWithInitialState))).toBe(hex(restoredBytes));
+  expect(decodeMembership(restoredBytes, defaultLimits.membersMax)).toEqual(
+    membershipWithInitialState,
+  );
+  const moved = membership.members.map((m) => ({ ...m, addresses: { tcp: 'moved:1' } }));
+  expect(fingerprintOf({ ...membership, members: moved })).toBe(fingerprintOf(membership));
   const renewed = membership.members.map((m) => ({ ...m, store: 'ffffffffffffffff' }));
   expect(fingerprintOf({ ...membership, members: renewed })).not.toBe(fingerprintOf(membership));
 });

@@ -1,7 +1,6 @@
 /**
- * What an append costs on this machine: `node bench/append.mjs [directory]`, after `pnpm build`.
- *
- * One append at a time shows the latency of a durable write; many at a time show group commit.
+ * Measures the latency of a single durable append, and the throughput of concurrent appends with
+ * group commit. Run `node bench/append.mjs [directory]` after `pnpm build`.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -27,58 +26,59 @@ const context = {
   logger: silentLogger,
 };
 
-function voteOf(slot, bytes) {
+function createVote(slot, bytes) {
   const ballot = { configuration: 1, round: 1, proposer: 1 };
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }
 
-async function measure(sync, bytes, atOnce, count) {
+async function measure(sync, bytes, concurrency, count) {
   const directory = fs.mkdtempSync(path.join(root, 'run-'));
   const log = await fileLog(directory, { sync }).open(context);
   await log.recover(() => {});
   const value = new Uint8Array(bytes).fill(1);
-  // Let the spare segment be prepared, which a replica does once in 64 MiB.
+  // Wait for the spare segment to be preallocated; a replica pays for that only once per 64 MiB.
   await new Promise((resolve) => setTimeout(resolve, 400));
   const latencies = new Float64Array(count);
   let slot = 0;
-  let done = 0;
+  let completed = 0;
   const startedMs = performance.now();
   await new Promise((resolve) => {
-    const next = () => {
+    const appendNext = () => {
       if (slot === count) return;
-      const mine = slot++;
+      const index = slot++;
       const appendedMs = performance.now();
-      log.append([voteOf(mine + 1, value)], () => {
-        latencies[mine] = performance.now() - appendedMs;
-        done += 1;
-        if (done === count) resolve();
-        else next();
+      log.append([createVote(index + 1, value)], () => {
+        latencies[index] = performance.now() - appendedMs;
+        completed += 1;
+        if (completed === count) resolve();
+        else appendNext();
       });
     };
-    for (let i = 0; i < atOnce; i++) next();
+    for (let i = 0; i < concurrency; i++) appendNext();
   });
   const seconds = (performance.now() - startedMs) / 1000;
   latencies.sort();
-  const us = (share) => Math.round(latencies[Math.floor(count * share)] * 1000);
+  const percentileUs = (quantile) => Math.round(latencies[Math.floor(count * quantile)] * 1000);
   const rate = Math.round(count / seconds);
   const megabytes = Math.round((count * bytes) / seconds / 1e6);
   console.log(
-    `${sync.padEnd(7)} ${String(bytes).padStart(8)} B  ${String(atOnce).padStart(4)} at once  ` +
+    `${sync.padEnd(7)} ${String(bytes).padStart(8)} B  ` +
+      `${String(concurrency).padStart(4)} in flight  ` +
       `${String(rate).padStart(8)}/s  ${String(megabytes).padStart(5)} MB/s  ` +
-      `p50 ${us(0.5)} µs  p99 ${us(0.99)} µs`,
+      `p50 ${percentileUs(0.5)} µs  p99 ${percentileUs(0.99)} µs`,
   );
-  if (atOnce > 1 && bytes === 100) await measureReading(log, count);
+  if (concurrency > 1 && bytes === 100) await measureReads(log, count);
   await log.close();
   fs.rmSync(directory, { recursive: true });
 }
 
-async function measureReading(log, count) {
+async function measureReads(log, count) {
   const startedMs = performance.now();
   for (let next = 1; next <= count; ) {
     next += (await log.read(next, count, 1024 * 1024)).length;
   }
   const seconds = (performance.now() - startedMs) / 1000;
-  console.log(`        reading them back, 1 MiB at a time: ${Math.round(count / seconds)}/s`);
+  console.log(`        read back in 1 MiB chunks: ${Math.round(count / seconds)}/s`);
 }
 
 try {

@@ -1,6 +1,6 @@
-/** The LogStore of a directory: joins recovery, reading and writing. */
+/** The LogStore for a single replica's directory. Ties together recovery, reading and writing. */
 import { requires } from '@rsl/contracts';
-import { ClosedError, type RslError } from '@rsl/core';
+import type { RslError } from '@rsl/core';
 import type {
   LogInfo,
   LogRecord,
@@ -10,23 +10,17 @@ import type {
   StoredValue,
   StoreId,
 } from '@rsl/core/protocol';
-import { prepareDirectory, toStorageError } from './format/directory.ts';
-import { type FileSystem, createFileSystem } from './format/file-system.ts';
-import { lockDirectory } from '@rsl/storage/directory-lock';
 import type { CopyStatus } from '@rsl/storage';
 import { LogState } from './read/log-state.ts';
-import {
-  closeLogComponents,
-  openLogComponents,
-  type LogComponents,
-} from './write/log-components.ts';
+import { closedError } from './write/errors.ts';
+import type { LogComponents, TestOverrides } from './write/log-components.ts';
+import { closeLogComponents, openLogComponents, lockAndOpen } from './write/log-components.ts';
 import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planRenewal } from './write/renewal.ts';
 import { buildAppendGroup } from './format/record.ts';
 import { findIntactCopies } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
-import type { Writer } from './write/writer.ts';
 
 const modes = {
   thread: 'file, O_DSYNC, writer thread',
@@ -34,14 +28,7 @@ const modes = {
   none: 'file, not synced',
 } as const;
 
-/** What a test puts in place of the system's. */
-export interface TestOverrides {
-  /** Goes with `sync: 'inline'`. */
-  readonly files?: FileSystem | undefined;
-  readonly writer?: Writer | undefined;
-}
-
-const knowledge = {
+const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
     if (state.lost.size > 0) await findIntactCopies(state);
@@ -49,83 +36,70 @@ const knowledge = {
 };
 
 export class FileLogStore implements LogStore {
-  readonly #parts: LogComponents<LogState>;
+  readonly #components: LogComponents<LogState>;
   readonly #state: LogState;
   readonly #reader: LogReader;
-  /** The position at the opening. */
-  readonly #found: number;
+  readonly #positionAtOpen: number;
   #copied: CopyStatus;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: LogComponents<LogState>) {
-    this.#parts = parts;
-    this.#state = parts.state;
-    this.#reader = new LogReader(parts.state);
-    this.#found = parts.state.position;
-    this.#copied = parts.copied;
+  private constructor(components: LogComponents<LogState>) {
+    this.#components = components;
+    this.#state = components.state;
+    this.#reader = new LogReader(components.state);
+    this.#positionAtOpen = components.state.position;
+    this.#copied = components.copied;
   }
 
-  static async open(
+  static open(
     directory: string,
     options: ResolvedOptions,
     context: PortContext,
-    { files: given, writer }: TestOverrides = {},
+    overrides: TestOverrides = {},
   ): Promise<FileLogStore> {
-    const files = given ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
-    prepareDirectory(directory, files);
-    const lock = await lockDirectory(directory);
-    try {
-      const opening = { directory, options, context, files, lock, writer };
-      return new FileLogStore(await openLogComponents({ ...opening, ...knowledge }));
-    } catch (error) {
-      await lock.release();
-      throw toStorageError(directory, error);
-    }
+    return lockAndOpen(directory, options, overrides, async (locked) => {
+      return new FileLogStore(await openLogComponents({ ...locked, ...stateHooks, context }));
+    });
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // A mark that is written meanwhile is nothing that the store was found with (S2a).
-    return { ...this.info(), position: this.#found };
+    // Rollback detection needs the position at open, before this process wrote anything.
+    return { ...this.info(), position: this.#positionAtOpen };
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    if (this.#closing === undefined) this.#parts.groupSync.append(buildAppendGroup(records), done);
-    else queueMicrotask(() => done(closed()));
+    if (this.#closing === undefined)
+      this.#components.groupSync.append(buildAppendGroup(records), done);
+    else queueMicrotask(() => done(closedError()));
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    requires(
-      () => Number.isSafeInteger(from) && Number.isSafeInteger(to),
-      'file-8 a range of slots',
-    );
-    if (this.#closing !== undefined) throw closed();
+    const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
+    requires(isRange, 'file-8 a read range has integer bounds');
+    if (this.#closing !== undefined) throw closedError();
     return this.#reader.read(from, to, bytesMax);
   }
 
   truncate(before: Slot): void {
-    requires(() => Number.isSafeInteger(before), 'file-9 truncation is before a slot');
+    requires(() => Number.isSafeInteger(before), 'file-9 a truncation point is an integer');
     if (before <= this.#state.firstSlot) return;
     this.#state.firstSlot = before;
-    this.#parts.groupSync.onTruncate();
+    this.#components.groupSync.onTruncate();
   }
 
   /**
-   * Takes a new store id, durably before it resolves (S2). Appends called earlier complete first,
-   * later ones are of the new store. What the old one stored stays as far as it is decided: learned
-   * values, votes up to its last decided-through, configuration, bootstrap, start. Its promises and
-   * its other votes are neither visited nor read any more.
+   * Durably switches to a new store ID. Earlier appends complete first; later ones belong to the
+   * new store. Decided values, votes up to the last decided-through and the non-slot records are
+   * retained. The old store's promise and its other votes are discarded.
    */
   renew(): Promise<StoreId> {
-    if (this.#closing !== undefined) return Promise.reject(closed());
-    const { directory, context, groupSync } = this.#parts;
-    const renewal = () => planRenewal(directory, context, this.#state);
+    if (this.#closing !== undefined) return Promise.reject(closedError());
+    const { directory, context, groupSync } = this.#components;
+    const plan = () => planRenewal(directory, context, this.#state);
     return new Promise((resolve, reject) => {
-      groupSync.renew(renewal, (error) => {
-        if (error !== undefined) {
-          reject(error);
-          return;
-        }
+      groupSync.renew(plan, (error) => {
+        if (error !== undefined) return reject(error);
         this.#copied = 'no';
         resolve(this.#state.store);
       });
@@ -133,7 +107,7 @@ export class FileLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { created, options, pool, diskMonitor } = this.#parts;
+    const { created, options, pool, diskMonitor } = this.#components;
     diskMonitor.pollIfDue();
     const { store, firstSlot, lastSlot, bytesUsed, position } = this.#state;
     return {
@@ -150,15 +124,16 @@ export class FileLogStore implements LogStore {
     };
   }
 
-  /** What is allocated already, and whole segments of what the medium and the user leave (S5). */
+  /** Unused preallocated space, plus the whole segments that fit the disk and `storeBytesMax`. */
   #bytesFree(): number {
-    const { options, pool, diskMonitor, groupSync } = this.#parts;
+    const { options, pool, diskMonitor, groupSync } = this.#components;
     const { segmentBytes } = options;
-    const canBeTaken = pool.hasAllocationFailed
+    const { hasAllocationFailed, remainingQuotaBytes } = pool;
+    const available = hasAllocationFailed
       ? 0
-      : Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
-    const segments = Math.floor(canBeTaken / segmentBytes) * segmentBytes;
-    return Math.max(0, groupSync.segmentFreeBytes + pool.bytesUsed + segments);
+      : Math.min(diskMonitor.freeBytes, remainingQuotaBytes);
+    const allocatable = Math.floor(available / segmentBytes) * segmentBytes;
+    return Math.max(0, groupSync.segmentFreeBytes + pool.bytesUsed + allocatable);
   }
 
   close(): Promise<void> {
@@ -167,14 +142,12 @@ export class FileLogStore implements LogStore {
   }
 
   async #close(): Promise<void> {
-    const { groupSync, lock } = this.#parts;
+    const { groupSync, lock } = this.#components;
     await groupSync.drain();
     try {
-      await closeLogComponents(this.#parts);
+      await closeLogComponents(this.#components);
     } finally {
       await lock.release();
     }
   }
 }
-
-const closed = () => new ClosedError('the log is closed; open it again');

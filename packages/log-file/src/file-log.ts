@@ -1,21 +1,26 @@
+/** Creates the port for a single replica's file log. */
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
-/** What `remoteFileLog` takes: survives structured cloning. */
+/** The argument of `remoteFileLog`. It can be structured-cloned. */
 export interface FileLogArguments {
   readonly directory: string;
   readonly options: FileLogOptions;
 }
 
-/** A log in segment files in `directory`, which is made if it is not there. */
+/**
+ * Returns a log stored in segment files in `directory`, which is created on open if necessary.
+ * Throws `RSL_INVALID_OPTION` for invalid options. Opening rejects with `RSL_STORAGE_LOCKED` if the
+ * directory is in use, `RSL_WRONG_STORE` if it is another replica's, or `RSL_LOG_CORRUPT`.
+ */
 export function fileLog(directory: string, options: FileLogOptions = {}): Port<LogStore> {
-  const complete = resolveOptions(directory, options);
+  const resolved = resolveOptions(directory, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: async (context) => {
-      checkAgainstLimits(context.limits, complete);
-      return FileLogStore.open(directory, complete, context);
+      checkAgainstLimits(context.limits, resolved);
+      return FileLogStore.open(directory, resolved, context);
     },
     remote: {
       module: new URL(file, import.meta.url).href,
@@ -25,6 +30,6 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Port<L
   };
 }
 
-/** The same again on another thread; see `Port.remote`. */
+/** Recreates a `fileLog` port on another thread; see `Port.remote`. */
 export const remoteFileLog = ({ directory, options }: FileLogArguments): Port<LogStore> =>
   fileLog(directory, options);

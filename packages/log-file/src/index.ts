@@ -1,6 +1,6 @@
 /**
- * A replica's log in segment files: what it promised and what it voted for, durable before
- * anybody is told.
+ * Stores a replica's promises and votes in segment files, and syncs them before they are
+ * acknowledged.
  *
  * ```ts
  * import { startReplica } from '@rsl/core';

@@ -1,44 +1,42 @@
-/** What a user may choose, and what is chosen otherwise. */
+/** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
 import { blockBytes } from './format/record.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** How a log is kept in files. Nothing of it is needed. */
+/** Options for `fileLog` and `sharedFileLog`. */
 export interface FileLogOptions {
   /**
-   * Who writes. `thread` (the default): a thread of its own. `inline`: the calling thread, which
-   * waits for the medium. `none`: the calling thread, and an append is durable once the operating
-   * system has it: nothing is synced before the log is closed. The death of a process loses
-   * nothing. A machine that stops with the log open may lose what was said to be durable; opening
-   * that log again is refused with RSL_LOG_UNSYNCED, and when a majority stops at the same time,
-   * commands that were answered are lost.
+   * How appends are written. Defaults to `thread`, a dedicated writer thread. `inline` writes on
+   * the calling thread, which blocks until the disk has the data. `none` also writes on the calling
+   * thread, but syncs only on close. That survives a process crash, but a machine crash can lose
+   * acknowledged writes: the log then fails to open with `RSL_LOG_UNSYNCED`, and if a majority
+   * crashes together, acknowledged commands are lost.
    */
   readonly sync?: 'thread' | 'inline' | 'none';
   /**
-   * True: appends go past the page cache (`O_DIRECT`), and are synced all the same. For a machine
-   * that stalls while its cache is filled and emptied. Large writes may take longer, and what is
-   * read back comes from the medium. Where that cannot be done it is logged, and the cache is used.
-   * False unless given; true does not go with `sync: 'none'`.
+   * Bypasses the page cache with `O_DIRECT`; appends are still synced. Helps on machines that stall
+   * under page cache pressure, but large writes may be slower and reads go to the disk. Falls back
+   * to the page cache with a warning if unsupported. Defaults to false. Excludes `sync: 'none'`.
    */
   readonly direct?: boolean;
-  /** Size of a segment file, a multiple of 4,096 bytes: 64 KiB … 1 GiB, 64 MiB unless given. */
+  /** The size of a segment file: 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB. */
   readonly segmentBytes?: number;
-  /** The most that one write gathers, a multiple of 4,096 bytes: 64 KiB … 64 MiB; 4 MiB. */
+  /** The largest batch per write: 64 KiB to 64 MiB, a multiple of 4,096. Defaults to 4 MiB. */
   readonly writeBytesMax?: number;
   /**
-   * Appended and not yet durable. A guard: beyond it the log stops. 1 MiB … 4 GiB, and in a log of
-   * one replica at least twice its `logQueueBytesMax`; 256 MiB.
+   * A safety limit on appended bytes that are not yet durable: 1 MiB to 4 GiB. Defaults to 256 MiB.
+   * For `fileLog` it must be at least twice `logQueueBytesMax`, and exceeding it stops the log.
    */
   readonly waitingBytesMax?: number;
-  /** What segments and spares may take: at least three segments; as much as there is. */
+  /** Limits the size of all segments and spares. At least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
-  /** After how long without an append the last ones are vouched for: 1 … 60,000 ms; 100 ms. */
+  /** Idle time before a sync marker confirms the last write: 1 to 60,000 ms. Defaults to 100. */
   readonly syncMarkerDelayMs?: number;
   /**
-   * True when the operator has put the files where they are: they are recorded anew (S2a). Wrong
-   * for a copy while the original, or another copy, has gone on: it has forgotten what that said.
+   * Declares that the files were moved, so that they are not reported as a copy. Defaults to false.
+   * Unsafe if the original or another copy has been used since: these files lack its later votes.
    */
   readonly moved?: boolean;
 }
@@ -56,7 +54,7 @@ export const defaultOptions: ResolvedOptions = {
   moved: false,
 };
 
-/** The one that is written to, the next one, and one that leaves. */
+/** The active segment, the next one, and one that is being reclaimed. */
 const segmentsMin = 3;
 
 const ranges = {
@@ -69,54 +67,57 @@ const ranges = {
 
 function checkChoices(options: ResolvedOptions): void {
   if (!['thread', 'inline', 'none'].includes(options.sync)) {
-    throw new InvalidOptionError('sync', `thread, inline or none, not ${String(options.sync)}`);
+    const expected = 'thread, inline or none';
+    throw new InvalidOptionError('sync', `expected ${expected}, got ${String(options.sync)}`);
   }
   for (const name of ['direct', 'moved'] as const) {
     if (typeof options[name] === 'boolean') continue;
-    throw new InvalidOptionError(name, `true or false, not ${String(options[name])}`);
+    throw new InvalidOptionError(name, `expected a boolean, got ${String(options[name])}`);
   }
   if (options.direct && options.sync === 'none') {
-    throw new InvalidOptionError('direct', "sync: 'none' leaves appends in the cache; choose one");
+    throw new InvalidOptionError('direct', "cannot be combined with sync: 'none'");
   }
 }
 
-export function resolveOptions(directory: string, given: FileLogOptions): ResolvedOptions {
+export function resolveOptions(directory: string, overrides: FileLogOptions): ResolvedOptions {
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
-    throw new InvalidOptionError('directory', `a path is needed, not ${JSON.stringify(directory)}`);
+    throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  for (const name of Object.keys(given)) {
-    if (!Object.hasOwn(defaultOptions, name)) {
-      const known = Object.keys(defaultOptions).join(', ');
-      throw new InvalidOptionError(name, `there is no such option; there are ${known}`);
-    }
+  for (const name of Object.keys(overrides)) {
+    if (Object.hasOwn(defaultOptions, name)) continue;
+    const known = Object.keys(defaultOptions).join(', ');
+    throw new InvalidOptionError(name, `unknown option; valid options are ${known}`);
   }
-  const options = { ...defaultOptions, ...definedOnly(given) };
+  const options = { ...defaultOptions, ...omitUndefined(overrides) };
   checkChoices(options);
   for (const [name, [min, max, step]] of Object.entries(ranges)) {
-    const value: unknown = options[name as keyof typeof ranges];
-    if (Number.isSafeInteger(value)) {
-      const number = value as number;
-      if (number >= min && number <= max && number % step === 0) continue;
-    }
-    const multiple = step === 1 ? '' : ` that is a multiple of ${step}`;
-    const wanted = `an integer from ${min} to ${max}${multiple}`;
-    throw new InvalidOptionError(name, `${wanted} is needed, not ${String(value)}`);
+    const value = options[name as keyof typeof ranges];
+    if (Number.isSafeInteger(value) && value >= min && value <= max && value % step === 0) continue;
+    const expected = `${step === 1 ? 'an integer' : `a multiple of ${step}`} from ${min} to ${max}`;
+    throw new InvalidOptionError(name, `expected ${expected}, got ${String(value)}`);
   }
-  const bytesMin = segmentsMin * options.segmentBytes;
-  if (options.storeBytesMax < bytesMin) {
-    const wanted = `at least ${segmentsMin} segments, ${bytesMin} bytes, are needed`;
-    throw new InvalidOptionError('storeBytesMax', `${wanted}, not ${options.storeBytesMax}`);
-  }
+  checkSegmentsFit(options, segmentsMin);
   return options;
 }
 
-/** A replica holds back beyond its own limit, and what one turn brings comes on top of that. */
+/** Throws unless `storeBytesMax` allows `count` segments. */
+export function checkSegmentsFit(options: ResolvedOptions, count: number): void {
+  const bytesMin = count * options.segmentBytes;
+  if (options.storeBytesMax >= bytesMin) return;
+  const expected = `at least ${count} segments (${bytesMin} bytes)`;
+  throw new InvalidOptionError(
+    'storeBytesMax',
+    `expected ${expected}, got ${options.storeBytesMax}`,
+  );
+}
+
+/** A replica applies backpressure at `logQueueBytesMax`, but can overshoot it within one turn. */
 export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;
-  const wanted = `at least twice limits.logQueueBytesMax, ${bytesMin}, not ${waitingBytesMax}`;
-  throw new InvalidOptionError('waitingBytesMax', `${wanted}: a slow disk would stop the replica`);
+  const problem = `expected at least ${bytesMin} (twice logQueueBytesMax), got ${waitingBytesMax}`;
+  throw new InvalidOptionError('waitingBytesMax', `${problem}; a slow disk would stop the replica`);
 }
 
-const definedOnly = (given: FileLogOptions): FileLogOptions =>
-  Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+const omitUndefined = (options: FileLogOptions): FileLogOptions =>
+  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));

@@ -1,34 +1,34 @@
-/** A process of its own that opens a log: `child.ts <what> <directory>`. */
+/** Opens a log in a child process. Usage: `child.ts append|idle|unsynced|block <directory>`. */
 import { append, createContext, recoverRecords, vote } from './records.ts';
 import { fileLog } from '../src/index.ts';
 
-const [what, directory] = process.argv.slice(2) as [string, string];
-const say = (line: string) => process.send?.(line);
+const [mode, directory] = process.argv.slice(2) as [string, string];
+const report = (line: string) => process.send?.(line);
 
 try {
-  const sync = what === 'abandon' ? 'none' : 'thread';
+  const sync = mode === 'unsynced' ? 'none' : 'thread';
   const options = { sync, segmentBytes: 256 * 1024 } as const;
   const log = await fileLog(directory, options).open(createContext());
   const records = await recoverRecords(log);
-  say('open');
-  if (what === 'append') {
-    // Eight at a time, for ever: whoever kills us has to find everything that we said.
+  report('open');
+  if (mode === 'append') {
+    // Runs until killed. The parent checks that every slot reported here has survived.
     for (let slot = records.length + 1; ; slot += 8) {
-      const turn = Array.from({ length: 8 }, (_, i) => slot + i);
+      const batch = Array.from({ length: 8 }, (_, i) => slot + i);
       await Promise.all(
-        turn.map((n) => append(log, [vote(n, 1, (n * 97) % 9_000)]).then(() => say(`${n}`))),
+        batch.map((n) => append(log, [vote(n, 1, (n * 97) % 9_000)]).then(() => report(`${n}`))),
       );
     }
-  } else if (what === 'rest') {
+  } else if (mode === 'idle') {
     await append(log, [vote(1)]);
     process.disconnect?.();
-  } else if (what === 'abandon') {
+  } else if (mode === 'unsynced') {
     await append(log, [vote(1)]);
-    say('appended');
-  } else if (what === 'block') {
+    report('appended');
+  } else if (mode === 'block') {
     for (;;);
   }
 } catch (error) {
-  say(String((error as { code?: unknown }).code));
+  report(String((error as { code?: unknown }).code));
   process.exit(3);
 }

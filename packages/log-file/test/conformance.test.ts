@@ -1,3 +1,4 @@
+/** Runs the LogStore conformance suite with writes on the calling thread. */
 import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
@@ -5,14 +6,14 @@ import type { FileLogOptions } from '../src/options.ts';
 import { createContext, KiB, openFileLog, smallOptions, createTempDirectory } from './fixture.ts';
 import { createFileSystem } from '../src/format/file-system.ts';
 
-const kinds: Record<string, FileLogOptions> = {
-  'written inline': { sync: 'inline', segmentBytes: 4096 * KiB },
-  'written inline, small segments': smallOptions,
-  'not synced': { sync: 'none', segmentBytes: 1024 * KiB },
+const variants: Record<string, FileLogOptions> = {
+  'inline writes': { sync: 'inline', segmentBytes: 4096 * KiB },
+  'inline writes, small segments': smallOptions,
+  'unsynced writes': { sync: 'none', segmentBytes: 1024 * KiB },
 };
 
-for (const [kind, options] of Object.entries(kinds)) {
-  describe(kind, () => {
+for (const [variant, options] of Object.entries(variants)) {
+  describe(variant, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const directory = createTempDirectory();
@@ -22,7 +23,7 @@ for (const [kind, options] of Object.entries(kinds)) {
   });
 }
 
-describe('a medium that fails', () => {
+describe('a failing disk', () => {
   for (const { name, run } of failingLogStoreCases) {
     test(name, () =>
       run(async () => {
@@ -41,7 +42,7 @@ describe('a medium that fails', () => {
   }
 });
 
-describe('a medium that gets full', () => {
+describe('a full disk', () => {
   for (const { name, run } of fullLogStoreCases) {
     test(name, () =>
       run(async () => {
@@ -49,10 +50,11 @@ describe('a medium that gets full', () => {
         let isFull = false;
         const log = await openFileLog(createTempDirectory(), smallOptions, {
           ...files,
-          open(file, how) {
-            const grows = how === 'create' && file.includes('draft');
-            if (grows && isFull) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
-            return files.open(file, how);
+          open(file, mode) {
+            const isAllocation = mode === 'create' && file.includes('draft');
+            if (isAllocation && isFull)
+              throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
+            return files.open(file, mode);
           },
         });
         return { log, fill: () => void (isFull = true), free: () => void (isFull = false) };

@@ -1,7 +1,7 @@
 /**
- * A `Files` that remembers what was done, and makes the images that a crash may leave at any step:
- * a write that had returned is there; of one that had not, any subset of its sectors is; and so is
- * any subset of the creations, renames and removals since the directory was synced.
+ * A FileSystem that records its calls and builds the disk images that a crash could produce.
+ * Completed writes survive, as does any subset of the sectors of the write in flight, and any
+ * subset of the creations, renames and deletions since the last directory sync.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,44 +21,44 @@ type Step =
       readonly position: number;
       readonly bytes: Uint8Array;
     }
-  /** What the caller had been told by then. */
+  /** Marks the test's progress, such as the number of appends acknowledged so far. */
   | { readonly kind: 'note'; readonly note: number };
 
-/** Which sectors, or names, of what was in flight are on the medium. */
+/** Decides whether the `i`th of `count` unsynced sectors or directory changes reaches the disk. */
 export type SurvivalPredicate = (i: number, count: number) => boolean;
 
 export class CrashFileSystem implements FileSystem {
   readonly steps: Step[] = [];
   readonly #real = createFileSystem('none');
-  readonly #names = new Map<string, number>();
-  readonly #byFd = new Map<number, number>();
-  readonly #initial = new Map<string, Uint8Array>();
-  #files = 0;
+  readonly #fileIdsByName = new Map<string, number>();
+  readonly #fileIdsByFd = new Map<number, number>();
+  readonly #initialContents = new Map<string, Uint8Array>();
+  #nextFileId = 0;
 
-  /** Starts from what is in `directory`, as if everything there were durable. */
+  /** Treats the existing contents of `directory` as durable. */
   constructor(directory: string) {
     for (const name of fs.readdirSync(directory)) {
       const file = path.join(directory, name);
       if (!fs.statSync(file).isFile()) continue;
-      this.#names.set(name, this.#files++);
-      this.#initial.set(name, new Uint8Array(fs.readFileSync(file)));
+      this.#fileIdsByName.set(name, this.#nextFileId++);
+      this.#initialContents.set(name, new Uint8Array(fs.readFileSync(file)));
     }
   }
 
-  open(file: string, how: 'create' | 'existing'): number {
-    const fd = this.#real.open(file, how);
+  open(file: string, mode: 'create' | 'existing'): number {
+    const fd = this.#real.open(file, mode);
     const name = path.basename(file);
-    if (how === 'create') {
-      this.#names.set(name, this.#files);
-      this.steps.push({ kind: 'create', name, file: this.#files++ });
+    if (mode === 'create') {
+      this.#fileIdsByName.set(name, this.#nextFileId);
+      this.steps.push({ kind: 'create', name, file: this.#nextFileId++ });
     }
-    this.#byFd.set(fd, this.#names.get(name) as number);
+    this.#fileIdsByFd.set(fd, this.#fileIdsByName.get(name) as number);
     return fd;
   }
 
   write(fd: number, bytes: Uint8Array, position: number): void {
     this.#real.write(fd, bytes, position);
-    const file = this.#byFd.get(fd) as number;
+    const file = this.#fileIdsByFd.get(fd) as number;
     this.steps.push({ kind: 'write', file, position, bytes: Uint8Array.from(bytes) });
   }
 
@@ -68,16 +68,16 @@ export class CrashFileSystem implements FileSystem {
 
   rename(from: string, to: string): void {
     this.#real.rename(from, to);
-    const [a, b] = [path.basename(from), path.basename(to)];
-    this.#names.set(b, this.#names.get(a) as number);
-    this.#names.delete(a);
-    this.steps.push({ kind: 'rename', from: a, to: b });
+    const [oldName, newName] = [path.basename(from), path.basename(to)];
+    this.#fileIdsByName.set(newName, this.#fileIdsByName.get(oldName) as number);
+    this.#fileIdsByName.delete(oldName);
+    this.steps.push({ kind: 'rename', from: oldName, to: newName });
   }
 
   remove(file: string): void {
     this.#real.remove(file);
     const name = path.basename(file);
-    if (this.#names.delete(name)) this.steps.push({ kind: 'remove', name });
+    if (this.#fileIdsByName.delete(name)) this.steps.push({ kind: 'remove', name });
   }
 
   syncDirectory(): void {
@@ -88,54 +88,57 @@ export class CrashFileSystem implements FileSystem {
     this.steps.push({ kind: 'note', note });
   }
 
-  /** Fills `into` with an image of a crash during step `at`; the last note before it, if any. */
+  /** Writes the image of a crash during `crashStep`. Returns the last note before the crash. */
   writeCrashImage(
-    into: string,
-    at: number,
-    survives: SurvivalPredicate,
-    namesSurvive: SurvivalPredicate,
+    directory: string,
+    crashStep: number,
+    sectorSurvives: SurvivalPredicate,
+    entrySurvives: SurvivalPredicate,
   ): number | undefined {
     const contents = new Map<number, Uint8Array>();
     let names = new Map<string, number>();
-    let files = 0;
-    for (const [name, bytes] of this.#initial) {
-      names.set(name, files);
-      contents.set(files++, bytes.slice());
+    let nextFileId = 0;
+    for (const [name, bytes] of this.#initialContents) {
+      names.set(name, nextFileId);
+      contents.set(nextFileId++, bytes.slice());
     }
     let pending: Step[] = [];
     let note: number | undefined;
-    const settle = (done: SurvivalPredicate) => {
+    const applyPending = (survives: SurvivalPredicate) => {
       const { length } = pending;
-      names = renamed(
+      names = applyDirectoryChanges(
         names,
-        pending.filter((_, i) => done(i, length)),
+        pending.filter((_, i) => survives(i, length)),
       );
       pending = [];
     };
-    for (const step of this.steps.slice(0, at)) {
+    for (const step of this.steps.slice(0, crashStep)) {
       if (step.kind === 'note') note = step.note;
-      else if (step.kind === 'sync') settle(() => true);
+      else if (step.kind === 'sync') applyPending(() => true);
       else if (step.kind === 'write') overwrite(contents, step, () => true);
       else pending.push(step);
     }
-    const torn = this.steps[at];
-    if (torn?.kind === 'write') overwrite(contents, torn, survives);
-    settle(namesSurvive);
+    const interrupted = this.steps[crashStep];
+    if (interrupted?.kind === 'write') overwrite(contents, interrupted, sectorSurvives);
+    applyPending(entrySurvives);
     for (const [name, file] of names) {
-      fs.writeFileSync(path.join(into, name), contents.get(file) ?? new Uint8Array(0));
+      fs.writeFileSync(path.join(directory, name), contents.get(file) ?? new Uint8Array(0));
     }
     return note;
   }
 }
 
-function renamed(before: ReadonlyMap<string, number>, steps: readonly Step[]): Map<string, number> {
+function applyDirectoryChanges(
+  before: ReadonlyMap<string, number>,
+  steps: readonly Step[],
+): Map<string, number> {
   const names = new Map(before);
   for (const step of steps) {
     if (step.kind === 'create') names.set(step.name, step.file);
     else if (step.kind === 'remove') names.delete(step.name);
     else if (step.kind === 'rename') {
       const file = names.get(step.from);
-      // What was to be renamed is not there yet: then neither is its new name.
+      // The file's creation was lost, so the rename is lost too.
       if (file === undefined) continue;
       names.set(step.to, file);
       names.delete(step.from);
@@ -147,7 +150,7 @@ function renamed(before: ReadonlyMap<string, number>, steps: readonly Step[]): M
 function overwrite(
   contents: Map<number, Uint8Array>,
   { file, position, bytes }: Extract<Step, { kind: 'write' }>,
-  survives: SurvivalPredicate,
+  sectorSurvives: SurvivalPredicate,
 ): void {
   const before = contents.get(file) ?? new Uint8Array(0);
   const end = position + bytes.length;
@@ -155,7 +158,7 @@ function overwrite(
   if (after !== before) after.set(before);
   const sectors = Math.ceil(bytes.length / sectorBytes);
   for (let sector = 0; sector < sectors; sector++) {
-    if (!survives(sector, sectors)) continue;
+    if (!sectorSurvives(sector, sectors)) continue;
     const from = sector * sectorBytes;
     after.set(bytes.subarray(from, from + sectorBytes), position + from);
   }

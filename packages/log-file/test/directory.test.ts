@@ -1,3 +1,4 @@
+/** Tests the checks made when a log is opened: identity, directory permissions and options. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -24,36 +25,36 @@ import {
   vote,
 } from './fixture.ts';
 
-test('two processes may look at the same directory at the same moment', () => {
-  // Both come before either has the lock. The one that loses is told that the directory is locked,
-  // not that it cannot be used: so neither look may get in the other's way.
+test('lets two processes probe the same directory concurrently', () => {
+  // Both probes run before either process has the lock, so they must not interfere. The loser must
+  // get RSL_STORAGE_LOCKED, not RSL_STORAGE_UNUSABLE.
   const directory = createTempDirectory();
   const real = createFileSystem('durable');
-  const mine: FileSystem = {
+  const outerProbe: FileSystem = {
     ...real,
-    open(file, how) {
+    open(file, mode) {
       let fd = -1;
-      const theirs: FileSystem = {
+      const innerProbe: FileSystem = {
         ...real,
-        close(theirFd) {
-          real.close(theirFd);
-          fd = real.open(file, how);
+        close(innerFd) {
+          real.close(innerFd);
+          fd = real.open(file, mode);
         },
       };
-      prepareDirectory(directory, theirs);
+      prepareDirectory(directory, innerProbe);
       return fd;
     },
   };
-  expect(() => prepareDirectory(directory, mine)).not.toThrow();
+  expect(() => prepareDirectory(directory, outerProbe)).not.toThrow();
   expect(fs.readdirSync(directory)).toEqual([]);
 });
 
-describe('whose the store is (S8)', () => {
-  test('another group, replica or format is refused, and both are named', async () => {
+describe('store identity (S8)', () => {
+  test('rejects a different group, replica or format, and reports both values', async () => {
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
-    const openAs = (change: Parameters<typeof createContext>[0]) =>
-      openFileLog(directory, smallOptions, undefined, createContext(change));
+    const openAs = (overrides: Parameters<typeof createContext>[0]) =>
+      openFileLog(directory, smallOptions, undefined, createContext(overrides));
     await expect(openAs({ group: 'other' })).rejects.toMatchObject({
       code: 'RSL_WRONG_STORE',
       message: expect.stringMatching(/group "test", not "other"/),
@@ -70,32 +71,35 @@ describe('whose the store is (S8)', () => {
     });
   });
 
-  test('an identity that cannot be read is damage, never an empty store', async () => {
+  test('treats an unreadable identity as corruption, never as an empty store', async () => {
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
     const file = path.join(directory, 'identity');
-    const whole = fs.readFileSync(file, 'utf8');
-    for (const text of ['', '{', 'null', '[]', '{"format":1}', whole.replace('test', 'tess')]) {
+    const original = fs.readFileSync(file, 'utf8');
+    for (const text of ['', '{', 'null', '[]', '{"format":1}', original.replace('test', 'tess')]) {
       fs.writeFileSync(file, text);
       await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', file });
     }
   });
 
-  test('a segment of another store is refused', async () => {
-    const [mine, other] = [createTempDirectory(), createTempDirectory()];
-    for (const directory of [mine, other]) await (await openAndRecover(directory)).log.close();
+  test('rejects a segment of another store', async () => {
+    const [target, other] = [createTempDirectory(), createTempDirectory()];
+    for (const directory of [target, other]) await (await openAndRecover(directory)).log.close();
     const name = '0000000001.log';
-    fs.copyFileSync(path.join(other, name), path.join(mine, name));
-    await expect(openFileLog(mine)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT', offset: 16 });
+    fs.copyFileSync(path.join(other, name), path.join(target, name));
+    await expect(openFileLog(target)).rejects.toMatchObject({
+      code: 'RSL_LOG_CORRUPT',
+      offset: 16,
+    });
   });
 
-  test('a crash while the store is being made does not stop the next start', async () => {
-    const model = createTempDirectory();
-    await (await openAndRecover(model)).log.close();
+  test('opens after a crash at any step of creating the store', async () => {
+    const reference = createTempDirectory();
+    await (await openAndRecover(reference)).log.close();
     const calls = countCalls(createTempDirectory());
-    for (let at = 0; at < (await calls); at++) {
+    for (let callsMax = 0; callsMax < (await calls); callsMax++) {
       const directory = createTempDirectory();
-      await expect(openFileLog(directory, smallOptions, stoppingAt(at))).rejects.toThrow();
+      await expect(openFileLog(directory, smallOptions, failAfter(callsMax))).rejects.toThrow();
       const { log } = await openAndRecover(directory);
       await append(log, [vote(1)]);
       await log.close();
@@ -104,37 +108,38 @@ describe('whose the store is (S8)', () => {
   });
 });
 
-/** How many calls an opening of an empty directory makes. */
+/** Counts the file system calls made by opening an empty directory. */
 async function countCalls(directory: string): Promise<number> {
-  const counted = { calls: 0 };
-  const log = await openFileLog(directory, smallOptions, stoppingAt(Infinity, counted));
-  const { calls } = counted;
+  const counter = { calls: 0 };
+  const log = await openFileLog(directory, smallOptions, failAfter(Infinity, counter));
+  const { calls } = counter;
   await log.close();
   return calls;
 }
 
-/** Files whose call number `at` and all later ones fail. */
-function stoppingAt(at: number, counted = { calls: 0 }): ReturnType<typeof createFileSystem> {
+/** Returns a file system that fails every call after the first `callsMax`. */
+function failAfter(callsMax: number, counter = { calls: 0 }): ReturnType<typeof createFileSystem> {
   const files = createFileSystem('durable');
-  const step =
-    <A extends unknown[], R>(call: (...given: A) => R) =>
-    (...given: A): R => {
-      if (counted.calls++ >= at) throw Object.assign(new Error('EIO: stopped'), { code: 'EIO' });
-      return call(...given);
+  const wrap =
+    <A extends unknown[], R>(call: (...args: A) => R) =>
+    (...args: A): R => {
+      if (counter.calls++ >= callsMax)
+        throw Object.assign(new Error('EIO: injected failure'), { code: 'EIO' });
+      return call(...args);
     };
   const { open, write, close, rename, remove, syncDirectory } = files;
   return {
-    open: step(open),
-    write: step(write),
+    open: wrap(open),
+    write: wrap(write),
     close,
-    rename: step(rename),
-    remove: step(remove),
-    syncDirectory: step(syncDirectory),
+    rename: wrap(rename),
+    remove: wrap(remove),
+    syncDirectory: wrap(syncDirectory),
   };
 }
 
-describe('a directory that cannot be used', () => {
-  test('is named, with what to do', async () => {
+describe('an unusable path', () => {
+  test('is rejected with an error that names the path', async () => {
     const directory = createTempDirectory();
     const file = path.join(directory, 'file');
     fs.writeFileSync(file, '');
@@ -147,28 +152,28 @@ describe('a directory that cannot be used', () => {
   });
 });
 
-describe('a medium of its own', () => {
-  test('a read-only one', async ({ skip }) => {
-    const at = mountTmpfs('ro') ?? skip(mountSkipReason);
-    await expect(openFileLog(at)).rejects.toMatchObject({
+describe('a restricted file system', () => {
+  test('rejects a read-only file system', async ({ skip }) => {
+    const mountPoint = mountTmpfs('ro') ?? skip(mountSkipReason);
+    await expect(openFileLog(mountPoint)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
     });
   });
 
-  test('a store where nobody may write any more, root neither', async ({ skip }) => {
+  test('rejects an existing store on a read-only mount, even for root', async ({ skip }) => {
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
-    const at = mountReadOnly(directory) ?? skip(mountSkipReason);
-    await expect(openFileLog(at)).rejects.toMatchObject({
+    const mountPoint = mountReadOnly(directory) ?? skip(mountSkipReason);
+    await expect(openFileLog(mountPoint)).rejects.toMatchObject({
       code: 'RSL_STORAGE_UNUSABLE',
       message: expect.stringContaining('read-only'),
     });
-    // Nothing was changed by that, and there is no lock left.
+    // The failed open left the store intact and unlocked.
     await (await openAndRecover(directory)).log.close();
   });
 
-  test('a store whose directory must not change', async ({ skip }) => {
+  test('rejects an immutable directory', async ({ skip }) => {
     const directory =
       createImmutableDirectory() ?? skip('chattr +i needs root and a file system such as ext4');
     await expect(openFileLog(directory)).rejects.toMatchObject({
@@ -177,7 +182,7 @@ describe('a medium of its own', () => {
     });
   });
 
-  test('a store of somebody else', async ({ skip }) => {
+  test("rejects another user's store", async ({ skip }) => {
     skip(process.getuid?.() !== 0, 'acting as another user needs root');
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
@@ -193,22 +198,22 @@ describe('a medium of its own', () => {
     await (await openAndRecover(directory)).log.close();
   });
 
-  test('no room to make the store: RSL_STORAGE_FULL, and it can be made later', async ({
-    skip,
-  }) => {
-    const at = mountTmpfs('size=512k') ?? skip(mountSkipReason);
+  test('fails to create a store on a full disk, and succeeds later', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=512k') ?? skip(mountSkipReason);
     const options = { ...smallOptions, segmentBytes: 1 * MiB };
-    await expect(openFileLog(at, options)).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-    expect(fs.readdirSync(at).filter((name) => !name.startsWith('lock'))).toEqual([]);
-    resizeMount(at, '8m');
-    const { log } = await openAndRecover(at, options);
+    await expect(openFileLog(mountPoint, options)).rejects.toMatchObject({
+      code: 'RSL_STORAGE_FULL',
+    });
+    expect(fs.readdirSync(mountPoint).filter((name) => !name.startsWith('lock'))).toEqual([]);
+    resizeMount(mountPoint, '8m');
+    const { log } = await openAndRecover(mountPoint, options);
     await log.close();
   });
 });
 
 describe('options', () => {
-  test('are checked before anything is opened', () => {
-    const wrong: [string, object][] = [
+  test('rejects invalid options before opening anything', () => {
+    const invalid: [string, object][] = [
       ['directory', {}],
       ['segmentBytes', { segmentBytes: 1 }],
       ['segmentBytes', { segmentBytes: 64 * KiB + 1 }],
@@ -221,23 +226,23 @@ describe('options', () => {
       ['sync', { sync: 'sometimes' }],
       ['segmentsBytes', { segmentsBytes: 1 }],
     ];
-    for (const [option, options] of wrong) {
+    for (const [option, options] of invalid) {
       expect(() => fileLog(option === 'directory' ? '' : '/tmp/x', options)).toThrow(
         expect.objectContaining({ code: 'RSL_INVALID_OPTION', option }),
       );
     }
   });
 
-  test('a guard that a replica would run into on a slow disk is refused at the start', async () => {
+  test('rejects a waitingBytesMax below twice logQueueBytesMax on open', async () => {
     const directory = createTempDirectory();
-    const opened = (waitingBytesMax: number) =>
+    const openWith = (waitingBytesMax: number) =>
       fileLog(directory, { ...smallOptions, waitingBytesMax }).open(createContext());
-    const refusal = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
-    await expect(opened(128 * MiB - 1)).rejects.toMatchObject(refusal);
-    await (await opened(128 * MiB)).close();
+    const invalidOption = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
+    await expect(openWith(128 * MiB - 1)).rejects.toMatchObject(invalidOption);
+    await (await openWith(128 * MiB)).close();
   });
 
-  test('what waits is bounded: beyond the guard the log stops', async () => {
+  test('stops the log when pending appends exceed waitingBytesMax', async () => {
     const { log } = await openAndRecover(createTempDirectory(), {
       ...smallOptions,
       waitingBytesMax: 1 * MiB,
@@ -256,7 +261,7 @@ describe('options', () => {
     await log.close();
   });
 
-  test('may be others at the next opening', async () => {
+  test('allows segmentBytes to change between opens', async () => {
     const directory = createTempDirectory();
     let slot = 0;
     for (const segmentBytes of [64 * KiB, 256 * KiB, 128 * KiB, 64 * KiB]) {

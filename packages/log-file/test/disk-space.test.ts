@@ -1,3 +1,4 @@
+/** Tests how a log behaves on a full disk, and how it reports free space. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -21,12 +22,12 @@ import {
   vote,
 } from './fixture.ts';
 
-/** A mark by time would take room when the test does not look. */
+/** The long delay keeps timed sync markers from using space at unpredictable moments. */
 const options: FileLogOptions = { ...smallOptions, syncMarkerDelayMs: 60_000 };
 const full = { code: 'RSL_STORAGE_FULL' };
 
-/** A medium on which no file can be made any more while it is `full`. */
-class FillingFiles {
+/** Simulates a disk on which no segment can be allocated while `full` is set. */
+class FillableDisk {
   full = false;
   drafts = 0;
   readonly files: FileSystem;
@@ -34,18 +35,18 @@ class FillingFiles {
     const real = createFileSystem('none');
     this.files = {
       ...real,
-      open: (file, how) => {
-        if (how === 'create' && file.includes('draft') && this.full) {
+      open: (file, mode) => {
+        if (mode === 'create' && file.includes('draft') && this.full) {
           this.drafts += 1;
           throw Object.assign(new Error('ENOSPC: no space left'), { code: 'ENOSPC' });
         }
-        return real.open(file, how);
+        return real.open(file, mode);
       },
     };
   }
 }
 
-/** Votes for slots from `from` on until one does not fit; that one. */
+/** Appends votes starting at `from` until one does not fit, and returns its slot. */
 async function fill(log: FileLogStore, from: number, length = 9_000): Promise<number> {
   for (let slot = from; ; slot += 1) {
     try {
@@ -57,51 +58,51 @@ async function fill(log: FileLogStore, from: number, length = 9_000): Promise<nu
   }
 }
 
-describe('a full medium (S5)', () => {
-  test('an append that does not fit is not stored, and a later one may be', async () => {
-    const medium = new FillingFiles();
+describe('a full disk (S5)', () => {
+  test('rejects an append that does not fit, and accepts it once there is space', async () => {
+    const disk = new FillableDisk();
     const directory = createTempDirectory();
-    const { log } = await openAndRecover(directory, options, medium.files);
-    medium.full = true;
+    const { log } = await openAndRecover(directory, options, disk.files);
+    disk.full = true;
     const slot = await fill(log, 1);
     expect(slot).toBeGreaterThan(6);
-    // Nothing stays of it: not even a failure.
+    // The rejected append is not stored, and the log has not failed.
     await append(log, []);
     expect(await log.read(slot, slot, 1)).toEqual([]);
     await expect(append(log, [vote(slot, 1, 9_000)])).rejects.toMatchObject({
       ...full,
-      message: expect.stringContaining('make room'),
+      message: expect.stringContaining('free up disk space'),
     });
-    medium.full = false;
+    disk.full = false;
     await append(log, [vote(slot, 1, 9_000)]);
     await log.close();
-    const again = await openAndRecover(directory, options);
-    expect(formatRecords(again.records)).toEqual(
+    const reopened = await openAndRecover(directory, options);
+    expect(formatRecords(reopened.records)).toEqual(
       formatRecords(range(1, slot).map((n) => vote(n, 1, 9_000))),
     );
-    await again.log.close();
+    await reopened.log.close();
   });
 
-  test('what was appended behind it, before anybody knew, is refused with it', async () => {
-    // Whoever appends a small one behind it may say there that the first is durable (P2, P6).
-    const medium = new FillingFiles();
-    const { log } = await openAndRecover(createTempDirectory(), options, medium.files);
-    medium.full = true;
+  test('also rejects the appends made before the rejection was reported', async () => {
+    // A small later append may assume that the rejected one is durable.
+    const disk = new FillableDisk();
+    const { log } = await openAndRecover(createTempDirectory(), options, disk.files);
+    disk.full = true;
     const slot = await fill(log, 1);
     const order: string[] = [];
     let error: unknown;
     await new Promise<void>((resolve) => {
-      log.append([vote(slot, 1, 9_000)], (why) => {
-        error = why;
+      log.append([vote(slot, 1, 9_000)], (reason) => {
+        error = reason;
         order.push('large');
-        // From here on it is known.
+        // The caller has seen the rejection, so this append is attempted.
         log.append([vote(slot, 1, 1)], (later) => {
           order.push(`later ${String(later?.code)}`);
           resolve();
         });
       });
-      log.append([vote(slot + 1, 1, 1)], (why) => order.push(`small ${why === error}`));
-      log.append([], (why) => order.push(`barrier ${why === error}`));
+      log.append([vote(slot + 1, 1, 1)], (reason) => order.push(`small ${reason === error}`));
+      log.append([], (reason) => order.push(`barrier ${reason === error}`));
     });
     expect(error).toMatchObject(full);
     expect(order).toEqual(['large', 'small true', 'barrier true', 'later undefined']);
@@ -109,12 +110,12 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('what was appended in front of it is stored first', async () => {
-    const medium = new FillingFiles();
-    const { log } = await openAndRecover(createTempDirectory(), options, medium.files);
-    medium.full = true;
-    const all = range(1, 40).map((slot) => append(log, [vote(slot, 1, 9_000)]));
-    const results = await Promise.allSettled(all);
+  test('stores the appends that precede the rejected one', async () => {
+    const disk = new FillableDisk();
+    const { log } = await openAndRecover(createTempDirectory(), options, disk.files);
+    disk.full = true;
+    const appends = range(1, 40).map((slot) => append(log, [vote(slot, 1, 9_000)]));
+    const results = await Promise.allSettled(appends);
     const stored = results.findIndex(({ status }) => status === 'rejected');
     expect(stored).toBeGreaterThan(6);
     for (const result of results.slice(stored)) {
@@ -124,11 +125,11 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('what is truncated gives room, for which a block was kept', async () => {
-    const medium = new FillingFiles();
+  test('frees space by truncation, using a reserved block to record it', async () => {
+    const disk = new FillableDisk();
     const directory = createTempDirectory();
-    const { log } = await openAndRecover(directory, options, medium.files);
-    medium.full = true;
+    const { log } = await openAndRecover(directory, options, disk.files);
+    disk.full = true;
     let slot = await fill(log, 1);
     for (const _ of range(1, 5)) {
       log.truncate(slot);
@@ -137,17 +138,17 @@ describe('a full medium (S5)', () => {
       slot = next;
     }
     await log.close();
-    const again = await openAndRecover(directory, options, medium.files);
-    expect(again.log.info().firstSlot).toBeGreaterThan(20);
-    await again.log.close();
+    const reopened = await openAndRecover(directory, options, disk.files);
+    expect(reopened.log.info().firstSlot).toBeGreaterThan(20);
+    await reopened.log.close();
   });
 
-  test('a truncation that frees nothing leaves that block alone', async () => {
-    const medium = new FillingFiles();
+  test('does not spend the reserved block on a truncation that frees nothing', async () => {
+    const disk = new FillableDisk();
     const { context, fireTimers } = createManualTimers();
-    const { log } = await openAndRecover(createTempDirectory(), options, medium.files, context);
-    medium.full = true;
-    // Two blocks each, so that nothing is left but what is kept for marks.
+    const { log } = await openAndRecover(createTempDirectory(), options, disk.files, context);
+    disk.full = true;
+    // Each append takes two blocks, so that only the sync marker reserve remains.
     const slot = await fill(log, 1, 7_000);
     for (const before of [2, 3, 4]) {
       log.truncate(before);
@@ -160,10 +161,10 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('a segment that somebody was reading gives its room later', async () => {
-    const medium = new FillingFiles();
-    const { log } = await openAndRecover(createTempDirectory(), options, medium.files);
-    medium.full = true;
+  test('frees a segment only after a concurrent read finishes', async () => {
+    const disk = new FillableDisk();
+    const { log } = await openAndRecover(createTempDirectory(), options, disk.files);
+    disk.full = true;
     const slot = await fill(log, 1);
     const reading = log.read(1, slot - 1, 1e9);
     log.truncate(slot);
@@ -173,12 +174,12 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('a closed log ends with a mark, full or not', async () => {
-    // Without it rot in the last group would look like a torn write (S1).
-    const medium = new FillingFiles();
+  test('still writes a sync marker on close', async () => {
+    // Without the marker, corruption in the last group would look like a torn write.
+    const disk = new FillableDisk();
     const directory = createTempDirectory();
-    const { log } = await openAndRecover(directory, options, medium.files);
-    medium.full = true;
+    const { log } = await openAndRecover(directory, options, disk.files);
+    disk.full = true;
     const slot = await fill(log, 1, 100);
     await log.close();
     const last = vote(slot - 1, 1, 100);
@@ -187,12 +188,12 @@ describe('a full medium (S5)', () => {
     const stored = fs.readFileSync(file);
     stored[stored.indexOf(bytes)] = 255;
     fs.writeFileSync(file, stored);
-    const again = await openAndRecover(directory, options, medium.files);
-    expect([...again.log.info().damaged.keys()]).toEqual([slot - 1]);
-    await again.log.close();
+    const reopened = await openAndRecover(directory, options, disk.files);
+    expect([...reopened.log.info().damaged.keys()]).toEqual([slot - 1]);
+    await reopened.log.close();
   });
 
-  test('no room inside what was allocated is a failure like any other (S4)', async () => {
+  test('stops the log on ENOSPC inside preallocated space (S4)', async () => {
     const real = createFileSystem('none');
     let failing = false;
     const { log } = await openAndRecover(createTempDirectory(), options, {
@@ -211,8 +212,8 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('a new segment that cannot be named is a failure, whatever the reason', async () => {
-    // It may have its name, or not: then nobody may go on.
+  test('stops the log if renaming a new segment fails, even with ENOSPC', async () => {
+    // The rename may or may not have taken effect, so continuing would be unsafe.
     const real = createFileSystem('none');
     const { log } = await openAndRecover(createTempDirectory(), options, {
       ...real,
@@ -229,20 +230,20 @@ describe('a full medium (S5)', () => {
     await log.close();
   });
 
-  test('a draft that could not be finished is not left behind', async () => {
+  test('deletes a draft that could not be completed', async () => {
     const real = createFileSystem('none');
-    let fails = false;
+    let failing = false;
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, options, {
       ...real,
       rename(from, to) {
-        if (fails && to.includes('spare')) {
+        if (failing && to.includes('spare')) {
           throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
         }
         real.rename(from, to);
       },
     });
-    fails = true;
+    failing = true;
     await fill(log, 1);
     expect(fs.readdirSync(directory).filter((name) => name.startsWith('draft'))).toEqual([]);
     await log.close();
@@ -250,7 +251,7 @@ describe('a full medium (S5)', () => {
 });
 
 describe('bytesFree', () => {
-  test('says what can still be appended, up to the limit that the user gave', async () => {
+  test('reports the space that remains under storeBytesMax', async () => {
     const storeBytesMax = 8 * 64 * KiB;
     const { log } = await openAndRecover(createTempDirectory(), { ...options, storeBytesMax });
     const first = log.info().bytesFree;
@@ -270,7 +271,7 @@ describe('bytesFree', () => {
       expect(bytesUsed).toBeLessThanOrEqual(storeBytesMax);
       before = bytesFree;
     }
-    // 4,000 bytes take two blocks; headers and what is carried on take some more.
+    // A 4,000-byte value takes two blocks; segment headers and carry-over groups add overhead.
     expect(slot * 8_192).toBeGreaterThan(first * 0.8);
     expect(log.info().bytesFree).toBeLessThan(2 * 8_192);
     log.truncate(slot);
@@ -279,63 +280,63 @@ describe('bytesFree', () => {
     await log.close();
   });
 
-  test('counts nothing that the medium refuses, whatever it says of its room', async () => {
-    // Such as a quota of the user. A leader that believed it would go on until its log is full.
-    const medium = new FillingFiles();
-    const { log } = await openAndRecover(createTempDirectory(), options, medium.files);
-    medium.full = true;
+  test('excludes space that the disk reports as free but fails to allocate', async () => {
+    // A user quota has this effect. A leader that trusted the report would fill up its log.
+    const disk = new FillableDisk();
+    const { log } = await openAndRecover(createTempDirectory(), options, disk.files);
+    disk.full = true;
     let slot = await fill(log, 1);
     expect(log.info().bytesFree).toBeLessThan(64 * KiB);
     log.truncate(slot);
     slot = await fill(log, slot);
     expect(log.info().bytesFree).toBeLessThan(64 * KiB);
-    medium.full = false;
+    disk.full = false;
     await append(log, [vote(slot, 1, 9_000)]);
     expect(log.info().bytesFree).toBeGreaterThan(64 * KiB);
     await log.close();
   });
 
-  test('counts what waits as stored', async () => {
+  test('counts pending appends as used space', async () => {
     const storeBytesMax = 4 * MiB;
     const { log } = await openAndRecover(createTempDirectory(), { ...options, storeBytesMax });
     const before = log.info().bytesFree;
-    const all = range(1, 10).map((slot) => append(log, [vote(slot, 1, 100_000)]));
+    const appends = range(1, 10).map((slot) => append(log, [vote(slot, 1, 100_000)]));
     expect(log.info().bytesFree).toBeLessThanOrEqual(before - 1_000_000);
-    await Promise.all(all);
+    await Promise.all(appends);
     await log.close();
   });
 });
 
 describe('a small file system', () => {
   for (const sync of ['inline', 'thread'] as const) {
-    test(`fills up, and the log goes on when there is room, ${sync}`, async ({ skip }) => {
-      const at = mountTmpfs('size=600k') ?? skip(mountSkipReason);
-      const large = { ...options, sync, segmentBytes: 128 * KiB };
-      const { log } = await openAndRecover(at, large);
+    test(`fills up, and accepts appends again once space is freed: ${sync}`, async ({ skip }) => {
+      const mountPoint = mountTmpfs('size=600k') ?? skip(mountSkipReason);
+      const largeOptions = { ...options, sync, segmentBytes: 128 * KiB };
+      const { log } = await openAndRecover(mountPoint, largeOptions);
       const slot = await fill(log, 1);
       expect(slot).toBeGreaterThan(20);
       expect(log.info().bytesFree).toBeLessThan(9_000);
       await expect(append(log, [vote(slot, 1, 9_000)])).rejects.toMatchObject(full);
       expect(await log.read(1, slot, 1e9)).toHaveLength(slot - 1);
-      // A medium with more room, and nothing is started again.
-      resizeMount(at, '1200k');
+      // Grow the file system without reopening the log.
+      resizeMount(mountPoint, '1200k');
       const next = await fill(log, slot);
       expect(next).toBeGreaterThan(slot + 10);
       await log.close();
 
-      const again = await openAndRecover(at, large);
-      expect(again.records).toHaveLength(next - 1);
-      again.log.truncate(next);
-      await append(again.log, [vote(next, 1, 9_000)]);
-      await again.log.close();
+      const reopened = await openAndRecover(mountPoint, largeOptions);
+      expect(reopened.records).toHaveLength(next - 1);
+      reopened.log.truncate(next);
+      await append(reopened.log, [vote(next, 1, 9_000)]);
+      await reopened.log.close();
     });
   }
 
-  test('what others take is seen, and so is what they give back', async ({ skip }) => {
-    const at = mountTmpfs('size=4m') ?? skip(mountSkipReason);
+  test('tracks the space that other files use and release', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=4m') ?? skip(mountSkipReason);
     let nowMs = 0;
     const log = await openFileLog(
-      at,
+      mountPoint,
       options,
       undefined,
       contextWithClock(() => nowMs),
@@ -343,11 +344,11 @@ describe('a small file system', () => {
     await log.recover(() => {});
     const before = log.info().bytesFree;
     expect(before).toBeGreaterThan(3 * MiB);
-    fs.writeFileSync(path.join(at, 'other'), new Uint8Array(3 * MiB));
-    // The question is under way when `info` returns; the answer is in one of the next.
+    fs.writeFileSync(path.join(mountPoint, 'other'), new Uint8Array(3 * MiB));
+    // `info` only starts a poll of the disk; a later call returns the result.
     nowMs += 1_000;
     await eventually(() => log.info().bytesFree <= before - 3 * MiB + 64 * KiB);
-    fs.rmSync(path.join(at, 'other'));
+    fs.rmSync(path.join(mountPoint, 'other'));
     nowMs += 1_000;
     await eventually(() => log.info().bytesFree >= before);
     await log.close();

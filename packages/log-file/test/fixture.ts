@@ -1,4 +1,4 @@
-/** What the tests of this package share: directories and openings. */
+/** Shared test helpers that create temporary directories and open logs. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -18,14 +18,14 @@ afterAll(() => {
   for (const directory of directories) fs.rmSync(directory, { recursive: true, force: true });
 });
 
-/** Empty, on a file system in memory where there is one, and gone when the tests are over. */
+/** Creates an empty directory, on tmpfs if available. It is deleted after the file's tests. */
 export const createTempDirectory = (): string =>
-  directoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
+  createDirectoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
 
-/** The same where there is most likely a disk: memory does not care for alignment. */
-export const createDirectoryOnDisk = (): string => directoryIn(os.tmpdir());
+/** Like `createTempDirectory`, but likely on a real disk; tmpfs does not enforce alignment. */
+export const createDirectoryOnDisk = (): string => createDirectoryIn(os.tmpdir());
 
-function directoryIn(root: string): string {
+function createDirectoryIn(root: string): string {
   const directory = fs.mkdtempSync(path.join(root, 'rsl-log-'));
   directories.push(directory);
   return directory;
@@ -59,17 +59,17 @@ export interface RecoveredLog {
 }
 
 export async function openAndRecover(
-  ...given: Parameters<typeof openFileLog>
+  ...args: Parameters<typeof openFileLog>
 ): Promise<RecoveredLog> {
-  const log = await openFileLog(...given);
+  const log = await openFileLog(...args);
   return { log, records: await recoverRecords(log) };
 }
 
-/** A context whose monotonic time a test sets. */
+/** Returns a context whose monotonic time the test controls. */
 export const contextWithClock = (nowMs: () => number): PortContext =>
   createContext({ clock: { ...testClock, nowMs } });
 
-/** A context whose timers a test lets go off. */
+/** Creates a context whose timers fire only when the test calls `fireTimers`. */
 export function createManualTimers() {
   const ticks = new Set<() => void>();
   const everyMs = (_: number, tick: () => void) => {
@@ -80,6 +80,6 @@ export function createManualTimers() {
   return { context, ticks, fireTimers: () => [...ticks].forEach((tick) => tick()) };
 }
 
-/** The deadline only detects a hang. */
-export const eventually = (isSo: () => boolean): Promise<boolean> =>
-  vi.waitUntil(isSo, { interval: 1, timeout: 20_000 });
+/** Waits until `condition` holds. The timeout only guards against a hang. */
+export const eventually = (condition: () => boolean): Promise<boolean> =>
+  vi.waitUntil(condition, { interval: 1, timeout: 20_000 });

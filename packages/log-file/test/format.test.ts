@@ -1,3 +1,4 @@
+/** Checks the on-disk format against golden files. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -44,8 +45,8 @@ const appends: readonly (readonly LogRecord[])[] = [
 const fixedContext = () => createContext({ random: seededRandom(42) });
 const options = { ...smallOptions, segmentBytes, syncMarkerDelayMs: 60_000 };
 
-/** Without the zeros at its end, and as if nobody knew which file it is. */
-function usedPart(file: string): Buffer {
+/** Reads a file without its trailing zeros and, for a segment, with its origin cleared. */
+function readNormalized(file: string): Buffer {
   const bytes = fs.readFileSync(file);
   if (file.endsWith('.log')) {
     expect(bytes.readBigUInt64LE(64)).toBe(fs.statSync(file, { bigint: true }).ino);
@@ -54,8 +55,8 @@ function usedPart(file: string): Buffer {
   return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
 }
 
-test('the same records make the same bytes as ever', async () => {
-  // When this fails, the format has changed: then it needs a new version, and a reader for the old.
+test('writes the same bytes as the golden files', async () => {
+  // A failure means that the format changed, which requires a new version and a reader for the old.
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory, options, undefined, fixedContext());
   for (const records of appends) await append(log, records);
@@ -65,23 +66,23 @@ test('the same records make the same bytes as ever', async () => {
     ['0000000001.log', 'segment-1.bin'],
     ['identity', 'identity'],
   ] as const) {
-    const bytes = usedPart(path.join(directory, name));
+    const bytes = readNormalized(path.join(directory, name));
     if (process.env['RSL_UPDATE_FIXTURES'] === '1')
       fs.writeFileSync(path.join(fixtures, fixture), bytes);
     expect(bytes.equals(fs.readFileSync(path.join(fixtures, fixture))), fixture).toBe(true);
   }
 });
 
-test('bytes that were written long ago are read', async () => {
+test('reads the golden files', async () => {
   const directory = createTempDirectory();
   const segment = Buffer.alloc(segmentBytes);
   fs.readFileSync(path.join(fixtures, 'segment-1.bin')).copy(segment);
   fs.writeFileSync(path.join(directory, '0000000001.log'), segment);
   fs.copyFileSync(path.join(fixtures, 'identity'), path.join(directory, 'identity'));
   const { log, records } = await openAndRecover(directory, options);
-  const wanted = appends.flat().filter((r) => r.kind !== 'vote' || r.slot > 1);
-  expect(formatRecords(records)).toEqual(formatRecords(wanted));
-  // They do not say which file they were written to: then nobody can say that it is another.
+  const expected = appends.flat().filter((r) => r.kind !== 'vote' || r.slot > 1);
+  expect(formatRecords(records)).toEqual(formatRecords(expected));
+  // The golden segment has no origin, so it cannot be identified as a copy.
   expect(log.info()).toMatchObject({ firstSlot: 2, lastSlot: 2 ** 40, created: false });
   expect(log.info().copied).toBe('no');
   await log.close();

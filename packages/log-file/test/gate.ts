@@ -1,2 +1,5 @@
-/** Words of the memory that a test shares with `gated-thread.ts`, and what the first may say. */
-export const gate = { state: 0, writes: 1, open: 0, shut: 1, exit: 2 } as const;
+/**
+ * The shared memory through which a test controls an instrumented writer thread. `state` and
+ * `arrivals` are indexes; `open`, `closed` and `exit` are the values of `state`.
+ */
+export const gate = { state: 0, arrivals: 1, open: 0, closed: 1, exit: 2 } as const;

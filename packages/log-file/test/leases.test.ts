@@ -1,12 +1,12 @@
+/** Runs only the lease cases of the conformance suite, as a quick check for lease mutants. */
 import { logStoreCases } from '@rsl/core/conformance';
 import { expect, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
 import { createContext, smallOptions, createTempDirectory } from './fixture.ts';
 
-// Of the kit, what keeps the longest lease: by itself, for it is soon seen when it breaks.
 const cases = logStoreCases.filter(({ name }) => name.includes('lease'));
 
-test('the kit says something about leases', () => {
+test('the conformance suite has lease cases', () => {
   expect(cases.length).toBeGreaterThan(0);
 });
 

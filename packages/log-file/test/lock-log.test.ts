@@ -1,3 +1,4 @@
+/** Tests `lockLog` and abandoning a store. */
 import fs from 'node:fs';
 import { expect, test } from 'vitest';
 import { lockLog } from '../src/index.ts';
@@ -7,7 +8,7 @@ import { openGroup, createSharedLog } from './shared/fixture.ts';
 
 const successor = { slot: 41, digest: 'ab'.repeat(32), where: '/new/3' };
 
-async function oneVote(): Promise<string> {
+async function createLogWithVote(): Promise<string> {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   await append(log, [vote(1)]);
@@ -15,29 +16,29 @@ async function oneVote(): Promise<string> {
   return directory;
 }
 
-test('a store that was given up is never opened again, and says where its group went', async () => {
-  const directory = await oneVote();
-  const held = await lockLog(directory);
+test('never opens an abandoned store, and names its successor in the error', async () => {
+  const directory = await createLogWithVote();
+  const locked = await lockLog(directory);
   const { digest, slot, where } = successor;
-  const known = { where, from: 'feedfacefeedface', slot, digest };
-  held.abandon(known);
-  await held.release();
+  const withExtraField = { where, from: 'feedfacefeedface', slot, digest };
+  locked.abandon(withExtraField);
+  await locked.release();
   for (const opening of [openFileLog(directory), survivingLog(directory)]) {
     await expect(opening).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
-    await expect(opening).rejects.toThrow(/through slot 41 went on as a new group, from \/new\/3/);
+    await expect(opening).rejects.toThrow(/through slot 41 continues as a new group in \/new\/3/);
   }
-  // Whoever looks into it finds everything, and this.
+  // Inspection still works, and reports the successor.
   const { damage, identity, stores } = await inspectLog(directory);
   expect({ damage, successor: identity?.successor }).toEqual({ damage: [], successor });
   expect(stores[0]).toMatchObject({ votes: 1 });
 });
 
-test('nobody opens a log that is held, and whoever lets go has changed nothing', async () => {
-  const directory = await oneVote();
+test('prevents opening a locked log, and leaves it unchanged on release', async () => {
+  const directory = await createLogWithVote();
   const identity = fs.readFileSync(`${directory}/identity`);
-  const held = await lockLog(directory);
+  const locked = await lockLog(directory);
   await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
-  await held.release();
+  await locked.release();
   expect(fs.readFileSync(`${directory}/identity`)).toEqual(identity);
   const { log, records } = await openAndRecover(directory);
   await expect(lockLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
@@ -45,7 +46,7 @@ test('nobody opens a log that is held, and whoever lets go has changed nothing',
   await log.close();
 });
 
-test('what is no log of one group is not held', async () => {
+test('rejects an empty directory, a missing directory and a shared log', async () => {
   const shared = createTempDirectory();
   await (await openGroup(createSharedLog(shared), 'a')).close();
   for (const directory of [createTempDirectory(), `${shared}/none`, shared]) {

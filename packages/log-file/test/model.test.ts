@@ -1,3 +1,4 @@
+/** Compares the log with an in-memory model, and tests large and concurrent reads. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
@@ -16,15 +17,15 @@ import {
   vote,
 } from './fixture.ts';
 
-/** A log in memory, as simple as can be. */
+/** A minimal in-memory log that serves as the reference. */
 class Model {
   records: LogRecord[] = [];
   firstSlot = 1;
 
   value(slot: number): string | undefined {
-    const ofSlot = this.records.filter((r) => 'slot' in r && r.slot === slot);
-    const decided = ofSlot.filter((r) => r.kind === 'decided').at(-1);
-    const newest = decided ?? ofSlot.filter((r) => r.kind === 'vote').at(-1);
+    const slotRecords = this.records.filter((r) => 'slot' in r && r.slot === slot);
+    const decided = slotRecords.filter((r) => r.kind === 'decided').at(-1);
+    const newest = decided ?? slotRecords.filter((r) => r.kind === 'vote').at(-1);
     return newest && formatRecord(newest);
   }
 
@@ -47,7 +48,7 @@ class Model {
   }
 }
 
-const shapeOfStored = ({ slot, ballot, value }: StoredValue): string =>
+const formatStoredValue = ({ slot, ballot, value }: StoredValue): string =>
   formatRecord(
     ballot === undefined
       ? { kind: 'decided', slot, value }
@@ -61,7 +62,7 @@ type Step =
   | { readonly kind: 'truncate'; readonly by: number }
   | { readonly kind: 'restart' };
 
-const steps = fc.array(
+const stepsArbitrary = fc.array(
   fc.oneof(
     {
       weight: 6,
@@ -104,11 +105,11 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-async function check(given: readonly Step[]): Promise<void> {
+async function checkAgainstModel(steps: readonly Step[]): Promise<void> {
   const directory = createTempDirectory();
   const model = new Model();
   let log: LogStore = (await openAndRecover(directory)).log;
-  for (const step of given) {
+  for (const step of steps) {
     if (step.kind === 'append') {
       const records = step.votes.map(([slot, round, length]) => vote(slot, round, length));
       model.records.push(...records);
@@ -130,16 +131,16 @@ async function check(given: readonly Step[]): Promise<void> {
         });
       } else {
         const values = await log.read(step.from, to, 1e9);
-        expect(values.map(shapeOfStored)).toEqual(model.values(step.from, to));
+        expect(values.map(formatStoredValue)).toEqual(model.values(step.from, to));
       }
     } else if (step.kind === 'truncate') {
       model.firstSlot += step.by;
       log.truncate(model.firstSlot);
     } else {
       await log.close();
-      const again = await openAndRecover(directory);
-      log = again.log;
-      const votes = again.records.filter((r) => r.kind === 'vote' || r.kind === 'decided');
+      const reopened = await openAndRecover(directory);
+      log = reopened.log;
+      const votes = reopened.records.filter((r) => r.kind === 'vote' || r.kind === 'decided');
       expect(formatRecords(votes)).toEqual(model.votes());
     }
     expect(log.info().firstSlot).toBe(model.firstSlot);
@@ -147,11 +148,11 @@ async function check(given: readonly Step[]): Promise<void> {
   await log.close();
 }
 
-test('behaves like a log in memory, whatever is asked of it', async () => {
-  await fc.assert(fc.asyncProperty(steps, check), { numRuns: 60 });
+test('matches an in-memory model for any sequence of operations', async () => {
+  await fc.assert(fc.asyncProperty(stepsArbitrary, checkAgainstModel), { numRuns: 60 });
 });
 
-test('a replica that lags far behind is served without loading the log', async () => {
+test('reads a long log in chunks without rereading it for each chunk', async () => {
   const slots = 200_000;
   const directory = createTempDirectory();
   const options = { ...smallOptions, segmentBytes: 1024 * KiB, writeBytesMax: 256 * KiB };
@@ -182,13 +183,13 @@ test('a replica that lags far behind is served without loading the log', async (
   expect(readBytes).toBeLessThan(2 * logBytes);
   await log.close();
 
-  const again = await openAndRecover(directory, options);
-  expect(again.records).toHaveLength(slots);
-  expect(await again.log.read(slots - 1, slots, 1)).toHaveLength(1);
-  await again.log.close();
+  const reopened = await openAndRecover(directory, options);
+  expect(reopened.records).toHaveLength(slots);
+  expect(await reopened.log.read(slots - 1, slots, 1)).toHaveLength(1);
+  await reopened.log.close();
 });
 
-test('a read that is under way keeps its segments, whatever is truncated meanwhile', async () => {
+test('retains the segments of a read in progress despite truncation', async () => {
   const { log } = await openAndRecover(createTempDirectory());
   for (const slot of range(1, 40)) await append(log, [vote(slot, 1, 12_000)]);
   const reading = log.read(1, 40, 1e9);
@@ -197,7 +198,7 @@ test('a read that is under way keeps its segments, whatever is truncated meanwhi
     await append(log, [vote(slot, 1, 12_000)]);
   }
   const values = await reading;
-  expect(values.map(shapeOfStored)).toEqual(
+  expect(values.map(formatStoredValue)).toEqual(
     range(1, 40).map((n) => formatRecord(vote(n, 1, 12_000))),
   );
   await log.close();

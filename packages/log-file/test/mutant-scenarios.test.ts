@@ -1,3 +1,4 @@
+/** Small, fast scenarios that each catch a specific mutant of the log. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -22,7 +23,7 @@ import {
   vote,
 } from './fixture.ts';
 
-/** Writes at once, and says so when the test lets it. */
+/** Writes immediately, but can hold back the completion callbacks until the test releases them. */
 class HeldWriter implements Writer {
   readonly #files = createFileSystem('none');
   readonly #memory: Uint8Array[] = [];
@@ -34,21 +35,21 @@ class HeldWriter implements Writer {
     this.#memory[buffer] = new Uint8Array(memory);
   }
 
-  write(buffer: 0 | 1, length: number, fd: number, position: number, finished: IoCallback): void {
+  write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
     this.writes += 1;
     const bytes = this.#memory[buffer]?.subarray(0, length) ?? new Uint8Array(0);
     this.#files.write(fd, bytes, position);
-    if (this.isHolding) this.held.push(finished);
-    else queueMicrotask(() => finished());
+    if (this.isHolding) this.held.push(done);
+    else queueMicrotask(() => done());
   }
 
-  run(task: FileTask, finished: IoCallback): void {
+  run(task: FileTask, done: IoCallback): void {
     runTask(this.#files, task);
-    queueMicrotask(() => finished());
+    queueMicrotask(() => done());
   }
 
-  letGo(error?: NodeJS.ErrnoException): void {
-    for (const finished of this.held.splice(0)) finished(error);
+  release(error?: NodeJS.ErrnoException): void {
+    for (const done of this.held.splice(0)) done(error);
   }
 
   close(): Promise<void> {
@@ -56,91 +57,93 @@ class HeldWriter implements Writer {
   }
 }
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-async function held() {
+async function openWithHeldWriter() {
   const writer = new HeldWriter();
   const options = { ...smallOptions, syncMarkerDelayMs: 60_000 };
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory, options, undefined, undefined, writer);
-  const told: string[] = [];
-  const ask = (name: string, records: readonly LogRecord[]): void =>
-    log.append(records, (error) => told.push(error === undefined ? name : `${name} ${error.code}`));
+  const completed: string[] = [];
+  const submit = (name: string, records: readonly LogRecord[]): void =>
+    log.append(records, (error) =>
+      completed.push(error === undefined ? name : `${name} ${error.code}`),
+    );
   writer.isHolding = true;
-  return { ask, log, told, writer };
+  return { submit, log, completed, writer };
 }
 
-test('creating a store writes one piece in a turn: others use the thread too', async () => {
-  const system = createFileSystem('none');
+test('yields to the event loop between chunks while creating a store', async () => {
+  const real = createFileSystem('none');
   let writes = 0;
-  const write: typeof system.write = (...given) => {
+  const write: typeof real.write = (...args) => {
     writes += 1;
-    system.write(...given);
+    real.write(...args);
   };
-  const inATurn: number[] = [];
+  const writesPerTurn: number[] = [];
   const options = { ...smallOptions, segmentBytes: 4_096 * KiB };
-  const opening = openFileLog(createTempDirectory(), options, { ...system, write });
+  const opening = openFileLog(createTempDirectory(), options, { ...real, write });
   let isOpen = false;
   void opening.then(() => (isOpen = true));
   for (let before = 0; !isOpen; before = writes) {
-    await turn();
-    inATurn.push(writes - before);
+    await nextTurn();
+    writesPerTurn.push(writes - before);
   }
   expect(writes).toBeGreaterThan((4_096 * KiB) / zeroFillStepBytes);
-  // What follows the last piece is a header, an identity and the names.
-  expect(Math.max(...inATurn)).toBeLessThan(4);
+  // The segment header and the identity may be written in the same turn as a chunk.
+  expect(Math.max(...writesPerTurn)).toBeLessThan(4);
   await (await opening).close();
 });
 
 describe('an append', () => {
-  test('is complete when its write is, and not before (P2)', async () => {
-    const { ask, told, writer } = await held();
-    ask('vote', [vote(1)]);
-    await turn();
-    expect([writer.writes, told]).toEqual([1, []]);
-    writer.letGo();
-    await turn();
-    expect(told).toEqual(['vote']);
+  test('completes only after its write has completed (P2)', async () => {
+    const { submit, completed, writer } = await openWithHeldWriter();
+    submit('vote', [vote(1)]);
+    await nextTurn();
+    expect([writer.writes, completed]).toEqual([1, []]);
+    writer.release();
+    await nextTurn();
+    expect(completed).toEqual(['vote']);
   });
 
-  test('without records is done in a log that nothing was ever appended to', async () => {
+  test('without records completes in a new log', async () => {
     const { log } = await openAndRecover(createTempDirectory(), smallOptions);
     await append(log, []);
     await log.close();
   });
 
-  test('without records waits for the write before it (P2)', async () => {
-    const { ask, told, writer } = await held();
-    ask('vote', [vote(1)]);
-    await turn();
-    ask('barrier', []);
-    await turn();
-    expect(told).toEqual([]);
-    writer.letGo();
-    await turn();
-    expect(told).toEqual(['vote', 'barrier']);
+  test('without records waits for the preceding write (P2)', async () => {
+    const { submit, completed, writer } = await openWithHeldWriter();
+    submit('vote', [vote(1)]);
+    await nextTurn();
+    submit('barrier', []);
+    await nextTurn();
+    expect(completed).toEqual([]);
+    writer.release();
+    await nextTurn();
+    expect(completed).toEqual(['vote', 'barrier']);
   });
 
-  test('completes in the order of the calls, also with others in one write (P2)', async () => {
-    const { ask, told, writer } = await held();
-    for (const slot of range(1, 4)) ask(`${slot}`, [vote(slot)]);
-    await turn();
-    writer.letGo();
-    await turn();
-    expect(told).toEqual(['1', '2', '3', '4']);
+  test('completes in call order when it shares a write with others (P2)', async () => {
+    const { submit, completed, writer } = await openWithHeldWriter();
+    for (const slot of range(1, 4)) submit(`${slot}`, [vote(slot)]);
+    await nextTurn();
+    writer.release();
+    await nextTurn();
+    expect(completed).toEqual(['1', '2', '3', '4']);
   });
 
-  test('fails after one that failed, and is not written (S4)', async () => {
-    // What it builds on is not there; and an error of a sync is told only once.
-    const { ask, told, writer } = await held();
-    ask('first', [vote(1)]);
-    await turn();
-    writer.letGo(Object.assign(new Error('the test says so'), { code: 'EIO' }));
-    await turn();
+  test('fails without being written after an earlier failure (S4)', async () => {
+    // It may depend on the failed append, and the kernel reports a sync error only once.
+    const { submit, completed, writer } = await openWithHeldWriter();
+    submit('first', [vote(1)]);
+    await nextTurn();
+    writer.release(Object.assign(new Error('injected failure'), { code: 'EIO' }));
+    await nextTurn();
     writer.isHolding = false;
-    ask('second', [vote(2)]);
-    await turn();
-    expect(told).toEqual(['first RSL_STORAGE_FAILED', 'second RSL_STORAGE_FAILED']);
+    submit('second', [vote(2)]);
+    await nextTurn();
+    expect(completed).toEqual(['first RSL_STORAGE_FAILED', 'second RSL_STORAGE_FAILED']);
     expect(writer.writes).toBe(1);
   });
 });
@@ -152,7 +155,7 @@ const membership: Membership = {
   members: [],
   previous: [],
 };
-const lasting: readonly LogRecord[] = [
+const retainedRecords: readonly LogRecord[] = [
   { kind: 'promise', ballot: { configuration: 1, round: 9, proposer: 3 } },
   { kind: 'configuration', membership },
   { kind: 'bootstrap', membership },
@@ -160,25 +163,26 @@ const lasting: readonly LogRecord[] = [
   { kind: 'decided-through', slot: 7 },
 ];
 
-test('what must outlive its segment does: promise, members, start, decided (P11)', async () => {
+test('retains the non-slot records when their segment is reclaimed (P11)', async () => {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
-  await append(log, lasting);
-  const segments = (): string[] => fs.readdirSync(directory).filter((name) => name.endsWith('log'));
-  const [first] = segments();
+  await append(log, retainedRecords);
+  const listSegments = (): string[] =>
+    fs.readdirSync(directory).filter((name) => name.endsWith('log'));
+  const [first] = listSegments();
   expect(first).toBeDefined();
   for (const slot of range(8, 20)) await append(log, [vote(slot, 1, 20 * KiB)]);
   log.truncate(20);
   for (const slot of range(21, 24)) await append(log, [vote(slot, 1, 20 * KiB)]);
-  expect(segments()).not.toContain(first);
+  expect(listSegments()).not.toContain(first);
   await log.close();
-  const again = await openAndRecover(directory);
-  const shapes = formatRecords(again.records);
-  expect(shapes).toEqual(expect.arrayContaining(formatRecords(lasting)));
-  await again.log.close();
+  const reopened = await openAndRecover(directory);
+  const recovered = formatRecords(reopened.records);
+  expect(recovered).toEqual(expect.arrayContaining(formatRecords(retainedRecords)));
+  await reopened.log.close();
 });
 
-test('a segment stays as long as its last slot is needed (P11)', async () => {
+test('retains a segment until its last slot is truncated (P11)', async () => {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   for (const slot of range(1, 20)) await append(log, [vote(slot, 1, 20 * KiB)]);
@@ -186,13 +190,13 @@ test('a segment stays as long as its last slot is needed (P11)', async () => {
     log.truncate(first);
     await append(log, [vote(20 + first)]);
     await append(log, []);
-    await turn();
+    await nextTurn();
     expect(await log.read(first, first, KiB)).toHaveLength(1);
   }
   await log.close();
 });
 
-test('a directory has one log at a time (S7)', async () => {
+test('allows only one open log per directory (S7)', async () => {
   const directory = createTempDirectory();
   const log = await openFileLog(directory);
   await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
@@ -200,7 +204,7 @@ test('a directory has one log at a time (S7)', async () => {
   await (await openFileLog(directory)).close();
 });
 
-test('a store whose identity is lost is damaged, not new (S6)', async () => {
+test('treats a store without its identity file as corrupt, not as new (S6)', async () => {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   await append(log, [vote(1)]);
@@ -210,7 +214,7 @@ test('a store whose identity is lost is damaged, not new (S6)', async () => {
   expect(fs.readdirSync(directory)).toContain('0000000001.log');
 });
 
-test('a value that rots while the log is open is not given to anybody (P12)', async () => {
+test('never returns a value that was corrupted while the log is open (P12)', async () => {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   const record = vote(1);
@@ -218,15 +222,15 @@ test('a value that rots while the log is open is not given to anybody (P12)', as
   const file = path.join(directory, '0000000001.log');
   const stored = fs.readFileSync(file);
   const bytes = record.kind === 'vote' ? record.vote.value.bytes : new Uint8Array(0);
-  const at = stored.indexOf(bytes);
+  const offset = stored.indexOf(bytes);
   const fd = fs.openSync(file, 'r+');
-  fs.writeSync(fd, Uint8Array.of((stored[at] ?? 0) ^ 1), 0, 1, at);
+  fs.writeSync(fd, Uint8Array.of((stored[offset] ?? 0) ^ 1), 0, 1, offset);
   fs.closeSync(fd);
   await expect(log.read(1, 1, KiB)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   await log.close();
 });
 
-test('where a decided value is stays known, whatever is voted there later (P11)', () => {
+test("does not let a later vote replace a decided value's location (P11)", () => {
   const table = new SlotTable();
   const decided = { slot: 4, ballot: undefined, offset: 64, length: 1, checksum: 1 };
   const ballot = { configuration: 1, round: 9, proposer: 1 };

@@ -1,19 +1,16 @@
-/**
- * The writer's thread, which a test can hold at the moment when it has found no more orders, and
- * has not done anything else yet.
- */
+/** A writer thread that a test can pause right after it has found its request queue empty. */
 import { syncBuiltinESMExports } from 'node:module';
 import workers from 'node:worker_threads';
 import { gate } from './gate.ts';
 
-const words = new Int32Array(workers.getEnvironmentData('gate') as SharedArrayBuffer);
+const control = new Int32Array(workers.getEnvironmentData('gate') as SharedArrayBuffer);
 const { receiveMessageOnPort } = workers;
 
 workers.receiveMessageOnPort = (port) => {
   const received = receiveMessageOnPort(port);
-  if (received === undefined && Atomics.load(words, gate.state) === gate.shut) {
-    Atomics.add(words, gate.writes, 1);
-    Atomics.wait(words, gate.state, gate.shut);
+  if (received === undefined && Atomics.load(control, gate.state) === gate.closed) {
+    Atomics.add(control, gate.arrivals, 1);
+    Atomics.wait(control, gate.state, gate.closed);
   }
   return received;
 };

@@ -1,4 +1,4 @@
-// The next segment is on the medium before the log has it: that is no room lost, and none won (S5).
+/** Tests that `bytesFree` is unaffected by a segment that is still being preallocated. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -15,30 +15,30 @@ import {
 
 const segmentBytes = 64 * KiB;
 
-/** It has room for 3.5 segments, and says what the files in `directory` leave of that. */
-function mediumOf(directory: string): void {
+/** Mocks statfs as a disk of 3.5 segments that holds only the files in `directory`. */
+function mockSmallDisk(directory: string): void {
   const real = fs.statfsSync(directory);
   const sizeOf = (name: string): number => fs.statSync(path.join(directory, name)).size;
-  const answer = (): fs.StatsFs => {
+  const currentStats = (): fs.StatsFs => {
     const usedBytes = fs.readdirSync(directory).reduce((sum, name) => sum + sizeOf(name), 0);
     return Object.assign(real, { bsize: 1, bavail: 3.5 * segmentBytes - usedBytes });
   };
-  vi.spyOn(fs, 'statfsSync').mockImplementation(answer);
-  vi.spyOn(fs.promises, 'statfs').mockImplementation(async () => answer());
+  vi.spyOn(fs, 'statfsSync').mockImplementation(currentStats);
+  vi.spyOn(fs.promises, 'statfs').mockImplementation(async () => currentStats());
   onTestFinished(() => void vi.restoreAllMocks());
 }
 
-/** A log whose next segment has so many bytes, and gets no more. */
-async function preparing(writtenBytes: number) {
+/** Opens a log whose preallocation of the next segment stalls after `writtenBytes`. */
+async function openWithStalledPreallocation(writtenBytes: number) {
   const directory = createTempDirectory();
-  mediumOf(directory);
+  mockSmallDisk(directory);
   const files = createFileSystem('none');
   const writer = new InlineWriter(files, (run) => void setImmediate(run));
   const run = writer.run.bind(writer);
   let draft: string | undefined;
-  writer.run = (task, finished) => {
+  writer.run = (task, done) => {
     if (task.kind === 'prepare') draft = task.draft;
-    else run(task, finished);
+    else run(task, done);
   };
   let nowMs = 0;
   const context = contextWithClock(() => nowMs);
@@ -54,27 +54,27 @@ async function preparing(writtenBytes: number) {
   await eventually(() => draft !== undefined);
   const before = log.info().bytesFree;
   expect(before).toBeGreaterThan(2 * segmentBytes);
-  /** By the next answer of the medium, after others have taken so much of it. */
-  const lostBytes = async (takenBytes: number): Promise<number> => {
+  /** Returns how far `bytesFree` drops once another file has taken `takenBytes`. */
+  const measureDrop = async (takenBytes: number): Promise<number> => {
     fs.writeFileSync(draft as string, Buffer.alloc(writtenBytes, 1));
     fs.writeFileSync(path.join(directory, 'other'), new Uint8Array(takenBytes));
-    const asked = vi.mocked(fs.promises.statfs).mockClear();
-    // One question at a time, and the first may be older than these files.
+    const statfs = vi.mocked(fs.promises.statfs).mockClear();
+    // Polls run one at a time, and the first may have started before these files were written.
     await eventually(() => {
       nowMs += 1_000;
       log.info();
-      return asked.mock.calls.length >= 3;
+      return statfs.mock.calls.length >= 3;
     });
     return before - log.info().bytesFree;
   };
-  return lostBytes;
+  return measureDrop;
 }
 
 test.each([0, 48 * KiB, segmentBytes])(
-  'with %i bytes of the next segment written, only what others take is lost',
+  'subtracts only the space of other files while %i bytes are preallocated (S5)',
   async (writtenBytes) => {
-    const lostBytes = await preparing(writtenBytes);
-    expect(await lostBytes(0)).toBe(0);
-    expect(await lostBytes(segmentBytes)).toBe(segmentBytes);
+    const measureDrop = await openWithStalledPreallocation(writtenBytes);
+    expect(await measureDrop(0)).toBe(0);
+    expect(await measureDrop(segmentBytes)).toBe(segmentBytes);
   },
 );

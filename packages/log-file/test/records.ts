@@ -1,4 +1,4 @@
-/** Contexts and records, for tests and for the processes that they start. */
+/** Builds contexts and records. Does not import vitest, so that child processes can use it. */
 import { crc32 } from 'node:zlib';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore, PortContext, Random, Value } from '@rsl/core/protocol';
@@ -13,43 +13,43 @@ export const testClock: Clock = {
   defer: (run) => void setImmediate(run),
 };
 
-/** mulberry32. */
+/** A deterministic generator (mulberry32). */
 export function seededRandom(seed: number): Random {
   let state = seed;
-  const word = () => {
+  const nextUint32 = () => {
     state = (state + 0x6d2b79f5) | 0;
     let t = Math.imul(state ^ (state >>> 15), 1 | state);
     t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
     return (t ^ (t >>> 14)) >>> 0;
   };
-  return { nextInt: (limit) => Math.floor((word() / 2 ** 32) * limit) };
+  return { nextInt: (limit) => Math.floor((nextUint32() / 2 ** 32) * limit) };
 }
 
-export const createContext = (change: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (overrides: Partial<PortContext> = {}): PortContext => ({
   group: 'test',
   self: 1,
   limits: defaultLimits,
   clock: testClock,
   random: seededRandom(Math.floor(Math.random() * 2 ** 32)),
   logger: silentLogger,
-  ...change,
+  ...overrides,
 });
 
 export async function recoverRecords(log: LogStore): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
-  await log.recover((record) => records.push(copyOf(record)));
+  await log.recover((record) => records.push(copyRecord(record)));
   return records;
 }
 
-/** Not structuredClone: that copies all of the memory that a value is a view of. */
-function copyOf(record: LogRecord): LogRecord {
-  if (record.kind === 'decided') return { ...record, value: copyOfValue(record.value) };
+/** Avoids structuredClone, which would copy the entire buffer that a value is a view of. */
+function copyRecord(record: LogRecord): LogRecord {
+  if (record.kind === 'decided') return { ...record, value: copyValue(record.value) };
   if (record.kind !== 'vote') return record;
   const { ballot, value } = record.vote;
-  return { ...record, vote: { ballot, value: copyOfValue(value) } };
+  return { ...record, vote: { ballot, value: copyValue(value) } };
 }
 
-const copyOfValue = ({ bytes, checksum }: Value): Value => ({ bytes: bytes.slice(), checksum });
+const copyValue = ({ bytes, checksum }: Value): Value => ({ bytes: bytes.slice(), checksum });
 
 export const append = (log: LogStore, records: readonly LogRecord[]): Promise<void> =>
   new Promise((resolve, reject) => {
@@ -63,22 +63,23 @@ export function vote(slot: number, round = 1, length = 20): LogRecord {
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }
 
-/** With the value that a vote of round 77 has. */
+/** Returns a decided record with the same value as `vote(slot, 77, length)`. */
 export function decidedRecord(slot: number, length = 30): LogRecord {
   const record = vote(slot, 77, length);
-  if (record.kind !== 'vote') throw new Error('a vote is a vote');
+  if (record.kind !== 'vote') throw new Error('expected a vote');
   return { kind: 'decided', slot, value: record.vote.value };
 }
 
+/** Includes both ends. */
 export const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
-/** A record in one line, with the checksum of the bytes that are there: quick to compare. */
+/** Formats a record for cheap comparison, with both its stored and its actual checksum. */
 export function formatRecord(record: LogRecord): string {
-  const value = record.kind === 'vote' ? record.vote.value : undefined;
-  const shown = value ?? (record.kind === 'decided' ? record.value : undefined);
-  if (shown === undefined) return JSON.stringify(record);
-  const { bytes, checksum } = shown;
+  const voteValue = record.kind === 'vote' ? record.vote.value : undefined;
+  const value = voteValue ?? (record.kind === 'decided' ? record.value : undefined);
+  if (value === undefined) return JSON.stringify(record);
+  const { bytes, checksum } = value;
   const ballot = record.kind === 'vote' ? JSON.stringify(record.vote.ballot) : '';
   const slot = 'slot' in record ? record.slot : 0;
   return `${record.kind} ${slot} ${ballot} ${bytes.length} ${checksum} ${crc32(bytes)}`;

@@ -1,3 +1,4 @@
+/** Tests sync markers, carry-over groups and the detection of misdirected writes. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -21,15 +22,15 @@ import {
   vote,
 } from './fixture.ts';
 
-const first = '0000000001.log';
-const block = 4096;
+const firstSegment = '0000000001.log';
+const blockBytes = 4096;
 
-/** A log whose time a test lets pass. */
-async function timed(directory: string) {
+/** Opens a log whose timers the test fires. */
+async function openWithManualTimers(directory: string) {
   const { context, ticks, fireTimers } = createManualTimers();
   const log = await openFileLog(directory, smallOptions, undefined, context);
   await recoverRecords(log);
-  return { log, pass: fireTimers, ticks };
+  return { log, fireTimers, ticks };
 }
 
 const decided = (slot: number): LogRecord => ({
@@ -38,8 +39,8 @@ const decided = (slot: number): LogRecord => ({
   value: { bytes: Uint8Array.of(3), checksum: 0x4b0bbe37 },
 });
 
-/** What is there if the process is killed now. */
-function killed(directory: string): string {
+/** Copies the files as they would be if the process were killed now. */
+function copyAsIfKilled(directory: string): string {
   const image = createTempDirectory();
   for (const name of fs.readdirSync(directory)) {
     if (!name.startsWith('lock')) {
@@ -49,34 +50,38 @@ function killed(directory: string): string {
   return image;
 }
 
-function change(directory: string, work: (bytes: Buffer) => void, name = first): void {
+function modifySegment(
+  directory: string,
+  modify: (bytes: Buffer) => void,
+  name = firstSegment,
+): void {
   const file = path.join(directory, name);
   const bytes = fs.readFileSync(file);
-  work(bytes);
+  modify(bytes);
   fs.writeFileSync(file, bytes);
 }
 
-describe('a group with only a mark (S1)', () => {
-  test('is written when nothing is appended for a while, once', async () => {
-    // It ends the time in which rot in the last group looks like a torn write.
+describe('a sync marker (S1)', () => {
+  test('is written once when the log becomes idle', async () => {
+    // Until then, corruption in the last group looks like a torn write.
     const directory = createTempDirectory();
-    const { log, pass, ticks } = await timed(directory);
+    const { log, fireTimers, ticks } = await openWithManualTimers(directory);
     await append(log, [vote(1)]);
-    const before = killed(directory);
-    pass();
+    const before = copyAsIfKilled(directory);
+    fireTimers();
     await append(log, []);
     expect(ticks.size).toBe(0);
-    const after = killed(directory);
+    const after = copyAsIfKilled(directory);
     for (const image of [before, after]) {
-      change(image, (bytes) => bytes.fill(9, block + 64, 2 * block));
+      modifySegment(image, (bytes) => bytes.fill(9, blockBytes + 64, 2 * blockBytes));
     }
     expect((await openAndRecover(before)).records).toEqual([]);
     await expect(openFileLog(after)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
     await log.close();
   });
 
-  test('may be written while the records are visited', async () => {
-    // A log that was not closed gets its mark soon after it was opened, and may be long to visit.
+  test('can be written during a replay', async () => {
+    // After a crash, a marker is written soon after opening, when a long replay is still running.
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     await append(log, [vote(1), vote(2)]);
@@ -88,13 +93,13 @@ describe('a group with only a mark (S1)', () => {
     const visited: LogRecord[] = [];
     await replayRecords(state, (record) => {
       visited.push(record);
-      // As if the mark were durable, and had been written after the block was read.
-      current.end += block;
+      // Simulate a marker that becomes durable after the replay has read its block.
+      current.end += blockBytes;
     });
     expect(visited).toHaveLength(2);
   });
 
-  test('is not written after a failure, and nothing else is', async () => {
+  test('is not written after a failed write, nor is anything else', async () => {
     const real = createFileSystem('none');
     let failing = false;
     let writes = 0;
@@ -110,11 +115,11 @@ describe('a group with only a mark (S1)', () => {
     };
     const { log } = await openAndRecover(createTempDirectory(), smallOptions, files);
     await append(log, [vote(1)]);
-    // What fails is the group, and not the next segment, which is ready.
+    // Let preallocation finish, so that the write that fails is an append.
     await append(log, []);
     failing = true;
-    const all = range(2, 9).map((slot) => append(log, [vote(slot)]));
-    for (const result of await Promise.allSettled(all)) expect(result.status).toBe('rejected');
+    const appends = range(2, 9).map((slot) => append(log, [vote(slot)]));
+    for (const result of await Promise.allSettled(appends)) expect(result.status).toBe('rejected');
     const before = writes;
     failing = false;
     log.truncate(2);
@@ -125,58 +130,62 @@ describe('a group with only a mark (S1)', () => {
   });
 });
 
-describe('what is carried on into a segment when no other has it any more', () => {
-  /** The closing mark begins a segment, and all in front of that segment is forgotten. */
-  async function carriedOn(record: (slot: number) => LogRecord): Promise<string> {
+describe('a carry-over group whose source segments are reclaimed', () => {
+  /** The closing sync marker starts the second segment, and the first is reclaimed. */
+  async function createCarriedOverLog(record: (slot: number) => LogRecord): Promise<string> {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     for (const slot of range(1, 15)) await append(log, [record(slot)]);
     log.truncate(16);
     await log.close();
-    expect(fs.readdirSync(directory)).not.toContain(first);
+    expect(fs.readdirSync(directory)).not.toContain(firstSegment);
     return directory;
   }
-  const second = '0000000002.log';
+  const secondSegment = '0000000002.log';
 
-  test('is vouched for when the log is closed', async () => {
-    // Also when nothing has to be carried on but what is forgotten.
+  test('is confirmed as synced on close', async () => {
+    // With only decided records there is no promise, so the group carries only the truncation.
     for (const record of [(slot: number) => vote(slot, 1, 100), decided]) {
-      const directory = await carriedOn(record);
-      change(directory, (bytes) => bytes.fill(9, block + 8, block + 16), second);
+      const directory = await createCarriedOverLog(record);
+      modifySegment(
+        directory,
+        (bytes) => bytes.fill(9, blockBytes + 8, blockBytes + 16),
+        secondSegment,
+      );
       await expect(openFileLog(directory)).rejects.toMatchObject({
         code: 'RSL_LOG_CORRUPT',
-        file: path.join(directory, second),
+        file: path.join(directory, secondSegment),
       });
     }
   });
 
-  test('is missed if it cannot be read, before anything is erased (S6)', async () => {
-    const directory = await carriedOn((slot) => vote(slot, 1, 100));
-    change(directory, (bytes) => bytes.fill(9, block, 4 * block), second);
-    const before = fs.readFileSync(path.join(directory, second));
+  test('fails the open if it is unreadable, before anything is erased (S6)', async () => {
+    const directory = await createCarriedOverLog((slot) => vote(slot, 1, 100));
+    modifySegment(directory, (bytes) => bytes.fill(9, blockBytes, 4 * blockBytes), secondSegment);
+    const before = fs.readFileSync(path.join(directory, secondSegment));
     await expect(openFileLog(directory)).rejects.toMatchObject({
       code: 'RSL_LOG_CORRUPT',
-      file: path.join(directory, first),
+      file: path.join(directory, firstSegment),
     });
-    expect(fs.readFileSync(path.join(directory, second)).equals(before)).toBe(true);
+    expect(fs.readFileSync(path.join(directory, secondSegment)).equals(before)).toBe(true);
   });
 });
 
-test('a ballot that only a vote had outlives the slot of that vote (P1)', async () => {
+test("retains a vote's ballot as the promise after its slot is truncated (P1)", async () => {
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory);
   await append(log, [vote(1, 7), vote(2, 3)]);
   log.truncate(2);
   await append(log, [vote(3, 3)]);
   await log.close();
-  const { log: again, records } = await openAndRecover(directory);
+  const { log: reopened, records } = await openAndRecover(directory);
   const promise = { kind: 'promise', ballot: { configuration: 1, round: 7, proposer: 2 } };
   expect(records).toEqual([vote(2, 3), vote(3, 3), promise]);
-  await again.close();
+  await reopened.close();
 });
 
-describe('a write that went somewhere else (S1)', () => {
-  async function closedLog(): Promise<string> {
+describe('a misdirected write (S1)', () => {
+  async function createClosedLog(): Promise<string> {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     for (const slot of range(1, 3)) await append(log, [vote(slot)]);
@@ -184,31 +193,37 @@ describe('a write that went somewhere else (S1)', () => {
     return directory;
   }
 
-  test('behind the end is never data', async () => {
-    const directory = await closedLog();
-    const end = 5 * block;
+  test('past the end of the log is ignored', async () => {
+    const directory = await createClosedLog();
+    const end = 5 * blockBytes;
     for (const from of range(1, 4)) {
-      change(directory, (bytes) => bytes.copy(bytes, end, from * block, (from + 1) * block));
+      modifySegment(directory, (bytes) =>
+        bytes.copy(bytes, end, from * blockBytes, (from + 1) * blockBytes),
+      );
       const { log, records } = await openAndRecover(directory);
       expect(formatRecords(records)).toEqual(formatRecords(range(1, 3).map((slot) => vote(slot))));
       await log.close();
     }
   });
 
-  test('in place of what had been synced is damage', async () => {
+  test('over synced data is reported as corruption', async () => {
     for (const to of [1, 2]) {
-      const directory = await closedLog();
-      change(directory, (bytes) => bytes.copy(bytes, to * block, 3 * block, 4 * block));
+      const directory = await createClosedLog();
+      modifySegment(directory, (bytes) =>
+        bytes.copy(bytes, to * blockBytes, 3 * blockBytes, 4 * blockBytes),
+      );
       await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
     }
   });
 
-  test('from another segment, or another log, is no group here', async () => {
-    const [directory, other] = [await closedLog(), await closedLog()];
-    const theirs = fs.readFileSync(path.join(other, first));
-    // The group that would be next, with the right number, at the right place.
-    change(directory, (bytes) => bytes.fill(0, 3 * block));
-    change(directory, (bytes) => theirs.copy(bytes, 3 * block, 3 * block, 4 * block));
+  test('from another log is not accepted as a group', async () => {
+    const [directory, other] = [await createClosedLog(), await createClosedLog()];
+    const foreign = fs.readFileSync(path.join(other, firstSegment));
+    // The foreign group has the expected number and offset; only its checksum seed differs.
+    modifySegment(directory, (bytes) => bytes.fill(0, 3 * blockBytes));
+    modifySegment(directory, (bytes) =>
+      foreign.copy(bytes, 3 * blockBytes, 3 * blockBytes, 4 * blockBytes),
+    );
     const { log, records } = await openAndRecover(directory);
     expect(formatRecords(records)).toEqual(formatRecords([vote(1), vote(2)]));
     await log.close();

@@ -1,3 +1,4 @@
+/** Tests the race between replacing a write buffer and writing from it. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { setEnvironmentData } from 'node:worker_threads';
@@ -6,22 +7,22 @@ import { ThreadWriter } from '../src/write/writer.ts';
 import { gate } from './gate.ts';
 import { eventually, createTempDirectory } from './fixture.ts';
 
-test('a write comes from the memory that was lent last, whatever the thread does', async () => {
-  const words = new Int32Array(new SharedArrayBuffer(8));
-  setEnvironmentData('gate', words.buffer);
+test('writes from the newest buffer even if the thread has just polled for requests', async () => {
+  const control = new Int32Array(new SharedArrayBuffer(8));
+  setEnvironmentData('gate', control.buffer);
   const writer = new ThreadWriter('none', new URL('./pausable-thread.ts', import.meta.url));
   const fd = fs.openSync(path.join(createTempDirectory(), 'file'), 'w+');
   writer.setBuffer(0, new SharedArrayBuffer(4));
-  Atomics.store(words, gate.state, gate.shut);
+  Atomics.store(control, gate.state, gate.closed);
   writer.setBuffer(1, new SharedArrayBuffer(4));
-  await eventually(() => Atomics.load(words, gate.writes) > 0);
-  // A value that is larger than any write so far needs more memory, and is written from it at once.
+  await eventually(() => Atomics.load(control, gate.arrivals) > 0);
+  // An oversized value needs a larger buffer, and its write is requested immediately afterwards.
   const larger = new SharedArrayBuffer(8);
   new Uint8Array(larger).fill(7);
   writer.setBuffer(0, larger);
   const written = new Promise((resolve) => writer.write(0, 8, fd, 0, resolve));
-  Atomics.store(words, gate.state, gate.open);
-  Atomics.notify(words, gate.state);
+  Atomics.store(control, gate.state, gate.open);
+  Atomics.notify(control, gate.state);
   expect(await written).toBeUndefined();
   const stored = Buffer.alloc(9);
   expect(fs.readSync(fd, stored, 0, 9, 0)).toBe(8);

@@ -1,4 +1,4 @@
-// What JavaScript sees of the log. Positions and slots are integers below 2^53.
+// The Node-API binding of the log; see src/native-log.ts. Positions and slots are below 2^53.
 #include <napi.h>
 
 #include <functional>
@@ -11,53 +11,53 @@
 
 namespace {
 
-using rsl::Outcome;
+using rsl::Status;
 
-const char* nameOf(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::ok: return "ok";
-    case Outcome::full: return "full";
-    case Outcome::refused: return "refused";
-    case Outcome::failed: return "failed";
-    case Outcome::noLog: return "noLog";
-    case Outcome::truncated: return "truncated";
-    case Outcome::corrupt: return "corrupt";
+const char* nameOf(Status status) {
+  switch (status) {
+    case Status::ok: return "ok";
+    case Status::full: return "full";
+    case Status::refused: return "refused";
+    case Status::failed: return "failed";
+    case Status::noLog: return "noLog";
+    case Status::truncated: return "truncated";
+    case Status::corrupt: return "corrupt";
   }
   return "";
 }
 
-/** `truncated` if there is no memory behind what it stores to. */
+/** Runs an operation that stores to the mapping. Returns `truncated` if it raises SIGBUS. */
 template <class Run>
-Outcome guarded(Run run) {
-  Outcome outcome = Outcome::truncated;
-  auto store = [&] { outcome = run(); };
-  return rsl::Guard::passes(store) ? outcome : Outcome::truncated;
+Status guarded(Run run) {
+  Status status = Status::truncated;
+  auto store = [&] { status = run(); };
+  return rsl::Guard::tryRun(store) ? status : Status::truncated;
 }
 
-std::uint64_t integer(const Napi::Value& value) {
+std::uint64_t toUint64(const Napi::Value& value) {
   return static_cast<std::uint64_t>(value.As<Napi::Number>().Int64Value());
 }
 
-/** One commit, on a thread that may wait for the disk. Nobody touches the buffers meanwhile. */
-class Committing : public Napi::AsyncWorker {
+/** Runs one commit on the thread pool. The caller must not touch the buffers until it finishes. */
+class CommitWorker : public Napi::AsyncWorker {
  public:
-  using Commit = std::function<Outcome()>;
-  Committing(const Napi::Function& done, const Napi::Object& log, const Napi::Value& records,
-             const Napi::Value& kept, Commit commit)
+  using Commit = std::function<Status()>;
+  CommitWorker(const Napi::Function& done, const Napi::Object& log, const Napi::Value& records,
+               const Napi::Value& retained, Commit commit)
       : AsyncWorker(done, "rsl:log-nvm"), commit_(std::move(commit)) {
-    // They live as long as the worker does.
+    // Protect these from garbage collection while the worker runs.
     Receiver().Set("log", log);
     Receiver().Set("records", records);
-    Receiver().Set("kept", kept);
+    Receiver().Set("retained", retained);
   }
-  void Execute() override { outcome_ = commit_(); }
+  void Execute() override { status_ = commit_(); }
   std::vector<napi_value> GetResult(Napi::Env env) override {
-    return {Napi::String::New(env, nameOf(outcome_))};
+    return {Napi::String::New(env, nameOf(status_))};
   }
 
  private:
   Commit commit_;
-  Outcome outcome_ = Outcome::failed;
+  Status status_ = Status::failed;
 };
 
 class NativeLog : public Napi::ObjectWrap<NativeLog> {
@@ -66,11 +66,12 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     return DefineClass(
         env, "NativeLog",
         {InstanceMethod<&NativeLog::create>("create"), InstanceMethod<&NativeLog::open>("open"),
-         InstanceMethod<&NativeLog::now>("now"), InstanceMethod<&NativeLog::kept>("kept"),
+         InstanceMethod<&NativeLog::readState>("readState"),
+         InstanceMethod<&NativeLog::readRetainedArea>("readRetainedArea"),
          InstanceMethod<&NativeLog::commit>("commit"), InstanceMethod<&NativeLog::scan>("scan"),
          InstanceMethod<&NativeLog::read>("read"), InstanceMethod<&NativeLog::close>("close"),
-         InstanceAccessor<&NativeLog::flushing>("flushing"),
-         InstanceAccessor<&NativeLog::refusal>("refusal")});
+         InstanceAccessor<&NativeLog::flushInstruction>("flushInstruction"),
+         InstanceAccessor<&NativeLog::pmemUnavailableReason>("pmemUnavailableReason")});
   }
 
   explicit NativeLog(const Napi::CallbackInfo& info) : ObjectWrap(info) {
@@ -86,97 +87,98 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
  private:
-  /** A log that was closed is an error of the caller's, and not of the memory. */
+  /** Throws if the log is closed, instead of dereferencing a null pointer. */
   rsl::Log<rsl::Mapping>& log() {
     if (log_ == nullptr) throw Napi::Error::New(Env(), "the log is closed");
     return *log_;
   }
   rsl::Mapping& mapping() { return log(), *mapping_; }
 
-  Napi::Value named(Outcome outcome) { return Napi::String::New(Env(), nameOf(outcome)); }
+  Napi::Value toValue(Status status) { return Napi::String::New(Env(), nameOf(status)); }
 
   Napi::Value create(const Napi::CallbackInfo& info) {
-    bool isWhole = false;
-    const std::uint64_t id = info[0].As<Napi::BigInt>().Uint64Value(&isWhole);
-    const std::uint64_t ring = integer(info[1]), kept = integer(info[2]), from = integer(info[3]);
+    bool isLossless = false;
+    const std::uint64_t id = info[0].As<Napi::BigInt>().Uint64Value(&isLossless);
+    const std::uint64_t ringBytes = toUint64(info[1]), retainedBytes = toUint64(info[2]);
+    const std::uint64_t position = toUint64(info[3]);
     auto& log = this->log();
-    return named(guarded([&] { return log.create(id, ring, kept, from); }));
+    return toValue(guarded([&] { return log.create(id, ringBytes, retainedBytes, position); }));
   }
 
   Napi::Value open(const Napi::CallbackInfo&) {
     auto& log = this->log();
-    return named(guarded([&] { return log.open(); }));
+    return toValue(guarded([&] { return log.open(); }));
   }
 
-  /** [head, tail, firstSlot, bytes of the ring, bytes for what is kept]. */
-  void now(const Napi::CallbackInfo& info) {
-    auto to = info[0].As<Napi::Float64Array>();
-    const auto& [sequence, head, tail, firstSlot, area, length, checksum, zeros, sum] = log().now();
-    to[0] = static_cast<double>(head);
-    to[1] = static_cast<double>(tail);
-    to[2] = static_cast<double>(firstSlot);
-    to[3] = static_cast<double>(log().superblock().ringBytes);
-    to[4] = static_cast<double>(log().superblock().keptBytes);
+  Napi::Value readState(const Napi::CallbackInfo& info) {
+    const rsl::Header& header = log().current();
+    auto state = Napi::Object::New(info.Env());
+    state.Set("head", static_cast<double>(header.head));
+    state.Set("tail", static_cast<double>(header.tail));
+    state.Set("firstSlot", static_cast<double>(header.firstSlot));
+    state.Set("ringBytes", static_cast<double>(log().superblock().ringBytes));
+    return state;
   }
 
-  /** Undefined if it is damaged. */
-  Napi::Value kept(const Napi::CallbackInfo& info) {
-    auto to = Napi::Uint8Array::New(info.Env(), log().now().keptLength);
-    return log().readKept(to.Data()) ? to : info.Env().Undefined();
+  /** Returns undefined if the area is corrupt. */
+  Napi::Value readRetainedArea(const Napi::CallbackInfo& info) {
+    auto area = Napi::Uint8Array::New(info.Env(), log().current().retainedLength);
+    return log().readRetained(area.Data()) ? area : info.Env().Undefined();
   }
 
-  /** (records, their bytes, head, firstSlot, kept or undefined, done or undefined) */
+  /** Arguments: records, recordsBytes, head, firstSlot, retained?, retainedLength, done?. */
   Napi::Value commit(const Napi::CallbackInfo& info) {
     rsl::Change change;
     change.records = info[0].As<Napi::Uint8Array>().Data();
-    change.recordsBytes = integer(info[1]);
-    change.head = integer(info[2]);
-    change.firstSlot = integer(info[3]);
+    change.recordsBytes = toUint64(info[1]);
+    change.head = toUint64(info[2]);
+    change.firstSlot = toUint64(info[3]);
     if (!info[4].IsUndefined()) {
-      // It is written in whole words: its memory is a multiple of eight bytes long.
-      change.kept = info[4].As<Napi::Uint8Array>().Data();
-      change.keptLength = static_cast<std::uint32_t>(integer(info[5]));
+      // The area is written in 8-byte words, so the array's length must be a multiple of 8.
+      change.retained = info[4].As<Napi::Uint8Array>().Data();
+      change.retainedLength = static_cast<std::uint32_t>(toUint64(info[5]));
     }
-    // Another thread throws nothing; and `close` waits for it.
+    // Must not throw, because it may run on another thread. The caller waits for it before `close`.
     const auto run = [&log = log(), &mapping = *mapping_, change] {
-      return mapping.isWhole() ? guarded([&] { return log.commit(change); }) : Outcome::truncated;
+      return mapping.isIntact() ? guarded([&] { return log.commit(change); }) : Status::truncated;
     };
-    if (info[6].IsUndefined()) return named(run());
-    (new Committing(info[6].As<Napi::Function>(), Value(), info[0], info[4], run))->Queue();
+    if (info[6].IsUndefined()) return toValue(run());
+    (new CommitWorker(info[6].As<Napi::Function>(), Value(), info[0], info[4], run))->Queue();
     return info.Env().Undefined();
   }
 
   /**
-   * Copies whole records from a position on, and flags those whose value is lost. Gives how many
-   * bytes they are; if not one fits, how many it needs, negative; 0 if what is there is no record.
+   * Copies whole records from [from, to), flags lost values, and returns the bytes copied. Returns
+   * minus the required size if the first record does not fit, or 0 if its header is corrupt.
    */
   Napi::Value scan(const Napi::CallbackInfo& info) {
-    const std::uint64_t from = integer(info[0]), to = integer(info[1]);
+    const std::uint64_t from = toUint64(info[0]), to = toUint64(info[1]);
     auto into = info[2].As<Napi::Uint8Array>();
-    std::uint64_t done = 0;
-    while (from + done < to) {
+    std::uint64_t copied = 0;
+    while (from + copied < to) {
       rsl::Record record;
-      if (!log().readRecord(from + done, to, record)) break;
-      if (record.span() > into.ByteLength() - done) {
-        if (done == 0) return Napi::Number::New(info.Env(), -static_cast<double>(record.span()));
+      if (!log().readRecord(from + copied, to, record)) break;
+      if (record.span() > into.ByteLength() - copied) {
+        if (copied == 0) return Napi::Number::New(info.Env(), -static_cast<double>(record.span()));
         break;
       }
-      std::uint8_t* at = into.Data() + done;
+      std::uint8_t* at = into.Data() + copied;
       if (!log().readValue(record, at + sizeof record)) record.flags |= rsl::layout::lostFlag;
       std::memcpy(at, &record, sizeof record);
-      done += record.span();
+      copied += record.span();
     }
-    return Napi::Number::New(info.Env(), static_cast<double>(done));
+    return Napi::Number::New(info.Env(), static_cast<double>(copied));
   }
 
-  /** The value of the record at a position, as long as the array; false if it is lost. */
+  /** Copies a record's value into an array of its exact length. Returns false if it is lost. */
   Napi::Value read(const Napi::CallbackInfo& info) {
-    const std::uint64_t at = integer(info[0]), tail = integer(info[1]);
+    const std::uint64_t at = toUint64(info[0]), tail = toUint64(info[1]);
     auto into = info[2].As<Napi::Uint8Array>();
     rsl::Record record;
-    const bool isThere = log().readRecord(at, tail, record) && record.length == into.ByteLength() &&
-                         log().readValue(record, into.Data());
-    return Napi::Boolean::New(info.Env(), isThere);
+    const bool isIntact = log().readRecord(at, tail, record) &&
+                          record.length == into.ByteLength() &&
+                          log().readValue(record, into.Data());
+    return Napi::Boolean::New(info.Env(), isIntact);
   }
 
   void close(const Napi::CallbackInfo&) {
@@ -184,14 +186,13 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     mapping_.reset();
   }
 
-  Napi::Value flushing(const Napi::CallbackInfo& info) {
+  Napi::Value flushInstruction(const Napi::CallbackInfo& info) {
     constexpr const char* names[] = {"", "clflush", "clflushopt", "clwb"};
-    return Napi::String::New(info.Env(), names[static_cast<int>(mapping().flushing())]);
+    return Napi::String::New(info.Env(), names[static_cast<int>(mapping().flushInstruction())]);
   }
 
-  /** Why the file system does not offer persistent memory, in its words. */
-  Napi::Value refusal(const Napi::CallbackInfo& info) {
-    const int code = mapping().refusal();
+  Napi::Value pmemUnavailableReason(const Napi::CallbackInfo& info) {
+    const int code = mapping().pmemErrno();
     return Napi::String::New(info.Env(), code == 0 ? "" : std::strerror(code));
   }
 

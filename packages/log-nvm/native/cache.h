@@ -1,5 +1,4 @@
-// Writing lines of the processor's cache back to memory. Nothing is assumed of the processor: it
-// is asked.
+// Writes CPU cache lines back to memory, using the best instruction that CPUID reports.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +12,7 @@ namespace rsl {
 
 enum class Flush { none, clflush, clflushopt, clwb };
 
-/** The cheapest that there is; `none` where this code knows no way to persistent memory. */
+/** Returns the cheapest supported instruction, or `none` on architectures other than x86-64. */
 inline Flush bestFlush() {
 #if defined(__x86_64__)
   unsigned a = 0, b = 0, c = 0, d = 0;
@@ -35,14 +34,14 @@ __attribute__((target("clflushopt"))) inline void evict(char* line, const char* 
   for (; line < end; line += 64) _mm_clflushopt(line);
 }
 
-/** Durable after the next `drain`. */
-inline void flushLines(Flush how, void* from, std::size_t length) {
+/** The range is durable after the next `drain`. */
+inline void flushLines(Flush instruction, void* from, std::size_t length) {
   const auto address = reinterpret_cast<std::uintptr_t>(from);
   char* line = static_cast<char*>(from) - address % 64;
   const char* end = static_cast<char*>(from) + length;
-  if (how == Flush::clwb)
+  if (instruction == Flush::clwb)
     writeBack(line, end);
-  else if (how == Flush::clflushopt)
+  else if (instruction == Flush::clflushopt)
     evict(line, end);
   else {
     for (; line < end; line += 64) _mm_clflush(line);

@@ -1,5 +1,5 @@
-// Checksums, eight bytes at a time: CRC-64/XZ for what steers recovery, CRC-32 (as in zlib) for
-// values, whose checksum comes with them from the leader that sealed them.
+// Slice-by-8 checksums: CRC-64/XZ for the metadata that recovery relies on, and CRC-32 (as in zlib)
+// for values, whose checksum the leader has already computed.
 #pragma once
 #include <array>
 #include <cstddef>
@@ -11,7 +11,7 @@ namespace rsl {
 template <class Word, Word polynomial>
 class Crc {
  public:
-  /** Goes on from `seed`, the checksum of what came before; 0 at first. */
+  /** To continue a checksum, pass the previous result as `seed`. */
   static Word of(const void* from, std::size_t length, Word seed = 0) {
     const auto* bytes = static_cast<const std::uint8_t*>(from);
     Word crc = ~seed;
@@ -29,22 +29,22 @@ class Crc {
  private:
   using Tables = std::array<std::array<Word, 256>, 8>;
 
-  static constexpr Tables make() {
-    Tables made{};
+  static constexpr Tables makeTables() {
+    Tables result{};
     for (unsigned i = 0; i < 256; i++) {
       Word crc = i;
       for (int bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ ((crc & 1) ? polynomial : 0);
-      made[0][i] = crc;
+      result[0][i] = crc;
     }
     for (unsigned i = 0; i < 256; i++) {
       for (int t = 1; t < 8; t++) {
-        made[t][i] = (made[t - 1][i] >> 8) ^ made[0][made[t - 1][i] & 255];
+        result[t][i] = (result[t - 1][i] >> 8) ^ result[0][result[t - 1][i] & 255];
       }
     }
-    return made;
+    return result;
   }
 
-  static constexpr Tables tables = make();
+  static constexpr Tables tables = makeTables();
 };
 
 using Crc64 = Crc<std::uint64_t, 0xc96c5795d7870f42>;

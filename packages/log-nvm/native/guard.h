@@ -1,5 +1,5 @@
-// Storing into a mapping whose file was cut off, or whose page is bad, raises SIGBUS. Here it is an
-// answer instead.
+// Turns SIGBUS into a return value. A store to a mapping raises it if the file was truncated or the
+// page is bad.
 #pragma once
 #include <csetjmp>
 #include <csignal>
@@ -10,46 +10,46 @@ namespace rsl {
 class Guard {
  public:
   /**
-   * False if the memory that `run` stores to is not there: it was left in the middle, and what it
-   * has on the stack must need no destructor. Any thread.
+   * Returns false if `run` raised SIGBUS. It is then abandoned with siglongjmp, so it must have no
+   * locals with destructors. Thread-safe.
    */
   template <class Run>
-  static bool passes(Run& run) {
+  static bool tryRun(Run& run) {
     static std::once_flag once;
     std::call_once(once, install);
-    sigjmp_buf here;
-    // The signal is not blocked in its handler, so no mask has to be kept: that would be a call.
-    if (sigsetjmp(here, 0) != 0) {
-      back = nullptr;
+    sigjmp_buf target;
+    // SA_NODEFER leaves the signal mask unchanged, so skip the system call that would save it.
+    if (sigsetjmp(target, 0) != 0) {
+      jumpTarget = nullptr;
       return false;
     }
-    back = &here;
+    jumpTarget = &target;
     run();
-    back = nullptr;
+    jumpTarget = nullptr;
     return true;
   }
 
  private:
   static void install() {
-    struct sigaction ours {};
-    ours.sa_sigaction = onBusError;
-    ours.sa_flags = SA_SIGINFO | SA_NODEFER;
-    sigaction(SIGBUS, &ours, &before);
+    struct sigaction action {};
+    action.sa_sigaction = onBusError;
+    action.sa_flags = SA_SIGINFO | SA_NODEFER;
+    sigaction(SIGBUS, &action, &previous);
   }
 
   static void onBusError(int signal, siginfo_t* info, void* context) {
-    if (back != nullptr) siglongjmp(*back, 1);
-    // It is somebody else's: what was there before decides, and by default that ends the process.
-    if ((before.sa_flags & SA_SIGINFO) != 0)
-      before.sa_sigaction(signal, info, context);
-    else if (before.sa_handler == SIG_DFL || before.sa_handler == SIG_IGN)
-      sigaction(SIGBUS, &before, nullptr);
+    if (jumpTarget != nullptr) siglongjmp(*jumpTarget, 1);
+    // Not raised under a guard: defer to the previous handler. The default kills the process.
+    if ((previous.sa_flags & SA_SIGINFO) != 0)
+      previous.sa_sigaction(signal, info, context);
+    else if (previous.sa_handler == SIG_DFL || previous.sa_handler == SIG_IGN)
+      sigaction(SIGBUS, &previous, nullptr);
     else
-      before.sa_handler(signal);
+      previous.sa_handler(signal);
   }
 
-  static inline thread_local sigjmp_buf* back = nullptr;
-  static inline struct sigaction before {};
+  static inline thread_local sigjmp_buf* jumpTarget = nullptr;
+  static inline struct sigaction previous {};
 };
 
 }  // namespace rsl

@@ -1,4 +1,4 @@
-// Written from src/layout.ts: `npm run check -- nvm-model --layout`.
+// Generated from src/layout.ts by `npm run check -- nvm-model --layout`. Do not edit.
 #pragma once
 #include <cstdint>
 

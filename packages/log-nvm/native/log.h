@@ -1,240 +1,238 @@
-// The log on byte-addressable persistent memory. Nothing that recovery reads is ever overwritten:
-// a commit writes behind the tail and into the header that is not in use, waits until that is
-// durable, and then lets one word of eight bytes name the new header. See docs/reference/nvm-format.md.
+// A crash-safe log on byte-addressable persistent memory. Data that recovery reads is never
+// overwritten: a commit writes after the tail and into the inactive header, makes that durable, and
+// then switches to the new header by storing one 8-byte commit word.
 //
-// After "PoWER Never Corrupts" (OSDI '25) and its multilog.
+// Based on the multilog in "PoWER Never Corrupts" (OSDI '25). See docs/reference/nvm-format.md.
 #pragma once
 #include <algorithm>
 #include <cstdint>
 
 #include "crc.h"
-#include "parts.h"
+#include "format.h"
 
 namespace rsl {
 
-enum class Outcome {
+enum class Status {
   ok,
-  /** There is no room. Nothing was stored. */
+  /** The records do not fit. Nothing was stored. */
   full,
-  /** The caller is wrong: positions go back, or records do not fit together. Nothing was stored. */
+  /** Invalid arguments: a position moves backwards or a length is wrong. Nothing was stored. */
   refused,
-  /** The medium did not take it: what is durable is known only at the next opening. */
+  /** A fence failed. Only reopening the log can show whether the commit is durable. */
   failed,
-  /** Neither superblock verifies: this is no log, or none that can be read. */
+  /** Neither superblock is valid: not a log, or an unsupported version. */
   noLog,
-  /** The file is shorter than its log. */
+  /** The file is shorter than the superblock specifies. */
   truncated,
-  /** What says where the log begins and ends is damaged. */
+  /** The superblocks disagree, or no committed header can be identified. */
   corrupt,
 };
 
-/** What one commit changes, all of it or nothing. */
+/** The contents of one atomic commit. */
 struct Change {
-  /** Records as they stand in the ring, one behind the other; they are sealed in place. */
+  /** Consecutive records in ring format. The commit fills in their positions and checksums. */
   std::uint8_t* records = nullptr;
   std::uint64_t recordsBytes = 0;
   std::uint64_t head = 0;
   std::uint64_t firstSlot = 0;
-  /** What must outlive the records in front of `head`; null: as it was. */
-  const std::uint8_t* kept = nullptr;
-  std::uint32_t keptLength = 0;
+  /** The state that must outlive the records before `head`. Null leaves it unchanged. */
+  const std::uint8_t* retained = nullptr;
+  std::uint32_t retainedLength = 0;
 };
 
 /**
- * A medium has:
- *   bytes()                 its length
- *   load(at, to, length)    copies; false if it cannot be read
- *   store(at, from, length) whole words of eight bytes, each of which is torn by no crash
- *   flush(at, length)       what was stored there is durable after the next fence
- *   fence()                 false if it is not known to be durable
+ * `Device` must provide:
+ *   bytes()                 the size
+ *   load(at, to, length)    copies out; returns false if the range is unreadable
+ *   store(at, from, length) writes whole 8-byte words, each of them crash-atomic
+ *   flush(at, length)       makes the range durable by the next fence
+ *   fence()                 returns false if durability is not guaranteed
  *
- * A store that is not flushed and fenced may be durable at any time, or never. One thread at a time
- * commits; reading what is committed may go on beside it.
+ * A store that is not flushed and fenced may become durable at any time, or never. Only one thread
+ * may commit at a time, but committed records can be read concurrently.
  */
-template <class Medium>
+template <class Device>
 class Log {
  public:
-  explicit Log(Medium& medium) : medium_(medium) {}
+  explicit Log(Device& device) : device_(device) {}
 
-  /**
-   * An empty log on a medium of zeros, in which positions go on from `position`. A crash meanwhile
-   * leaves what `open` refuses.
-   */
-  Outcome create(std::uint64_t id, std::uint64_t ringBytes, std::uint64_t keptBytes,
+  /** Formats a zeroed device as an empty log at `position`. `open` rejects a partial result. */
+  Status create(std::uint64_t id, std::uint64_t ringBytes, std::uint64_t retainedBytes,
                  std::uint64_t position = 0) {
-    superblock_ = Superblock::of(id, ringBytes, keptBytes);
-    now_ = Header{};
-    now_.head = now_.tail = position;
-    now_.firstSlot = 1;
-    now_.keptChecksum = Crc64::of(nullptr, 0, id);
-    now_.seal(id);
-    write(headerAt(0), &now_, sizeof now_);
-    name(now_);
-    if (!medium_.fence()) return fail();
+    superblock_ = Superblock::of(id, ringBytes, retainedBytes);
+    current_ = Header{};
+    current_.head = current_.tail = position;
+    current_.firstSlot = 1;
+    current_.retainedChecksum = Crc64::of(nullptr, 0, id);
+    current_.seal(id);
+    write(headerAt(0), &current_, sizeof current_);
+    writeCommitWords(current_);
+    if (!device_.fence()) return fail();
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
-    return medium_.fence() ? Outcome::ok : fail();
+    return device_.fence() ? Status::ok : fail();
   }
 
-  Outcome open() {
-    const Outcome found = readSuperblock();
-    if (found != Outcome::ok) return found;
-    if (!readHeader()) return Outcome::corrupt;
-    // A process that was killed may have left the word in the cache, on one page or on both. What
-    // it names was durable before it was stored; it is what counts from now on, so it must be, too.
-    name(now_);
+  Status open() {
+    const Status status = readSuperblock();
+    if (status != Status::ok) return status;
+    if (!readHeader()) return Status::corrupt;
+    // A killed process may have left either commit word in the cache only. The header that it
+    // selects is durable, and the caller is about to rely on it, so the words must be durable too.
+    writeCommitWords(current_);
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
-    return medium_.fence() ? Outcome::ok : fail();
+    return device_.fence() ? Status::ok : fail();
   }
 
-  /** Two fences, whatever the size. */
-  Outcome commit(const Change& change) {
-    if (failed_) return Outcome::failed;
-    const std::uint64_t tail = now_.tail + change.recordsBytes;
-    if (!isInOrder(change, tail)) return Outcome::refused;
-    // What this commit gives back is free for the next one: a crash may still need it.
-    if (tail - now_.head > superblock_.ringBytes) return Outcome::full;
-    Header next = now_;
+  /** Takes two fences, regardless of size. */
+  Status commit(const Change& change) {
+    if (failed_) return Status::failed;
+    const std::uint64_t tail = current_.tail + change.recordsBytes;
+    if (!isValidChange(change, tail)) return Status::refused;
+    // Space that this commit frees cannot be used yet, because a crash would bring it back.
+    if (tail - current_.head > superblock_.ringBytes) return Status::full;
+    Header next = current_;
     next.sequence = sequence_ + 1;
     next.head = change.head;
     next.tail = tail;
     next.firstSlot = change.firstSlot;
-    if (change.kept != nullptr) keep(change, next);
+    if (change.retained != nullptr) writeRetained(change, next);
     next.seal(superblock_.id);
     sealRecords(change);
-    writeRing(now_.tail, change.records, change.recordsBytes);
+    writeRing(current_.tail, change.records, change.recordsBytes);
     write(headerAt(1 - active_), &next, sizeof next);
-    // Everything that the new header says is durable before anything names it.
-    if (!medium_.fence()) return fail();
-    name(next);
-    if (!medium_.fence()) return fail();
-    now_ = next;
+    // The header and everything it refers to must be durable before a commit word selects it.
+    if (!device_.fence()) return fail();
+    writeCommitWords(next);
+    if (!device_.fence()) return fail();
+    current_ = next;
     sequence_ = next.sequence;
     active_ = 1 - active_;
-    return Outcome::ok;
+    return Status::ok;
   }
 
-  /** The header of the record at `position`; false if it is not as it was written. */
+  /** Reads the record header at `position`. Returns false if it is corrupt. */
   bool readRecord(std::uint64_t position, std::uint64_t tail, Record& record) const {
     if (tail - position < sizeof record) return false;
     if (!readRing(position, &record, sizeof record)) return false;
     return record.verifies(position, superblock_.id) && record.span() <= tail - position;
   }
 
-  /** Its value; false if it is not as it was written. */
+  /** Reads a record's value. Returns false if it is corrupt. */
   bool readValue(const Record& record, std::uint8_t* to) const {
     if (!readRing(record.position + sizeof record, to, record.length)) return false;
     return record.kind == layout::padKind || Crc32::of(to, record.length) == record.checksum;
   }
 
-  bool readKept(std::uint8_t* to) const {
-    if (!medium_.load(retainedAt(now_.keptArea), to, now_.keptLength)) return false;
-    return Crc64::of(to, now_.keptLength, superblock_.id) == now_.keptChecksum;
+  bool readRetained(std::uint8_t* to) const {
+    if (!device_.load(retainedAt(current_.retainedArea), to, current_.retainedLength)) return false;
+    return Crc64::of(to, current_.retainedLength, superblock_.id) == current_.retainedChecksum;
   }
 
-  const Header& now() const { return now_; }
+  /** The header of the last commit. */
+  const Header& current() const { return current_; }
   const Superblock& superblock() const { return superblock_; }
 
  private:
   static constexpr std::uint64_t superblocksAt[] = {layout::superblockAAt, layout::superblockBAt};
-  static constexpr std::uint64_t wordsAt[] = {layout::commitWordAAt, layout::commitWordBAt};
+  static constexpr std::uint64_t commitWordsAt[] = {layout::commitWordAAt, layout::commitWordBAt};
 
   static std::uint64_t headerAt(int i) { return i == 0 ? layout::header0At : layout::header1At; }
   std::uint64_t retainedAt(std::uint64_t area) const {
-    return layout::retainedAt + area * superblock_.keptBytes;
+    return layout::retainedAt + area * superblock_.retainedBytes;
   }
 
-  Outcome fail() {
+  Status fail() {
     failed_ = true;
-    return Outcome::failed;
+    return Status::failed;
   }
 
   // --- Opening
 
-  Outcome readSuperblock() {
+  Status readSuperblock() {
     Superblock copies[2];
-    bool sound[2];
+    bool valid[2];
     for (int i = 0; i < 2; i++) {
-      sound[i] =
-          medium_.load(superblocksAt[i], &copies[i], sizeof copies[i]) && copies[i].verifies();
+      valid[i] =
+          device_.load(superblocksAt[i], &copies[i], sizeof copies[i]) && copies[i].verifies();
     }
-    if (!sound[0] && !sound[1]) return Outcome::noLog;
-    superblock_ = copies[sound[0] ? 0 : 1];
-    if (sound[0] && sound[1] && !(copies[0] == copies[1])) return Outcome::corrupt;
-    return superblock_.fileBytes() <= medium_.bytes() ? Outcome::ok : Outcome::truncated;
+    if (!valid[0] && !valid[1]) return Status::noLog;
+    superblock_ = copies[valid[0] ? 0 : 1];
+    if (valid[0] && valid[1] && !(copies[0] == copies[1])) return Status::corrupt;
+    return superblock_.fileBytes() <= device_.bytes() ? Status::ok : Status::truncated;
   }
 
   /**
-   * Normally both words name the same header. After a crash between the two, or when one of them is
-   * lost or stale, the newer header counts if a word names it: that was stored only when
-   * everything behind it was durable. Never the older one for want of the newer.
+   * Normally both commit words select the same header. After a crash between the two stores, or if
+   * one word is corrupt or stale, the newer header wins if either word selects it, because a word
+   * is stored only after its commit is durable. The older header is never used as a fallback.
    */
   bool readHeader() {
     Header headers[2];
-    bool sound[2];
+    bool valid[2];
     std::uint64_t words[2] = {};
     for (int i = 0; i < 2; i++) {
       Header& header = headers[i];
-      sound[i] = medium_.load(headerAt(i), &header, sizeof header) && verifies(header);
-      medium_.load(wordsAt[i], &words[i], sizeof words[i]);
+      valid[i] = device_.load(headerAt(i), &header, sizeof header) && verifies(header);
+      device_.load(commitWordsAt[i], &words[i], sizeof words[i]);
     }
-    const auto named = [&](int word, int i) {
-      return sound[i] && words[word] == headers[i].word(superblock_.id);
+    const auto selects = [&](int word, int i) {
+      return valid[i] && words[word] == headers[i].commitWord(superblock_.id);
     };
     const int newer = headers[1].sequence > headers[0].sequence ? 1 : 0;
-    active_ = named(0, 0) && named(1, 0) ? 0 : named(0, 1) && named(1, 1) ? 1 : -1;
+    active_ = selects(0, 0) && selects(1, 0) ? 0 : selects(0, 1) && selects(1, 1) ? 1 : -1;
     if (active_ < 0) {
-      if (!sound[0] || !sound[1] || !(named(0, newer) || named(1, newer))) return false;
+      if (!valid[0] || !valid[1] || !(selects(0, newer) || selects(1, newer))) return false;
       active_ = newer;
     }
-    now_ = headers[active_];
-    // A header that nobody named may be there: its number is not used again.
-    sequence_ = std::max(now_.sequence, sound[1 - active_] ? headers[1 - active_].sequence : 0);
+    current_ = headers[active_];
+    // The other header may be from an unfinished commit. Its sequence number must not be reused.
+    sequence_ = std::max(current_.sequence, valid[1 - active_] ? headers[1 - active_].sequence : 0);
     return true;
   }
 
   bool verifies(const Header& header) const {
     return header.verifies(superblock_.id) && header.tail - header.head <= superblock_.ringBytes &&
-           header.keptLength <= superblock_.keptBytes;
+           header.retainedLength <= superblock_.retainedBytes;
   }
 
   // --- Committing
 
-  bool isInOrder(const Change& change, std::uint64_t tail) const {
-    if (change.head < now_.head || change.head > tail) return false;
-    if (change.firstSlot < now_.firstSlot) return false;
-    if (change.keptLength > superblock_.keptBytes) return false;
+  bool isValidChange(const Change& change, std::uint64_t tail) const {
+    if (change.head < current_.head || change.head > tail) return false;
+    if (change.firstSlot < current_.firstSlot) return false;
+    if (change.retainedLength > superblock_.retainedBytes) return false;
     return recordsFill(change.records, change.recordsBytes);
   }
 
-  /** Into the area that no durable header points to. */
-  void keep(const Change& change, Header& next) {
-    next.keptArea = 1 - now_.keptArea;
-    next.keptLength = change.keptLength;
-    next.keptChecksum = Crc64::of(change.kept, change.keptLength, superblock_.id);
-    write(retainedAt(next.keptArea), change.kept, roundUp(change.keptLength, 8));
+  /** Writes to the area that the committed header does not refer to. */
+  void writeRetained(const Change& change, Header& next) {
+    next.retainedArea = 1 - current_.retainedArea;
+    next.retainedLength = change.retainedLength;
+    next.retainedChecksum = Crc64::of(change.retained, change.retainedLength, superblock_.id);
+    write(retainedAt(next.retainedArea), change.retained, roundUp(change.retainedLength, 8));
   }
 
   void sealRecords(const Change& change) {
     for (std::uint64_t at = 0; at < change.recordsBytes;) {
-      at += sealRecord(change.records + at, now_.tail + at, superblock_.id);
+      at += sealRecord(change.records + at, current_.tail + at, superblock_.id);
     }
   }
 
-  void name(const Header& header) {
-    const std::uint64_t word = header.word(superblock_.id);
-    for (const auto at : wordsAt) write(at, &word, sizeof word);
+  void writeCommitWords(const Header& header) {
+    const std::uint64_t word = header.commitWord(superblock_.id);
+    for (const auto at : commitWordsAt) write(at, &word, sizeof word);
   }
 
   void write(std::uint64_t at, const void* from, std::uint64_t length) {
-    medium_.store(at, from, length);
-    medium_.flush(at, length);
+    device_.store(at, from, length);
+    device_.flush(at, length);
   }
 
   // --- The ring
 
-  /** A range of the ring is one part of the medium, or two where it begins anew. */
+  /** Visits a range of the ring as one part of the device, or as two parts if it wraps around. */
   template <class Visit>
-  bool eachPart(std::uint64_t position, std::uint64_t length, Visit visit) const {
+  bool forEachPart(std::uint64_t position, std::uint64_t length, Visit visit) const {
     const std::uint64_t ringAt = retainedAt(2);
     const std::uint64_t from = position % superblock_.ringBytes;
     const std::uint64_t first = std::min(length, superblock_.ringBytes - from);
@@ -243,7 +241,7 @@ class Log {
   }
 
   void writeRing(std::uint64_t position, const std::uint8_t* records, std::uint64_t length) {
-    eachPart(position, length, [&](std::uint64_t at, std::uint64_t done, std::uint64_t n) {
+    forEachPart(position, length, [&](std::uint64_t at, std::uint64_t done, std::uint64_t n) {
       write(at, records + done, n);
       return true;
     });
@@ -251,15 +249,16 @@ class Log {
 
   bool readRing(std::uint64_t position, void* to, std::uint64_t length) const {
     auto* bytes = static_cast<std::uint8_t*>(to);
-    return eachPart(position, length, [&](std::uint64_t at, std::uint64_t done, std::uint64_t n) {
-      return medium_.load(at, bytes + done, n);
-    });
+    const auto load = [&](std::uint64_t at, std::uint64_t done, std::uint64_t n) {
+      return device_.load(at, bytes + done, n);
+    };
+    return forEachPart(position, length, load);
   }
 
-  Medium& medium_;
+  Device& device_;
   Superblock superblock_{};
-  Header now_{};
-  /** The highest that any header has, committed or not. */
+  Header current_{};
+  /** The highest sequence number in any header, committed or not. */
   std::uint64_t sequence_ = 0;
   int active_ = 0;
   bool failed_ = false;

@@ -1,5 +1,5 @@
-// A file as the medium of a log: mapped where it is written, and read by calls, so that a bad page
-// or a file that was cut off is an error and no signal.
+// A file as the log's device. It is written through a mapping but read with pread, so that reading
+// a bad page or a truncated file returns an error instead of raising SIGBUS.
 #pragma once
 #include <fcntl.h>
 #include <sys/file.h>
@@ -22,8 +22,8 @@ namespace rsl {
 class Mapping {
  public:
   /**
-   * Takes the lock of the file, which it has to itself until it is gone, also against another
-   * opening in this process.
+   * Opens the file and holds an exclusive lock on it until destruction. The lock also excludes
+   * other Mappings in this process.
    *
    * @throws std::system_error
    */
@@ -32,11 +32,11 @@ class Mapping {
     check(file_ >= 0, "open");
     try {
       check(::flock(file_, LOCK_EX | LOCK_NB) == 0, "flock");
-      struct stat now;
-      check(::fstat(file_, &now) == 0, "fstat");
-      // Another file may have taken its place since it was opened.
-      if (now.st_nlink == 0) throw std::system_error(ESTALE, std::generic_category(), "open");
-      bytes_ = static_cast<std::uint64_t>(now.st_size);
+      struct stat info;
+      check(::fstat(file_, &info) == 0, "fstat");
+      // The file may have been replaced between open and flock.
+      if (info.st_nlink == 0) throw std::system_error(ESTALE, std::generic_category(), "open");
+      bytes_ = static_cast<std::uint64_t>(info.st_size);
       if (bytes_ > 0) map(assumePersistent);
     } catch (...) {
       ::close(file_);
@@ -53,22 +53,22 @@ class Mapping {
   Mapping& operator=(const Mapping&) = delete;
 
   bool isPersistent() const { return flush_ != Flush::none; }
-  Flush flushing() const { return flush_; }
-  /** Why it is not persistent memory: errno of the attempt, 0 if there was none. */
-  int refusal() const { return refusal_; }
+  Flush flushInstruction() const { return flush_; }
+  /** The errno of a failed attempt to map the file as persistent memory, otherwise 0. */
+  int pmemErrno() const { return pmemErrno_; }
 
   std::uint64_t bytes() const { return bytes_; }
 
-  /** Was the file removed or cut off? It is looked at ten times a second at most. */
-  bool isWhole() {
+  /** Returns false if the file was deleted or truncated. Checks at most ten times per second. */
+  bool isIntact() {
     struct timespec time;
     ::clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
     const std::int64_t tenths = time.tv_sec * 10 + time.tv_nsec / 100'000'000;
-    if (tenths == lookedAt_) return true;
-    lookedAt_ = tenths;
-    struct stat now;
-    return ::fstat(file_, &now) == 0 && static_cast<std::uint64_t>(now.st_size) >= bytes_ &&
-           now.st_nlink > 0;
+    if (tenths == checkedAt_) return true;
+    checkedAt_ = tenths;
+    struct stat info;
+    return ::fstat(file_, &info) == 0 && static_cast<std::uint64_t>(info.st_size) >= bytes_ &&
+           info.st_nlink > 0;
   }
 
   bool load(std::uint64_t at, void* to, std::uint64_t length) const {
@@ -86,7 +86,7 @@ class Mapping {
     if (length == sizeof(std::uint64_t)) {
       std::uint64_t word;
       std::memcpy(&word, from, sizeof word);
-      // One store, as nothing but a whole word may ever be there.
+      // A single store instruction, so that a commit word is never torn.
       *reinterpret_cast<volatile std::uint64_t*>(memory_ + at) = word;
     } else {
       std::memcpy(memory_ + at, from, length);
@@ -106,18 +106,18 @@ class Mapping {
   }
 
  private:
-  static void check(bool isDone, const char* what) {
-    if (!isDone) throw std::system_error(errno, std::generic_category(), what);
+  static void check(bool succeeded, const char* call) {
+    if (!succeeded) throw std::system_error(errno, std::generic_category(), call);
   }
 
-  /** Whether this is persistent memory is found out by asking for a mapping that needs it. */
+  /** Detects persistent memory by requesting MAP_SYNC, which succeeds only with DAX. */
   void map(bool assumePersistent) {
     const Flush best = bestFlush();
     void* memory = MAP_FAILED;
     if (best != Flush::none && !assumePersistent) {
       memory =
           ::mmap(nullptr, bytes_, PROT_READ | PROT_WRITE, MAP_SHARED_VALIDATE | MAP_SYNC, file_, 0);
-      refusal_ = memory == MAP_FAILED ? errno : 0;
+      pmemErrno_ = memory == MAP_FAILED ? errno : 0;
     }
     const bool isSynchronous = memory != MAP_FAILED;
     if (!isSynchronous)
@@ -125,7 +125,7 @@ class Mapping {
     check(memory != MAP_FAILED, "mmap");
     if (isSynchronous || assumePersistent) flush_ = best;
     memory_ = static_cast<char*>(memory);
-    // A child has no business with it.
+    // Child processes must not inherit the mapping.
     ::madvise(memory_, bytes_, MADV_DONTFORK);
   }
 
@@ -133,8 +133,8 @@ class Mapping {
   char* memory_ = nullptr;
   std::uint64_t bytes_ = 0;
   Flush flush_ = Flush::none;
-  int refusal_ = 0;
-  std::int64_t lookedAt_ = 0;
+  int pmemErrno_ = 0;
+  std::int64_t checkedAt_ = 0;
 };
 
 }  // namespace rsl

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// `rsl-log-nvm-build`: builds the native addon on this machine.
+/** The `rsl-log-nvm-build` command, which compiles the native addon on this machine. */
 import { runBuildCommand } from '@rsl/addon/build';
 
 runBuildCommand('@rsl/log-nvm', import.meta.url);

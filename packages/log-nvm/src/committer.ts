@@ -1,7 +1,6 @@
 /**
- * Gathers what is appended in one turn into one commit. On persistent memory that is done before
- * the next turn; elsewhere another thread waits for the disk, and the next commit gathers what
- * comes meanwhile.
+ * Batches the appends of one event loop turn into one commit. On persistent memory a commit is
+ * synchronous. Otherwise it runs on the thread pool while new appends queue for the next one.
  */
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
@@ -21,19 +20,19 @@ import { forEachRecord } from './scan.ts';
 
 export type AppendCallback = (error?: RslError) => void;
 
-interface Waiting {
+interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Begins another life once all in front is durable (S2). */
+  /** Starts a new incarnation once all earlier appends are durable. */
   readonly renewal?: () => NvmIdentity;
 }
 
-/** More is several commits, unless it is one append. */
+/** Only a single append may exceed this. */
 const commitBytesMax = 8 * 1024 * 1024;
-/** Appended and not yet durable: beyond it the log stops. */
+/** The log stops if more than this is appended but not yet durable. */
 const waitingBytesMax = 256 * 1024 * 1024;
 const noBytes = new Uint8Array(0);
-const nothing: PackedRecords = { records: [], values: [], bytes: 0 };
+const noRecords: PackedRecords = { records: [], values: [], bytes: 0 };
 
 export class Committer {
   readonly #path: string;
@@ -42,25 +41,25 @@ export class Committer {
   readonly #clock: Clock;
   readonly #isPersistent: boolean;
   #staging: ByteView = byteViewOf(noBytes);
-  #waiting: Waiting[] = [];
+  #pending: PendingAppend[] = [];
   #waitingBytes = 0;
-  #scheduled = false;
-  #committing = false;
-  /** As the medium has it. */
+  #isScheduled = false;
+  #isCommitting = false;
+  /** The durable first slot, which lags behind that of `#state`. */
   #firstSlot: number;
   #failure: RslError | undefined;
-  #idle: (() => void)[] = [];
+  #idleWaiters: (() => void)[] = [];
 
   constructor(path: string, native: NativeLog, state: RingState, clock: Clock) {
     this.#path = path;
     this.#native = native;
     this.#state = state;
     this.#clock = clock;
-    this.#isPersistent = native.flushing !== '';
+    this.#isPersistent = native.flushInstruction !== '';
     this.#firstSlot = state.firstSlot;
   }
 
-  /** Appended, and not yet durable. */
+  /** Bytes appended but not yet durable. */
   get waitingBytes(): number {
     return this.#waitingBytes;
   }
@@ -69,92 +68,93 @@ export class Committer {
     this.#waitingBytes += packed.bytes;
     if (this.#waitingBytes > waitingBytesMax)
       this.#failure ??= appendLimitError(this.#path, waitingBytesMax);
-    this.#waiting.push({ packed, done });
+    this.#pending.push({ packed, done });
     this.#schedule();
   }
 
   renew(renewal: () => NvmIdentity, done: AppendCallback): void {
-    this.#waiting.push({ packed: nothing, done, renewal });
+    this.#pending.push({ packed: noRecords, done, renewal });
     this.#schedule();
   }
 
-  /** The first slot is durable soon, and no later than what is appended from now on. */
+  /** The truncation becomes durable with the next commit, so no later than any further append. */
   onTruncate(): void {
     this.#schedule();
   }
 
-  /** Resolves when nothing is left to do. */
+  /** Resolves once no commit is scheduled or running. */
   async drain(): Promise<void> {
-    while (this.#scheduled || this.#committing) {
-      await new Promise<void>((resolve) => this.#idle.push(resolve));
+    while (this.#isScheduled || this.#isCommitting) {
+      await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     }
   }
 
-  /** In the next turn: what comes until then goes along, and the event loop goes on turning. */
+  /** Defers to the next turn, to batch appends and to keep the event loop responsive. */
   #schedule(): void {
-    if (this.#scheduled || this.#committing) return;
-    this.#scheduled = true;
+    if (this.#isScheduled || this.#isCommitting) return;
+    this.#isScheduled = true;
     this.#clock.defer(() => {
-      this.#scheduled = false;
+      this.#isScheduled = false;
       this.#run();
-      this.#rest();
+      this.#notifyIfIdle();
     });
   }
 
-  #rest(): void {
-    if (this.#scheduled || this.#committing) return;
-    for (const resolve of this.#idle.splice(0)) resolve();
+  #notifyIfIdle(): void {
+    if (this.#isScheduled || this.#isCommitting) return;
+    for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
   #run(): void {
-    if (this.#failure !== undefined) return this.#finish(this.#waiting.length, this.#failure);
-    const [first] = this.#waiting;
+    if (this.#failure !== undefined) return this.#finish(this.#pending.length, this.#failure);
+    const [first] = this.#pending;
     if (first?.renewal !== undefined) return this.#renew(first.renewal);
     const count = this.#countFitting();
-    const beginning = this.#state.findCompactedHead();
+    const newHead = this.#state.findCompactedHead();
     if (count === 0 && first !== undefined) {
-      // What can be given back is free for the commit after this one.
-      if (beginning.from > this.#state.head && this.#commit(0, beginning)) return;
-      return this.#finish(this.#waiting.length, logFullError(this.#path, first.packed.bytes));
+      // Advance the head in a separate commit: freed space is usable only by the commit after it.
+      if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
+      return this.#finish(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
     const bytes = this.#stage(count);
     const isHalfFull = this.#state.tail + bytes - this.#state.head > this.#state.ringBytes / 2;
-    const moves = isHalfFull && beginning.from > this.#state.head;
-    if (bytes === 0 && !moves && this.#firstSlot === this.#state.firstSlot) this.#finish(count);
-    // Room can still be given back later.
-    else if (!moves || !this.#commit(count, beginning, bytes))
+    const shouldAdvance = isHalfFull && newHead.from > this.#state.head;
+    if (bytes === 0 && !shouldAdvance && this.#firstSlot === this.#state.firstSlot)
+      this.#finish(count);
+    // If the retained records do not fit, commit without advancing the head.
+    else if (!shouldAdvance || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
 
-  /** How many of those that wait go into the next commit. */
+  /** Returns how many pending appends fit into the next commit. */
   #countFitting(): number {
     const { head, tail, ringBytes } = this.#state;
     let bytes = 0;
     let count = 0;
-    for (const { packed, renewal } of this.#waiting) {
+    for (const { packed, renewal } of this.#pending) {
       bytes += packed.bytes;
-      if (renewal !== undefined || tail + this.#padded(bytes) - head > ringBytes) break;
+      if (renewal !== undefined || tail + this.#padToBlock(bytes) - head > ringBytes) break;
       if (count > 0 && bytes > commitBytesMax) break;
       count += 1;
     }
     return count;
   }
 
-  /** A disk may tear the blocks that it writes: none with durable records is written again. */
-  #padded(bytes: number): number {
+  /** A disk write can tear a block, so pad to avoid ever rewriting one with durable records. */
+  #padToBlock(bytes: number): number {
     if (this.#isPersistent || bytes === 0) return bytes;
     const { tail } = this.#state;
     return roundUp(tail + bytes, layout.blockBytes) - tail;
   }
 
   #stage(count: number): number {
-    const waiting = this.#waiting.slice(0, count);
-    const used = waiting.reduce((sum, { packed }) => sum + packed.bytes, 0);
-    const bytes = this.#padded(used);
+    const batch = this.#pending.slice(0, count);
+    const used = batch.reduce((sum, { packed }) => sum + packed.bytes, 0);
+    const bytes = this.#padToBlock(used);
     if (bytes > this.#staging.bytes.length)
-      this.#staging = byteViewOf(new Uint8Array(roomFor(bytes)));
+      this.#staging = byteViewOf(new Uint8Array(capacityFor(bytes)));
     let at = 0;
-    for (const { packed } of waiting) at = writePacked(this.#staging, at, packed);
+    for (const { packed } of batch) at = writePacked(this.#staging, at, packed);
     const pad = bytes - used;
     if (pad > 0)
       writeValue(this.#staging, used, layout.padKind, new Uint8Array(pad - recordBytesOf(0)));
@@ -164,43 +164,43 @@ export class Committer {
   #renew(renewal: () => NvmIdentity): void {
     const identity = renewal();
     const { from, retained } = this.#state.currentHead();
-    const beginning = { from, retained: withoutPromise(retained) };
-    const began = this.#commit(1, beginning, 0, identity);
-    if (!began) this.#finish(1, retainedAreaFullError(this.#path, retainedBytesMax));
+    const newHead = { from, retained: withoutPromise(retained) };
+    const isStarted = this.#commit(1, newHead, 0, identity);
+    if (!isStarted) this.#finish(1, retainedAreaFullError(this.#path, retainedBytesMax));
   }
 
-  /** False if what is to be kept has no room; then nothing was done. */
-  #commit(count: number, to?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
-    const kept = to && encodeRetainedArea(identity, to.retained);
-    if (kept !== undefined && kept.length > retainedBytesMax) return false;
-    const head = to?.from ?? this.#state.head;
+  /** Returns false, without committing, if the retained records do not fit their area. */
+  #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
+    const area = newHead && encodeRetainedArea(identity, newHead.retained);
+    if (area !== undefined && area.length > retainedBytesMax) return false;
+    const head = newHead?.from ?? this.#state.head;
     const { firstSlot } = this.#state;
-    const finish = (outcome: NativeStatus) => {
-      if (outcome === 'ok') {
+    const finish = (status: NativeStatus) => {
+      if (status === 'ok') {
         this.#firstSlot = firstSlot;
-        this.#stored(head, bytes);
+        this.#applyCommit(head, bytes);
         if (identity !== this.#state.identity) this.#state.beginIncarnation(identity);
         this.#finish(count);
       } else {
-        this.#failure = commitFailedError(this.#path, outcome);
-        this.#finish(this.#waiting.length, this.#failure);
+        this.#failure = commitFailedError(this.#path, status);
+        this.#finish(this.#pending.length, this.#failure);
       }
     };
-    const given = [this.#staging.bytes, bytes, head, firstSlot, kept, kept?.length ?? 0] as const;
-    if (this.#isPersistent) finish(this.#native.commit(...given) as NativeStatus);
+    const args = [this.#staging.bytes, bytes, head, firstSlot, area, area?.length ?? 0] as const;
+    if (this.#isPersistent) finish(this.#native.commit(...args) as NativeStatus);
     else {
-      this.#committing = true;
-      this.#native.commit(...given, (outcome) => {
-        this.#committing = false;
-        finish(outcome);
-        this.#rest();
+      this.#isCommitting = true;
+      this.#native.commit(...args, (status) => {
+        this.#isCommitting = false;
+        finish(status);
+        this.#notifyIfIdle();
       });
     }
     return true;
   }
 
-  /** Memory learns from what was written, as it does from what is read when the log is opened. */
-  #stored(head: number, bytes: number): void {
+  /** Updates the state from the staged records, the same way that recovery does. */
+  #applyCommit(head: number, bytes: number): void {
     const { tail } = this.#state;
     this.#state.advanceHead(head);
     this.#state.tail = tail + bytes;
@@ -211,13 +211,15 @@ export class Committer {
   }
 
   #finish(count: number, error?: RslError): void {
-    const finished = this.#waiting.splice(0, count);
+    const finished = this.#pending.splice(0, count);
     for (const { packed } of finished) this.#waitingBytes -= packed.bytes;
     for (const { done } of finished) done(error);
-    const isBehind = this.#firstSlot !== this.#state.firstSlot && this.#failure === undefined;
-    if (this.#waiting.length > 0 || isBehind) this.#schedule();
+    const isTruncationPending =
+      this.#firstSlot !== this.#state.firstSlot && this.#failure === undefined;
+    if (this.#pending.length > 0 || isTruncationPending) this.#schedule();
   }
 }
 
-/** Twice as much as is needed, so that it is seldom made anew. */
-const roomFor = (bytes: number): number => Math.max(64 * 1024, 2 ** Math.ceil(Math.log2(bytes)));
+/** Rounds up to a power of two, so that the buffer is rarely reallocated. */
+const capacityFor = (bytes: number): number =>
+  Math.max(64 * 1024, 2 ** Math.ceil(Math.log2(bytes)));

@@ -1,20 +1,17 @@
-/**
- * A log is made under another name, and gets its own when everything is in place: a crash before
- * that leaves nothing but a draft.
- */
+/** Builds a log file under a temporary name, so that a crash cannot leave an incomplete log. */
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
-import { statOrigin } from '@rsl/storage';
+import { type FileOrigin, statOrigin } from '@rsl/storage';
 import { retainedBytesMax } from './retained-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 
-const pieceBytes = 4 * 1024 * 1024;
-const draftEnding = /^\.[0-9a-f-]{36}\.new$/;
+const chunkBytes = 4 * 1024 * 1024;
+const draftSuffix = /^\.[0-9a-f-]{36}\.new$/;
 
-/** `finish` makes a log of the draft, and names it. It is open and locked then. */
+/** `finish` must format the draft and move it into place. Returns the log, open and locked. */
 export async function createViaDraft(
   file: string,
   ringBytes: number,
@@ -34,18 +31,23 @@ export async function createViaDraft(
     }
   } finally {
     fs.rmSync(draft, { force: true });
-    if (fs.existsSync(file)) syncFolder(file);
+    if (fs.existsSync(file)) syncParentDirectory(file);
   }
 }
 
-/** Blocks that are there already: nobody waits for the file system when the log is written. */
+/** Allocates every block now, so that commits never wait for the file system to do it. */
 async function writeZeros(file: string, bytes: number): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
-    const zeros = new Uint8Array(Math.min(pieceBytes, bytes));
-    for (let at = 0; at < bytes; ) {
-      const { bytesWritten } = await handle.write(zeros, 0, Math.min(zeros.length, bytes - at), at);
-      at += bytesWritten;
+    const zeros = new Uint8Array(Math.min(chunkBytes, bytes));
+    for (let offset = 0; offset < bytes; ) {
+      const { bytesWritten } = await handle.write(
+        zeros,
+        0,
+        Math.min(zeros.length, bytes - offset),
+        offset,
+      );
+      offset += bytesWritten;
     }
     await handle.sync();
   } finally {
@@ -53,16 +55,16 @@ async function writeZeros(file: string, bytes: number): Promise<void> {
   }
 }
 
-/** What crashes have left of logs that were never finished. Called by whoever has the lock. */
+/** Deletes the drafts left by crashes. The caller must hold the log's lock. */
 export function removeDrafts(file: string): void {
-  const [folder, name] = [path.dirname(file), path.basename(file)];
-  for (const other of fs.readdirSync(folder)) {
-    if (!other.startsWith(name) || !draftEnding.test(other.slice(name.length))) continue;
-    fs.rmSync(path.join(folder, other), { force: true });
+  const [directory, name] = [path.dirname(file), path.basename(file)];
+  for (const entry of fs.readdirSync(directory)) {
+    if (!entry.startsWith(name) || !draftSuffix.test(entry.slice(name.length))) continue;
+    fs.rmSync(path.join(directory, entry), { force: true });
   }
 }
 
-export function statFileOrigin(file: string): ReturnType<typeof statOrigin> {
+export function statFileOrigin(file: string): FileOrigin {
   const fd = fs.openSync(file, 'r');
   try {
     return statOrigin(fd);
@@ -71,7 +73,7 @@ export function statFileOrigin(file: string): ReturnType<typeof statOrigin> {
   }
 }
 
-function syncFolder(file: string): void {
+function syncParentDirectory(file: string): void {
   const fd = fs.openSync(path.dirname(file), 'r');
   try {
     fs.fsyncSync(fd);

@@ -1,72 +1,70 @@
-/** What goes wrong with a log on persistent memory, in words that say what to do. */
+/** The errors of an NVM log. */
 import { CorruptionError, DeviceUnavailableError, type RslError, StorageError } from '@rsl/core';
 import type { NativeStatus } from './native-log.ts';
 
-const whatNow = 'nothing more is written; repair the medium, then start again';
-
-/** Nothing is written from now on (S4). */
-export function commitFailedError(path: string, outcome: NativeStatus): RslError {
-  const what: Partial<Record<NativeStatus, string>> = {
-    truncated: 'the file was removed or cut off while it was in use, or a part of it is gone',
-    failed: 'the medium has not taken a commit',
+/** Stops the log: a failed commit is not retried. */
+export function commitFailedError(path: string, status: NativeStatus): RslError {
+  const problems: Partial<Record<NativeStatus, string>> = {
+    truncated: 'the file was deleted or truncated while in use, or has a bad page',
+    failed: 'the device failed to persist a commit',
   };
-  const said = what[outcome] ?? `a commit was refused (${outcome})`;
-  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${said}; ${whatNow}`);
+  const problem = problems[status] ?? `a commit was rejected (${status})`;
+  const advice = 'the log has stopped; repair the device, then restart';
+  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
-/** Nothing of the append was stored, and the log goes on (S5). */
+/** No part of the append was stored, and later appends may succeed. */
 export function logFullError(path: string, bytes: number): RslError {
-  const advice = 'truncate the log, or let it grow';
-  return new StorageError('RSL_STORAGE_FULL', `${path}: no room for ${bytes} bytes; ${advice}`);
+  const advice = 'truncate the log, or enlarge it with growNvmLog';
+  return new StorageError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
 }
 
 export function retainedAreaFullError(path: string, bytesMax: number): RslError {
-  const what = `members and what is known of their stores take more than ${bytesMax} bytes`;
-  return new StorageError('RSL_STORAGE_FULL', `${path}: ${what}; name fewer of them`);
+  const problem = `the membership and store versions exceed ${bytesMax} bytes`;
+  return new StorageError('RSL_STORAGE_FULL', `${path}: ${problem}; use fewer members`);
 }
 
 export function appendLimitError(path: string, bytesMax: number): RslError {
-  const what = `more than ${bytesMax} bytes wait to be written`;
-  const advice = 'append less at a time; then start again';
-  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${what}; ${advice}`);
+  const problem = `more than ${bytesMax} bytes are waiting to be written`;
+  const advice = 'append less at a time, and restart';
+  return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
-/** What an opening found instead of a log. */
-export function openFailedError(path: string, outcome: NativeStatus): RslError {
-  const what: Partial<Record<NativeStatus, string>> = {
-    noLog: 'this is no log of @rsl/log-nvm, or none of this version',
-    truncated: 'the file is shorter than its log',
-    corrupt: 'what says where the log begins and ends is damaged',
-    failed: 'the medium does not take what opening has to write',
+export function openFailedError(path: string, status: NativeStatus): RslError {
+  const problems: Partial<Record<NativeStatus, string>> = {
+    noLog: 'not an @rsl/log-nvm file, or an unsupported format version',
+    truncated: 'the file is shorter than its superblock specifies',
+    corrupt: "the log's superblocks or headers are corrupt",
+    failed: 'the device failed to persist a write while the log was being opened',
   };
-  return new CorruptionError(path, 0, what[outcome] ?? outcome);
+  return new CorruptionError(path, 0, problems[status] ?? status);
 }
 
-export const noPersistentMemoryError = (path: string, refusal: string): RslError =>
+export const noPersistentMemoryError = (path: string, reason: string): RslError =>
   new DeviceUnavailableError(
-    `${path}: the file system maps no persistent memory here (${refusal}); ` +
-      'mount ext4 or xfs with -o dax on a pmem device, or leave requirePmem out',
+    `${path}: the file is not on persistent memory (${reason}); ` +
+      'mount ext4 or xfs with -o dax on a pmem device, or unset requirePmem',
   );
 
-/** A call of the system that failed while opening. */
+/** Wraps a system error from opening the log in a StorageError. Other errors pass through. */
 export function toStorageError(path: string, cause: unknown): unknown {
   const { errno } = cause as NodeJS.ErrnoException;
   if (errno === undefined) return cause;
-  // Node's are negative.
+  // Node reports negative errno values, and the addon positive ones.
   const reason = Math.abs(errno);
   if (reason === noSpace || reason === noQuota) {
-    const what = `${path}: no room on the medium for a log of this size; make room, or take less`;
-    return new StorageError('RSL_STORAGE_FULL', what, { cause });
+    const text = `${path}: not enough disk space for the log; free up space, or lower \`bytes\``;
+    return new StorageError('RSL_STORAGE_FULL', text, { cause });
   }
   const isLocked = reason === wouldBlock;
   const advice = isLocked
-    ? 'another opening has it; stop that process, or use another file'
-    : 'check the path, its owner, its mode and the medium';
+    ? 'the log is already open; stop the process that uses it, or use another file'
+    : "check the device, and the file's path, owner and mode";
   const code = isLocked ? 'RSL_STORAGE_LOCKED' : 'RSL_STORAGE_UNUSABLE';
   return new StorageError(code, `${path}: ${advice} (${(cause as Error).message})`, { cause });
 }
 
-/** EWOULDBLOCK: what `flock` says of a lock that somebody has. */
+/** Linux errno values. `flock` fails with EWOULDBLOCK if the lock is held. */
 const wouldBlock = 11;
 const noSpace = 28;
 const noQuota = 122;

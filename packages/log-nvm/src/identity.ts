@@ -1,17 +1,15 @@
-/**
- * What stands in front of the records that are kept: whose log this is (S8), under which name (S2),
- * and in which file it was made (S2a).
- */
+/** The first record of the retained area, which ties a log to a replica, a store ID and a file. */
 import type { PortContext, Slot, StoreId } from '@rsl/core/protocol';
 import type { FileOrigin } from '@rsl/storage';
 
+/** Stored as JSON, so the property names are part of the format. */
 export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
   readonly store: StoreId;
-  /** What was stored in front of this position is of a former life (S2). */
+  /** The ring position at which the current incarnation starts. */
   readonly lifeFrom: number;
-  /** Up to here the votes of former lives are decided; those above are nobody's any more. */
+  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
   readonly formerThrough: Slot;
   readonly origin: FileOrigin;
 }
@@ -24,20 +22,15 @@ export const createIdentity = (
 
 export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {
   const { device, inode, birthNs } = origin;
-  return Buffer.from(
-    JSON.stringify({ ...rest, origin: [device, inode, birthNs].map((part) => String(part)) }),
-  );
+  const fields = [device, inode, birthNs].map(String);
+  return Buffer.from(JSON.stringify({ ...rest, origin: fields }));
 }
 
-/** Its bytes were checked: whoever wrote them was this package, of this format. */
+type IdentityJson = Omit<NvmIdentity, 'origin'> & { origin: [string, string, string] };
+
+/** Does not validate, because the addon has verified the checksum and the format version. */
 export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
-  const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as Omit<
-    NvmIdentity,
-    'origin'
-  > & { readonly origin: readonly [string, string, string] };
-  const [device, inode, birthNs] = origin;
-  return {
-    ...rest,
-    origin: { device: BigInt(device), inode: BigInt(inode), birthNs: BigInt(birthNs) },
-  };
+  const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
+  const [device, inode, birthNs] = [BigInt(origin[0]), BigInt(origin[1]), BigInt(origin[2])];
+  return { ...rest, origin: { device, inode, birthNs } };
 }

@@ -1,6 +1,6 @@
 /**
- * A replica's log on non-volatile memory: what it promised and what it voted for is durable after
- * two fences of the processor, without a call of the system.
+ * Stores a replica's promises and votes on non-volatile memory. An append is durable after two CPU
+ * fences, without a write or sync system call.
  *
  * ```ts
  * import { startReplica } from '@rsl/core';

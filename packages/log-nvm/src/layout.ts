@@ -1,13 +1,13 @@
 /**
- * Where everything is in the file, and in a record: the only place that says so. `native/layout.h`
- * is written from it, and a test compares them; docs/reference/nvm-format.md describes it.
+ * The single source of the file and record layout, from which `native/layout.h` is generated.
+ * Names ending in `At` are byte offsets. See docs/reference/nvm-format.md.
  */
 export const layout = {
   formatVersion: 1,
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // One page each, so that no sector and no stripe of modules holds two of them.
+  // One page each, so that no two share a sector or a memory interleave stripe.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
@@ -16,12 +16,12 @@ export const layout = {
   superblockBAt: 0x5000,
   retainedAt: 0x6000,
 
-  /** A line of the processor's cache: everything in the ring begins at a multiple of it. */
+  /** The size of a CPU cache line. Every record in the ring is aligned to it. */
   lineBytes: 64,
-  /** What is synced together where there is no persistent memory. */
+  /** The unit of a disk write, for files that are not on persistent memory. */
   blockBytes: 4096,
 
-  // Of a record's header, which is one line.
+  // Offsets in a record header, which takes one cache line.
   positionAt: 0,
   lengthAt: 8,
   checksumAt: 12,
@@ -33,19 +33,19 @@ export const layout = {
   slotAt: 32,
   headerChecksumAt: 56,
 
-  /** Kind of a record that only fills a block; its bytes mean nothing. */
+  /** The kind of a record that only pads a block. Its contents are ignored. */
   padKind: 0,
-  /** Never stored: set in the copy of a record whose value is lost. */
+  /** Never stored. `scan` sets it in its copy of a record whose value is lost. */
   lostFlag: 1,
 } as const;
 
-/** The same for C++. */
+/** Returns the contents of `native/layout.h`. */
 export function generateLayoutHeader(): string {
   const lines = Object.entries(layout).map(([name, value]) => {
     const digits = typeof value === 'bigint' ? `0x${value.toString(16)}` : String(value);
     return `constexpr std::uint64_t ${name} = ${digits};`;
   });
-  return `// Written from src/layout.ts: \`npm run check -- nvm-model --layout\`.
+  return `// Generated from src/layout.ts by \`npm run check -- nvm-model --layout\`. Do not edit.
 #pragma once
 #include <cstdint>
 

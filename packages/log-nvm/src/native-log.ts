@@ -1,46 +1,54 @@
+/** The TypeScript interface of the native addon. */
 import { loadAddon } from '@rsl/addon';
 
-/** Why something was not done; `ok` if it was. */
+/** Mirrors `Status` in `native/log.h`. */
 export type NativeStatus = 'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'truncated' | 'corrupt';
 
-/** The log in C++ (`native/addon.cc`). It keeps the file's lock until it is closed. */
+/** Implemented in `native/addon.cc`. Holds the file's lock until it is closed. */
 export interface NativeLog {
-  /** Positions go on from `position`. */
-  create(id: bigint, ringBytes: number, keptBytes: number, position: number): NativeStatus;
+  /** Formats an empty log that starts at `position`. */
+  create(id: bigint, ringBytes: number, retainedBytes: number, position: number): NativeStatus;
   open(): NativeStatus;
-  /** Writes head, tail, firstSlot, bytes of the ring and bytes for what is kept. */
-  now(into: Float64Array): void;
-  /** Undefined if it is damaged. */
-  kept(): Uint8Array | undefined;
-  /** With `done` on another thread, without it at once. Nobody writes into the arrays meanwhile. */
+  /** Returns the state of the last commit. */
+  readState(): CommittedState;
+  /** Returns undefined if the area is corrupt. */
+  readRetainedArea(): Uint8Array | undefined;
+  /** Runs on the thread pool if `done` is passed. The arrays must not change until it finishes. */
   commit(
     records: Uint8Array,
     recordsBytes: number,
     head: number,
     firstSlot: number,
-    kept: Uint8Array | undefined,
-    keptLength: number,
-    done?: (outcome: NativeStatus) => void,
+    retained: Uint8Array | undefined,
+    retainedLength: number,
+    done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records from `from` on, flagged if their value is lost; returns their bytes. If
-   * not one fits, the bytes it needs, negative; 0 if what is there is no record.
+   * Copies whole records from [from, to), flags lost values, and returns the bytes copied. Returns
+   * minus the required size if the first record does not fit, or 0 if its header is corrupt.
    */
   scan(from: number, to: number, into: Uint8Array): number;
-  /** The value of the record at `position`; false if it is lost. */
+  /** Copies the value of the record at `position`. Returns false if it is lost. */
   read(position: number, tail: number, into: Uint8Array): boolean;
   close(): void;
-  /** How lines of the cache are written back; empty if this is no persistent memory. */
-  readonly flushing: '' | 'clflush' | 'clflushopt' | 'clwb';
-  /** Why the file system does not offer persistent memory, in its words; empty if it does. */
-  readonly refusal: string;
+  /** Empty if the file is not on persistent memory. */
+  readonly flushInstruction: '' | 'clflush' | 'clflushopt' | 'clwb';
+  /** The system's error text if mapping the file as persistent memory failed, otherwise empty. */
+  readonly pmemUnavailableReason: string;
+}
+
+export interface CommittedState {
+  readonly head: number;
+  readonly tail: number;
+  readonly firstSlot: number;
+  readonly ringBytes: number;
 }
 
 interface Addon {
   readonly NativeLog: new (path: string, assumePersistent: boolean) => NativeLog;
 }
 
-/** @throws DeviceUnavailableError without the addon; the system's error, with `errno`. */
+/** @throws DeviceUnavailableError if the addon is missing, or a system error with `errno`. */
 export function openNativeLog(path: string, assumePersistent: boolean): NativeLog {
   const { NativeLog: Log } = loadAddon<Addon>('@rsl/log-nvm', import.meta.url);
   return new Log(path, assumePersistent);

@@ -1,17 +1,15 @@
-/** The LogStore on persistent memory: joins opening, reading and committing. */
+/** The LogStore for non-volatile memory. Ties together opening, reading and committing. */
 import { ClosedError, CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
-import {
-  type Ballot,
-  compareBallots,
-  type LogInfo,
-  type LogRecord,
-  type LogStore,
-  type PortContext,
-  type Slot,
-  type StoredValue,
-  type StoreId,
+import type {
+  LogInfo,
+  LogRecord,
+  LogStore,
+  PortContext,
+  Slot,
+  StoredValue,
+  StoreId,
 } from '@rsl/core/protocol';
-import { type CopyStatus, generateStoreId } from '@rsl/storage';
+import { type CopyStatus, generateStoreId, trackPromise } from '@rsl/storage';
 import { Committer } from './committer.ts';
 import { statFileOrigin } from './draft.ts';
 import { openNativeLog, type NativeLog } from './native-log.ts';
@@ -44,11 +42,11 @@ export class NvmLogStore implements LogStore {
     this.#state = state;
     this.#created = created;
     this.#copied = copied;
-    this.#mode = modeOf(native, assumePmem);
+    this.#mode = describeMode(native, assumePmem);
     this.#committer = new Committer(path, native, state, context.clock);
   }
 
-  /** A test may put another addon in the place of ours. */
+  /** Tests pass `openNative` to replace the addon. */
   static async open(
     path: string,
     options: ResolvedOptions,
@@ -57,77 +55,67 @@ export class NvmLogStore implements LogStore {
   ): Promise<NvmLogStore> {
     const opened = await openLog(path, options, context, openNative);
     const log = new NvmLogStore(path, options, context, opened);
-    if (opened.native.flushing === '') {
-      context.logger.warn({ path, mode: log.#mode }, 'the log is on no persistent memory: slow');
+    if (opened.native.flushInstruction === '') {
+      context.logger.warn({ path, mode: log.#mode }, 'no persistent memory; using slower msync');
     }
     return log;
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    let promise: Ballot | undefined;
-    const visitNoting = (record: LogRecord): void => {
-      const ballot = record.kind === 'vote' ? record.vote.ballot : undefined;
-      const raised = record.kind === 'promise' ? record.ballot : ballot;
-      if (raised !== undefined && isHigher(raised, promise)) promise = raised;
-      visit(record);
-    };
-    for (const record of this.#state.currentHead().retained) visitNoting(record);
-    this.#visitRing(visitNoting);
-    // A vote raises the promise (P1), also one whose slot is forgotten, or whose value is lost.
-    const highest = this.#state.promise;
-    if (highest !== undefined && isHigher(highest, promise)) {
-      visit({ kind: 'promise', ballot: highest });
-    }
+    const tracker = trackPromise(visit);
+    for (const record of this.#state.currentHead().retained) tracker.visit(record);
+    this.#replayRing(tracker.visit);
+    tracker.finish(this.#state.promise);
     return this.info();
   }
 
-  #visitRing(visit: (record: LogRecord) => void): void {
+  #replayRing(visit: (record: LogRecord) => void): void {
     const state = this.#state;
     scanRing(this.#path, this.#native, state.head, state.tail, (memory, stored, position) => {
       const ballot = ballotOf(memory, stored);
-      const ofSlot = isSlotRecord(stored);
-      if (ofSlot && stored.slot < state.firstSlot) return;
-      if (ofSlot && !state.isValueValid(position, stored.slot, ballot)) return;
+      const hasSlot = isSlotRecord(stored);
+      if (hasSlot && stored.slot < state.firstSlot) return;
+      if (hasSlot && !state.isValueValid(position, stored.slot, ballot)) return;
       if (stored.isLost) {
-        // It may have been lost since the log was opened.
+        // The value may have been lost since the log was opened.
         state.markLost(stored.slot, ballot, position);
         return;
       }
       const record = readRecord(memory, stored);
-      const isFormer = record?.kind === 'promise' && position < state.identity.lifeFrom;
-      if (record !== undefined && !isFormer) visit(record);
+      const isFormerPromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
+      if (record !== undefined && !isFormerPromise) visit(record);
     });
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     if (this.#closing === undefined) this.#committer.append(packRecords(records), done);
-    else queueMicrotask(() => done(closed()));
+    else queueMicrotask(() => done(closedError()));
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    if (this.#closing !== undefined) throw closed();
+    if (this.#closing !== undefined) throw closedError();
     const { firstSlot, lost } = this.#state;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
-      // An older vote never stands in for a lost one (S3).
-      if (lost.isDamaged(slot)) throw this.#lostAt(slot, 0);
-      const found = this.#state.find(slot);
-      if (found === undefined) break;
-      bytes += found.length;
+      // An older vote must never be returned in place of a lost one.
+      if (lost.isDamaged(slot)) throw this.#lostValueError(slot, 0);
+      const entry = this.#state.find(slot);
+      if (entry === undefined) break;
+      bytes += entry.length;
       if (values.length > 0 && bytes > bytesMax) break;
-      const value = new Uint8Array(found.length);
-      if (!this.#native.read(found.position, this.#state.tail, value)) {
-        throw this.#lostAt(slot, found.position);
+      const value = new Uint8Array(entry.length);
+      if (!this.#native.read(entry.position, this.#state.tail, value)) {
+        throw this.#lostValueError(slot, entry.position);
       }
-      const { ballot, checksum } = found;
+      const { ballot, checksum } = entry;
       values.push({ slot, ballot, value: { bytes: value, checksum } });
     }
     return values;
   }
 
-  #lostAt(slot: Slot, position: number): CorruptionError {
+  #lostValueError(slot: Slot, position: number): CorruptionError {
     return new CorruptionError(this.#path, position, `the value of slot ${slot} is lost`);
   }
 
@@ -137,9 +125,9 @@ export class NvmLogStore implements LogStore {
     if (this.#closing === undefined) this.#committer.onTruncate();
   }
 
-  /** What the old store has stored stays as far as it is decided; see the port. */
+  /** Switches to a new store ID, retaining only decided state; see `LogStore.renew`. */
   renew(): Promise<StoreId> {
-    if (this.#closing !== undefined) return Promise.reject(closed());
+    if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
     const renewal = () => this.#state.nextIncarnation(store, statFileOrigin(this.#path));
     return new Promise((resolve, reject) => {
@@ -174,12 +162,10 @@ export class NvmLogStore implements LogStore {
   }
 }
 
-function modeOf({ flushing, refusal }: NativeLog, isAssumed: boolean): string {
-  if (flushing === '') return `nvm, msync: no persistent memory is mapped here (${refusal})`;
-  return isAssumed ? `nvm, pmem assumed, ${flushing}` : `nvm, pmem, ${flushing}`;
+function describeMode(native: NativeLog, isAssumed: boolean): string {
+  const { flushInstruction: flush, pmemUnavailableReason: reason } = native;
+  if (flush === '') return `nvm, msync: not on persistent memory (${reason})`;
+  return isAssumed ? `nvm, pmem assumed, ${flush}` : `nvm, pmem, ${flush}`;
 }
 
-const isHigher = (ballot: Ballot, than: Ballot | undefined): boolean =>
-  than === undefined || compareBallots(ballot, than) > 0;
-
-const closed = () => new ClosedError('the log is closed; open it again');
+const closedError = () => new ClosedError('the log is closed; open it again');

@@ -1,19 +1,24 @@
+/** Creates the port for an NVM log. */
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
-/** What `remoteNvmLog` takes: survives structured cloning. */
+/** The argument of `remoteNvmLog`. It can be structured-cloned. */
 export interface NvmLogArguments {
   readonly path: string;
   readonly options: NvmLogOptions;
 }
 
-/** A log in the file `path`, which is made if it is not there; its folder must be. */
+/**
+ * Returns a log stored in the file `path`, which is created on open if necessary; its directory
+ * must exist. Throws `RSL_INVALID_OPTION` for invalid options. Opening rejects with
+ * `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT` or `RSL_DEVICE_UNAVAILABLE`.
+ */
 export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore> {
-  const complete = resolveOptions(path, options);
+  const resolved = resolveOptions(path, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
-    open: (context) => NvmLogStore.open(path, complete, context),
+    open: (context) => NvmLogStore.open(path, resolved, context),
     remote: {
       module: new URL(file, import.meta.url).href,
       name: 'remoteNvmLog',
@@ -22,6 +27,6 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore
   };
 }
 
-/** The same again on another thread; see `Port.remote`. */
+/** Recreates an `nvmLog` port on another thread; see `Port.remote`. */
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Port<LogStore> =>
   nvmLog(path, options);

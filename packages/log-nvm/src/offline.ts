@@ -1,4 +1,4 @@
-/** What an operator does with a log that no replica has open. */
+/** Verifies or enlarges a log that no replica has open. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
@@ -7,131 +7,119 @@ import { compareOrigins, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { statFileOrigin, createViaDraft } from './draft.ts';
 import { openFailedError, toStorageError } from './errors.ts';
-import { decodeRetainedArea, encodeRetainedArea, type RetainedArea } from './retained-area.ts';
+import { readRetainedArea, type RetainedArea, writeRetainedArea } from './retained-area.ts';
 import { layout } from './layout.ts';
-import { openNativeLog, type NativeLog } from './native-log.ts';
+import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
 import { resolveOptions } from './options.ts';
 import { ballotOf, readRecord, type RecordHeader } from './record.ts';
 import { forEachRecord, readChunks } from './scan.ts';
 
-/** What cannot be read of a log. */
+/** The unreadable parts of a log. */
 export interface NvmLogDamage {
-  /** Values that are lost, with the ballot of the vote; a learned one has none. */
+  /** The lost values, each with its vote's ballot, or undefined for a decided value. */
   readonly values: readonly { readonly slot: Slot; readonly ballot: Ballot | undefined }[];
-  /** Bytes in which no record verifies: nobody knows what they were. */
+  /** The number of bytes in the ring that belong to no valid record. */
   readonly bytes: number;
 }
 
-/** What `verifyNvmLog` does besides. */
+/** Options for `verifyNvmLog`. */
 export interface VerifyNvmLogOptions {
   /**
-   * Gets every record that verifies, in the order in which they were stored, also of a log that is
-   * refused because one between them is damaged. Values are views: whoever keeps one copies it.
+   * Called for each valid record in log order, even after damage that would prevent a replica from
+   * opening the log. Values are views of a reused buffer; copy them to retain them.
    */
   readonly visit?: (record: LogRecord) => void;
 }
 
 /**
- * Reads all of a log, and says what is damaged. Both copies of what there are two of are the same
- * afterwards; nothing else is written.
+ * Reads the whole log and reports any damage. It writes nothing, except that it brings both copies
+ * of the superblock and of the commit word up to date.
  *
- * @throws RSL_STORAGE_LOCKED while a replica has it open; RSL_LOG_CORRUPT if what says where the
- * log begins and ends is damaged, so that no record can be found.
+ * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
+ * headers or retained area are corrupt.
  */
 export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}): NvmLogDamage {
-  return using(path, (log, now) => {
+  return withLog(path, (log, state) => {
     const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
     let bytes = 0;
-    const take = (memory: ByteView, stored: RecordHeader): void => {
+    const collect = (memory: ByteView, stored: RecordHeader): void => {
       if (stored.isLost) values.push({ slot: stored.slot, ballot: ballotOf(memory, stored) });
       const record = stored.isLost ? undefined : readRecord(memory, stored);
       if (record !== undefined) visit?.(record);
     };
-    for (const piece of readChunks(log, now.head, now.tail)) {
-      if (piece.memory === undefined) bytes += piece.bytes;
-      else forEachRecord(piece.memory, piece.bytes, piece.position, take);
+    for (const chunk of readChunks(log, state.head, state.tail)) {
+      if (chunk.memory === undefined) bytes += chunk.bytes;
+      else forEachRecord(chunk.memory, chunk.bytes, chunk.position, collect);
     }
     return { values, bytes };
   });
 }
 
 /**
- * Gives a log more room, at least as much as it has. Its records are copied into a new file, which
- * takes the place of the old one when it is complete: both need room meanwhile.
+ * Enlarges a log's ring to `bytes`. The records are copied into a new file that then atomically
+ * replaces the old one, so the file system needs space for both.
  *
- * @throws as `verifyNvmLog`, and RSL_INVALID_OPTION if `bytes` is less than it has.
+ * @throws like `verifyNvmLog`, and RSL_INVALID_OPTION if `bytes` is less than the current size.
  */
 export async function growNvmLog(path: string, bytes: number): Promise<void> {
   resolveOptions(path, { bytes });
-  await using(path, async (log, now, kept) => {
-    if (bytes < now.ringBytes) {
-      throw new InvalidOptionError('bytes', `the log has ${now.ringBytes}, which is more`);
+  await withLog(path, async (log, state, area) => {
+    if (bytes < state.ringBytes) {
+      throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
     const grown = await createViaDraft(path, bytes, openOnDisk, (larger, draft) => {
-      initializeLog(larger, draft, bytes, randomBytes(8).readBigUInt64LE(), now.head);
-      copy(path, log, larger, now);
-      // A copy stays one: whoever has the original may vote with it (S2a).
-      const isCopy = compareOrigins(kept.identity.origin, statFileOrigin(path)) === 'files';
-      const origin = isCopy ? kept.identity.origin : statFileOrigin(draft);
-      const identity = { ...kept.identity, origin };
-      const again = encodeRetainedArea(identity, kept.records);
-      const { head, firstSlot } = now;
-      const outcome = larger.commit(noBytes, 0, head, firstSlot, again, again.length);
-      if (outcome !== 'ok') throw openFailedError(draft, outcome ?? 'failed');
+      initializeLog(larger, draft, bytes, randomBytes(8).readBigUInt64LE(), state.head);
+      copyRecords(path, log, larger, state);
+      // A copied log must stay marked as a copy, because the original may still be voting.
+      const isCopy = compareOrigins(area.identity.origin, statFileOrigin(path)) === 'files';
+      const origin = isCopy ? area.identity.origin : statFileOrigin(draft);
+      writeRetainedArea(larger, draft, { ...area, identity: { ...area.identity, origin } }, state);
       fs.renameSync(draft, path);
     });
     grown.close();
   });
 }
 
-const noBytes = new Uint8Array(0);
 const openOnDisk = (path: string): NativeLog => openNativeLog(path, false);
 
-function copy(path: string, from: NativeLog, to: NativeLog, { head, tail }: Now): void {
-  for (const { memory, bytes, position } of readChunks(from, head, tail)) {
+function copyRecords(
+  path: string,
+  source: NativeLog,
+  target: NativeLog,
+  { head, tail }: CommittedState,
+): void {
+  for (const { memory, bytes, position } of readChunks(source, head, tail)) {
     if (memory === undefined) {
-      throw new CorruptionError(path, position, 'a record is damaged; such a log does not grow');
+      throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // A value that is lost stays lost: its checksum is copied with it.
+    // The lost flag is never stored. A lost value stays lost, because it still fails its checksum.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
-    const outcome = to.commit(memory.bytes, bytes, head, 1, undefined, 0);
-    if (outcome !== 'ok') throw openFailedError(path, outcome ?? 'failed');
+    const status = target.commit(memory.bytes, bytes, head, 1, undefined, 0);
+    if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
   }
 }
 
-interface Now {
-  readonly head: number;
-  readonly tail: number;
-  readonly firstSlot: Slot;
-  readonly ringBytes: number;
-}
+type LogCallback<T> = (log: NativeLog, state: CommittedState, area: RetainedArea) => T;
 
-type Use<T> = (log: NativeLog, now: Now, kept: RetainedArea) => T;
-
-/** Opens the log for as long as `use` takes. */
-function using<T>(path: string, use: Use<T>): T {
+/** Keeps the log open until `use` returns, or until the promise that it returns settles. */
+function withLog<T>(path: string, use: LogCallback<T>): T {
   let log: NativeLog;
   try {
     log = openOnDisk(path);
   } catch (error) {
     throw toStorageError(path, error);
   }
-  let isWaiting = false;
+  let isAsync = false;
   try {
-    const outcome = log.open();
-    if (outcome !== 'ok') throw openFailedError(path, outcome);
-    const kept = decodeRetainedArea(log.kept() ?? noBytes);
-    if (kept === undefined) throw new CorruptionError(path, 0, 'what the log keeps is damaged');
-    const state = new Float64Array(5);
-    log.now(state);
-    const [head = 0, tail = 0, firstSlot = 1, ringBytes = 0] = state;
-    const result = use(log, { head, tail, firstSlot, ringBytes }, kept);
+    const status = log.open();
+    if (status !== 'ok') throw openFailedError(path, status);
+    const result = use(log, log.readState(), readRetainedArea(log, path));
     if (!(result instanceof Promise)) return result;
-    isWaiting = true;
+    isAsync = true;
     return result.finally(() => log.close()) as T;
   } finally {
-    if (!isWaiting) log.close();
+    if (!isAsync) log.close();
   }
 }

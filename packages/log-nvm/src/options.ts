@@ -1,25 +1,25 @@
-/** What a user may choose, and what is chosen otherwise. */
+/** The options of an NVM log, with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
 
 const MiB = 1024 * 1024;
 
-/** How a log is kept on persistent memory. Nothing of it is needed. */
+/** Options for `nvmLog`. */
 export interface NvmLogOptions {
   /**
-   * Bytes that a new log has room for, at once and for good: 1 MiB … 1 TiB, a multiple of 4,096;
-   * 256 MiB unless given. At least twice `logReserveBytes`, or no leader would ever take a command.
+   * The capacity of a new log, allocated up front: 1 MiB to 1 TiB, a multiple of 4,096, and at
+   * least twice `logReserveBytes`. Defaults to 256 MiB. Use `growNvmLog` for an existing log.
    */
   readonly bytes?: number;
-  /** True: RSL_DEVICE_UNAVAILABLE where the file system maps no persistent memory. */
+  /** Fails with `RSL_DEVICE_UNAVAILABLE` instead of falling back to msync. Defaults to false. */
   readonly requirePmem?: boolean;
   /**
-   * True: the file is taken for persistent memory, whatever the file system says. Without it a
-   * power failure then loses what was said to be durable. For tests and benchmarks only.
+   * Treats the file as persistent memory without checking. On any other device, a power failure
+   * then loses acknowledged writes. For tests and benchmarks only. Defaults to false.
    */
   readonly assumePmem?: boolean;
   /**
-   * True when the operator has put the file where it is: that is recorded anew (S2a). Wrong for a
-   * copy while the original, or another copy, has gone on: it has forgotten what that said.
+   * Declares that the file was moved, so that it is not reported as a copy. Defaults to false.
+   * Unsafe if the original or another copy has been used since: this file lacks its later votes.
    */
   readonly moved?: boolean;
 }
@@ -37,26 +37,26 @@ const bytesMin = MiB;
 const bytesMax = MiB * MiB;
 const bytesStep = 4096;
 
-export function resolveOptions(path: string, given: NvmLogOptions): ResolvedOptions {
+export function resolveOptions(path: string, overrides: NvmLogOptions): ResolvedOptions {
   if (typeof path !== 'string' || path === '' || path.includes('\0')) {
-    throw new InvalidOptionError('path', `a path is needed, not ${JSON.stringify(path)}`);
+    throw new InvalidOptionError('path', `expected a path, got ${JSON.stringify(path)}`);
   }
-  for (const name of Object.keys(given)) {
+  for (const name of Object.keys(overrides)) {
     if (Object.hasOwn(defaultOptions, name)) continue;
     const known = Object.keys(defaultOptions).join(', ');
-    throw new InvalidOptionError(name, `there is no such option; there are ${known}`);
+    throw new InvalidOptionError(name, `unknown option; valid options are ${known}`);
   }
-  const chosen = Object.entries(given).filter(([, value]) => value !== undefined);
-  const options = { ...defaultOptions, ...Object.fromEntries(chosen) };
+  const defined = Object.entries(overrides).filter(([, value]) => value !== undefined);
+  const options = { ...defaultOptions, ...Object.fromEntries(defined) };
   for (const name of ['requirePmem', 'assumePmem', 'moved'] as const) {
     const value: unknown = options[name];
     if (typeof value === 'boolean') continue;
-    throw new InvalidOptionError(name, `true or false, not ${String(value)}`);
+    throw new InvalidOptionError(name, `expected a boolean, got ${String(value)}`);
   }
   const { bytes } = options;
   if (!Number.isSafeInteger(bytes) || bytes < bytesMin || bytes > bytesMax || bytes % bytesStep) {
-    const wanted = `an integer from ${bytesMin} to ${bytesMax} that is a multiple of ${bytesStep}`;
-    throw new InvalidOptionError('bytes', `${wanted} is needed, not ${String(bytes)}`);
+    const expected = `a multiple of ${bytesStep} from ${bytesMin} to ${bytesMax}`;
+    throw new InvalidOptionError('bytes', `expected ${expected}, got ${String(bytes)}`);
   }
   return options;
 }

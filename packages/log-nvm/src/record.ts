@@ -1,25 +1,17 @@
 /**
- * Records as they stand in the ring: a header of one line, then the value, then zeros up to the
- * next line. Positions and checksums of headers are filled in by the addon.
+ * The encoding of a record in the ring: a header of one cache line, then the value, zero-padded to
+ * the next line. The addon fills in each header's position and checksum.
  */
 import { crc32 } from 'node:zlib';
-import { type LogRecord, membershipFromJson, membershipToJson } from '@rsl/core/protocol';
-import type { Ballot, Slot } from '@rsl/core/protocol';
-import {
-  decodeStoreVersions,
-  encodeStoreVersions,
-  getUint53,
-  type ByteView,
-  roundUp,
-  setUint53,
-} from '@rsl/storage';
+import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
+import type { ByteView } from '@rsl/storage';
+import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
 const two32 = 2 ** 32;
-const noBytes = new Uint8Array(0);
 
-/** Kinds by number, from 1; 0 only fills a block. */
+/** The order is part of the format: a record stores its kind's index plus 1, and 0 is padding. */
 const kinds: readonly LogRecord['kind'][] = [
   'promise',
   'vote',
@@ -33,10 +25,10 @@ const kinds: readonly LogRecord['kind'][] = [
 ];
 const voteKind = 2;
 const decidedKind = 3;
-/** In front of what is kept: who the log belongs to. */
+/** The kind of the first record in the retained area. */
 export const identityKind = 10;
 
-/** Records of one append, with the values that they are stored with. */
+/** The records of one append, with their serialized values and total size. */
 export interface PackedRecords {
   readonly records: readonly LogRecord[];
   readonly values: readonly Uint8Array[];
@@ -44,48 +36,33 @@ export interface PackedRecords {
 }
 
 export function packRecords(records: readonly LogRecord[]): PackedRecords {
-  const values = records.map(valueOf);
-  return {
-    records,
-    values,
-    bytes: values.reduce((sum, value) => sum + recordBytesOf(value.length), 0),
-  };
+  const values = records.map(valueBytesOf);
+  const bytes = values.reduce((sum, value) => sum + recordBytesOf(value.length), 0);
+  return { records, values, bytes };
 }
 
-/** What a record with such a value takes. */
+/** The size in the ring of a record with a value of this length. */
 export const recordBytesOf = (length: number): number => lineBytes + roundUp(length, lineBytes);
 
-function valueOf(record: LogRecord): Uint8Array {
-  switch (record.kind) {
-    case 'vote':
-      return record.vote.value.bytes;
-    case 'decided':
-      return record.value.bytes;
-    case 'configuration':
-    case 'bootstrap':
-      return membershipToJson(record.membership);
-    case 'store-versions':
-      return encodeStoreVersions(record.storeVersions);
-    default:
-      return noBytes;
-  }
-}
-
-/** Returns where the next one goes. */
-export function writePacked(to: ByteView, at: number, { records, values }: PackedRecords): number {
+/** Returns the offset after the last record. */
+export function writePacked(
+  target: ByteView,
+  at: number,
+  { records, values }: PackedRecords,
+): number {
   let next = at;
   for (const [i, record] of records.entries()) {
     const value = values[i] as Uint8Array;
     const header = next;
-    next = writeValue(to, header, kinds.indexOf(record.kind) + 1, value);
-    writeFields(to.view, header, record, value);
+    next = writeValue(target, header, kinds.indexOf(record.kind) + 1, value);
+    writeFields(target.view, header, record, value);
   }
   return next;
 }
 
-/** All of a record but what its kind adds to the header. */
-export function writeValue(to: ByteView, at: number, kind: number, value: Uint8Array): number {
-  const { bytes, view } = to;
+/** Writes a record without its kind-specific header fields. Returns the offset after it. */
+export function writeValue(target: ByteView, at: number, kind: number, value: Uint8Array): number {
+  const { bytes, view } = target;
   const next = at + recordBytesOf(value.length);
   bytes.fill(0, at, at + lineBytes);
   view.setUint32(at + layout.lengthAt, value.length, true);
@@ -132,14 +109,14 @@ function writeBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + layout.roundAt, ballot.round, true);
 }
 
-/** A record in memory: its header was checked, and its value if that is not lost. */
+/** A parsed record header. The addon has verified it, and also the value unless `isLost`. */
 export interface RecordHeader {
   readonly kind: number;
   readonly slot: Slot;
   readonly length: number;
   readonly checksum: number;
   readonly isLost: boolean;
-  /** In the memory that it was read from. */
+  /** The offset in the buffer that the record was read from. */
   readonly at: number;
 }
 
@@ -154,11 +131,10 @@ export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
   };
 }
 
-/** Has it a value of a slot? */
 export const isSlotRecord = ({ kind }: RecordHeader): boolean =>
   kind === voteKind || kind === decidedKind;
 
-/** Undefined for a learned value, which no ballot belongs to. */
+/** Returns undefined for a decided value. */
 export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>
   kind === voteKind ? readBallot(view, at) : undefined;
 
@@ -168,7 +144,7 @@ const readBallot = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + layout.proposerAt, true),
 });
 
-/** Undefined if it is none of these kinds, or cannot be parsed. A value is a view of the memory. */
+/** Returns undefined for an unknown kind or an unparsable value. Slot values are not copied. */
 export function readRecord(memory: ByteView, stored: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = stored;

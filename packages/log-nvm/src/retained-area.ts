@@ -1,10 +1,10 @@
-/**
- * What the log keeps of everything in front of its first record: who it is, and the newest of each
- * kind.
- */
+/** The retained area holds the log's identity and the state that outlives truncated records. */
+import { CorruptionError } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import { byteViewOf } from '@rsl/storage';
+import { openFailedError } from './errors.ts';
 import { decodeIdentity, encodeIdentity, type NvmIdentity } from './identity.ts';
+import type { CommittedState, NativeLog } from './native-log.ts';
 import {
   identityKind,
   packRecords,
@@ -16,17 +16,17 @@ import {
   writeValue,
 } from './record.ts';
 
-/** Memberships, standings and the like take a few KiB; no membership that is allowed takes this. */
+/** Typical contents take a few KiB, and even the largest valid membership fits. */
 export const retainedBytesMax = 1024 * 1024;
 
 export function encodeRetainedArea(
   identity: NvmIdentity,
   records: readonly LogRecord[],
 ): Uint8Array {
-  const name = encodeIdentity(identity);
+  const identityBytes = encodeIdentity(identity);
   const packed = packRecords(records);
-  const memory = byteViewOf(new Uint8Array(recordBytesOf(name.length) + packed.bytes));
-  writePacked(memory, writeValue(memory, 0, identityKind, name), packed);
+  const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
+  writePacked(memory, writeValue(memory, 0, identityKind, identityBytes), packed);
   return memory.bytes;
 }
 
@@ -35,8 +35,27 @@ export interface RetainedArea {
   readonly records: readonly LogRecord[];
 }
 
-/** The addon has checked the bytes. Undefined if this package has not written them. */
-export function decodeRetainedArea(bytes: Uint8Array): RetainedArea | undefined {
+/** Durably replaces the retained area, without appending any records. */
+export function writeRetainedArea(
+  log: NativeLog,
+  path: string,
+  { identity, records }: RetainedArea,
+  { head, firstSlot }: Pick<CommittedState, 'head' | 'firstSlot'>,
+): void {
+  const area = encodeRetainedArea(identity, records);
+  const status = log.commit(new Uint8Array(0), 0, head, firstSlot, area, area.length);
+  if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
+}
+
+export function readRetainedArea(log: NativeLog, path: string): RetainedArea {
+  const bytes = log.readRetainedArea();
+  const area = bytes && decodeRetainedArea(bytes);
+  if (area === undefined) throw new CorruptionError(path, 0, 'the retained area is corrupt');
+  return area;
+}
+
+/** The addon has verified the checksum. Returns undefined if the contents are malformed. */
+function decodeRetainedArea(bytes: Uint8Array): RetainedArea | undefined {
   const memory = byteViewOf(bytes);
   if (bytes.length === 0) return undefined;
   const first = readRecordHeader(memory, 0);

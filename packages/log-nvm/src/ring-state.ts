@@ -1,34 +1,30 @@
-/** What memory knows of the ring: built by one pass when it is opened, kept up by every commit. */
+/** The in-memory state of the ring, built by one recovery pass and updated on each commit. */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
-import {
-  type SlotIndexEntry,
-  RetainedRecords,
-  LostValues,
-  type ByteView,
-  SlotIndex,
-} from '@rsl/storage';
+import type { ByteView, SlotIndexEntry } from '@rsl/storage';
+import { LostValues, RetainedRecords, SlotIndex } from '@rsl/storage';
 import type { NvmIdentity } from './identity.ts';
+import type { CommittedState } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
 
 const two32 = 2 ** 32;
-/** Room is given back in so many parts. */
+/** Space is reclaimed in units of 1/64 of the ring. */
 const spansMax = 64;
 
-/** Consecutive records that leave together. */
+/** Consecutive records that are reclaimed together. */
 interface Span {
   readonly from: number;
-  /** The highest slot that it has a value of; 0 if none. */
+  /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
-  /** What everything in front of it says that must outlive it. */
+  /** The state to retain if everything before this span is reclaimed. */
   retained: readonly LogRecord[];
 }
 
-/** Where the log may begin, and what has to be kept of what is in front. */
+/** A possible head position, with the state to retain from the records before it. */
 export type RingHead = Pick<Span, 'from' | 'retained'>;
 
 export class RingState {
   identity: NvmIdentity;
-  /** As they are on the medium. */
+  /** `head` and `tail` are the durable positions. */
   head: number;
   tail: number;
   firstSlot: Slot;
@@ -36,16 +32,19 @@ export class RingState {
   readonly lost = new LostValues();
 
   readonly #index = new SlotIndex();
-  readonly #kept = new RetainedRecords();
+  readonly #retained = new RetainedRecords();
   #spans: Span[] = [];
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
 
-  /** `now` as the addon gives it. What was kept and then the ring are to be taken in. */
-  constructor(identity: NvmIdentity, now: Float64Array, kept: readonly LogRecord[]) {
+  /** Starts from the retained area's records. The caller then applies the ring's records. */
+  constructor(identity: NvmIdentity, state: CommittedState, retained: readonly LogRecord[]) {
     this.identity = identity;
-    [this.head = 0, this.tail = 0, this.firstSlot = 1, this.ringBytes = 0] = now;
-    for (const record of kept) this.#kept.apply(record);
+    this.head = state.head;
+    this.tail = state.tail;
+    this.firstSlot = state.firstSlot;
+    this.ringBytes = state.ringBytes;
+    for (const record of retained) this.#retained.apply(record);
   }
 
   get lastSlot(): Slot {
@@ -53,39 +52,40 @@ export class RingState {
     return max >= this.firstSlot ? max : 0;
   }
 
-  /** The highest ballot promised or voted in, in this life. */
+  /** The highest ballot that this incarnation has promised or voted in. */
   get promise(): Ballot | undefined {
-    return this.#kept.promise;
+    return this.#retained.promise;
   }
 
-  /** False for what a former life voted for and was not decided as far as that life knew (S2). */
+  /** False for a former incarnation's vote that was not known to be decided. */
   isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
     const { lifeFrom, formerThrough } = this.identity;
     return ballot === undefined || position >= lifeFrom || slot <= formerThrough;
   }
 
-  /** False if it is no record that can be. */
+  /** Returns false if the record is malformed. */
   applyRecord(memory: ByteView, stored: RecordHeader, position: number): boolean {
     const span = this.#spanAt(position);
     if (isSlotRecord(stored)) {
-      this.#takeValue(span, memory, stored, position);
+      this.#applyValue(span, memory, stored, position);
       return true;
     }
     const record = stored.isLost ? undefined : readRecord(memory, stored);
     if (record === undefined) return false;
-    // Promises of a former life are nobody's any more.
-    if (record.kind !== 'promise' || position >= this.identity.lifeFrom) this.#kept.apply(record);
+    // A former incarnation's promises do not bind this one.
+    if (record.kind !== 'promise' || position >= this.identity.lifeFrom)
+      this.#retained.apply(record);
     return true;
   }
 
-  #takeValue(span: Span, memory: ByteView, stored: RecordHeader, position: number): void {
+  #applyValue(span: Span, memory: ByteView, stored: RecordHeader, position: number): void {
     const { slot, length, checksum, isLost } = stored;
     const ballot = ballotOf(memory, stored);
     if (!this.isValueValid(position, slot, ballot)) return;
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else {
       this.#voteMax = Math.max(this.#voteMax, slot);
-      if (position >= this.identity.lifeFrom) this.#kept.raisePromise(ballot);
+      if (position >= this.identity.lifeFrom) this.#retained.raisePromise(ballot);
     }
     span.maxSlot = Math.max(span.maxSlot, slot);
     if (slot < this.firstSlot) return;
@@ -94,33 +94,33 @@ export class RingState {
       return;
     }
     this.lost.markPresent(slot, ballot);
-    const known = this.#index.find(slot);
-    // A decided value wins over any vote (P11).
-    if (known !== undefined && known.ballot === undefined && ballot !== undefined) return;
-    const place = { segment: Math.floor(position / two32), offset: position % two32 };
-    this.#index.put({ slot, ballot, ...place, length, checksum, copied: false });
+    const indexed = this.#index.find(slot);
+    // A decided value beats any vote.
+    if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
+    const location = { segment: Math.floor(position / two32), offset: position % two32 };
+    this.#index.put({ slot, ballot, ...location, length, checksum, copied: false });
   }
 
-  /** What is there cannot be read; another value of the slot may do in its place (S3). */
+  /** Records a lost value. An intact value of the slot at another position may replace it. */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
-    const known = this.find(slot);
+    const indexed = this.find(slot);
     this.lost.markLost(slot, ballot);
-    if (known !== undefined && known.position !== position)
-      this.lost.markPresent(slot, known.ballot);
+    if (indexed !== undefined && indexed.position !== position)
+      this.lost.markPresent(slot, indexed.ballot);
   }
 
   #spanAt(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.from < this.ringBytes / spansMax) return last;
-    const span = { from: position, maxSlot: 0, retained: this.#kept.records() };
+    const span = { from: position, maxSlot: 0, retained: this.#retained.records() };
     this.#spans.push(span);
     return span;
   }
 
-  /** Where the newest value of the slot is, or the decided one. */
+  /** Locates the slot's decided value, or else its newest vote. */
   find(slot: Slot): (SlotIndexEntry & { readonly position: number }) | undefined {
-    const found = this.#index.find(slot);
-    return found && { ...found, position: found.segment * two32 + found.offset };
+    const entry = this.#index.find(slot);
+    return entry && { ...entry, position: entry.segment * two32 + entry.offset };
   }
 
   truncate(before: Slot): void {
@@ -128,36 +128,34 @@ export class RingState {
     this.#index.dropBefore(before, () => {});
   }
 
-  /** The oldest place that something stands behind which is not forgotten. */
+  /** Returns the furthest head that keeps every slot from `firstSlot` on. */
   findCompactedHead(): RingHead {
     const needed = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return needed ?? { from: this.tail, retained: this.#kept.records() };
+    return needed ?? { from: this.tail, retained: this.#retained.records() };
   }
 
-  /** The same as it is now. */
   currentHead(): RingHead {
     const [first] = this.#spans;
-    return { from: this.head, retained: first?.retained ?? this.#kept.records() };
+    return { from: this.head, retained: first?.retained ?? this.#retained.records() };
   }
 
-  /** What is in front of `head` is there no more. */
   advanceHead(head: number): void {
     this.head = head;
     this.#spans = this.#spans.filter(({ from }) => from >= head);
   }
 
-  /** Of what was stored so far only what is decided counts (S2); the name of the next life. */
+  /** Returns the identity for a renewal, which discards the promise and the undecided votes. */
   nextIncarnation(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
-    const formerThrough = this.#kept.decidedThrough;
+    const formerThrough = this.#retained.decidedThrough;
     return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };
   }
 
-  /** Once that is durable. */
+  /** Call once the new identity is durable. */
   beginIncarnation(identity: NvmIdentity): void {
     const { formerThrough } = identity;
     this.identity = identity;
     this.#voteMax = Math.min(this.#voteMax, formerThrough);
-    this.#kept.clearPromise();
+    this.#retained.clearPromise();
     for (const span of this.#spans) span.retained = withoutPromise(span.retained);
     this.#index.dropVotesAbove(formerThrough, () => {});
     this.lost.dropVotesAbove(formerThrough);

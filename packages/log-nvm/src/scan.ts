@@ -1,40 +1,40 @@
-/** Goes through the records of the ring, without ever having more of them than one piece. */
+/** Iterates over the ring's records, holding only one chunk in memory at a time. */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts';
 
-const pieceBytes = 1024 * 1024;
+const chunkBytes = 1024 * 1024;
 
-/** Whole records; or, without a memory, bytes in which none verifies. */
+/** A run of whole records or, if `memory` is undefined, one line without a valid record. */
 export interface RingChunk {
   readonly memory: ByteView | undefined;
   readonly bytes: number;
   readonly position: number;
 }
 
-/** The memory is used again for the next one. */
+/** Successive chunks reuse the same buffer. */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
-  let memory = byteViewOf(new Uint8Array(pieceBytes));
+  let memory = byteViewOf(new Uint8Array(chunkBytes));
   for (let position = from; position < to; ) {
     const bytes = log.scan(position, to, memory.bytes);
     if (bytes < 0) {
       memory = byteViewOf(new Uint8Array(-bytes));
       continue;
     }
-    const piece =
+    const chunk =
       bytes > 0
         ? { memory, bytes, position }
         : { memory: undefined, bytes: layout.lineBytes, position };
-    yield piece;
-    position += piece.bytes;
+    yield chunk;
+    position += chunk.bytes;
   }
 }
 
 export type RecordVisitor = (memory: ByteView, stored: RecordHeader, position: number) => void;
 
-/** All of them, or an error. The memory that `visit` is given is used again. */
+/** Visits every record, and throws at a corrupt header. The visitor's buffer is reused. */
 export function scanRing(
   path: string,
   log: NativeLog,
@@ -48,7 +48,7 @@ export function scanRing(
   }
 }
 
-/** Of records that begin at `position` and are in front in the memory. */
+/** Visits the records in the first `bytes` of `memory`, which start at ring `position`. */
 export function forEachRecord(
   memory: ByteView,
   bytes: number,
@@ -62,6 +62,5 @@ export function forEachRecord(
   }
 }
 
-/** What was stored behind it cannot be told any more. */
 export const corruptRecordError = (path: string, position: number): CorruptionError =>
-  new CorruptionError(path, position, 'the record at this position of the ring is damaged');
+  new CorruptionError(path, position, 'corrupt record at this ring position');

@@ -1,3 +1,4 @@
+/** Runs the LogStore conformance suite in both commit modes. */
 import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
@@ -7,8 +8,8 @@ import { resolveOptions, type NvmLogOptions } from '../src/options.ts';
 import { createContext, MiB, createTempFilePath, withCommit } from './fixture.ts';
 
 const modes: Record<string, NvmLogOptions> = {
-  'taken for persistent memory': { assumePmem: true, bytes: 16 * MiB },
-  'synced by another thread': { bytes: 16 * MiB },
+  'persistent memory (assumed)': { assumePmem: true, bytes: 16 * MiB },
+  'msync fallback': { bytes: 16 * MiB },
 };
 
 for (const [mode, options] of Object.entries(modes)) {
@@ -25,18 +26,23 @@ for (const [mode, options] of Object.entries(modes)) {
         run(async () => {
           let isFailing = false;
           const file = createTempFilePath();
-          const complete = resolveOptions(file, options);
-          const log = await NvmLogStore.open(file, complete, createContext(), (path, assume) => {
-            const native = openNativeLog(path, assume);
-            const commit: NativeLog['commit'] = (...given) => {
-              if (!isFailing) return native.commit(...given);
-              const done = given[6];
-              if (done === undefined) return 'failed';
-              setImmediate(() => done('failed'));
-              return undefined;
-            };
-            return withCommit(native, commit);
-          });
+          const resolved = resolveOptions(file, options);
+          const log = await NvmLogStore.open(
+            file,
+            resolved,
+            createContext(),
+            (path, assumePmem) => {
+              const native = openNativeLog(path, assumePmem);
+              const commit: NativeLog['commit'] = (...args) => {
+                if (!isFailing) return native.commit(...args);
+                const done = args[6];
+                if (done === undefined) return 'failed';
+                setImmediate(() => done('failed'));
+                return undefined;
+              };
+              return withCommit(native, commit);
+            },
+          );
           return { log, fail: () => void (isFailing = true) };
         }),
       );
@@ -48,7 +54,7 @@ for (const [mode, options] of Object.entries(modes)) {
           const log = await nvmLog(createTempFilePath(), { ...options, bytes: MiB }).open(
             createContext(),
           );
-          // It has the room that it was made with, until something is forgotten.
+          // The capacity is fixed, so the log fills up by itself and only truncation frees space.
           return { log, fill: () => {}, free: () => log.truncate(log.info().lastSlot) };
         }),
       );

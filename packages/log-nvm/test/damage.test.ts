@@ -1,3 +1,4 @@
+/** Tests how an NVM log handles corrupt values, record headers and metadata. */
 import { expect, test } from 'vitest';
 import { layout } from '../src/layout.ts';
 import {
@@ -11,10 +12,10 @@ import {
   vote,
 } from './fixture.ts';
 
-/** A vote of 20 bytes takes two lines: its header and its value. */
+/** A 20-byte vote takes two cache lines: one for its header and one for its value. */
 const voteBytes = 2 * layout.lineBytes;
 
-async function closedLog(slots: number): Promise<string> {
+async function createClosedLog(slots: number): Promise<string> {
   const file = createTempFilePath();
   const log = await openLog(file);
   for (let slot = 1; slot <= slots; slot += 1) await append(log, [vote(slot, 3)]);
@@ -22,8 +23,8 @@ async function closedLog(slots: number): Promise<string> {
   return file;
 }
 
-test('a value that is lost is known by slot and ballot, until it is there again (S3)', async () => {
-  const file = await closedLog(3);
+test('reports the slot and ballot of a lost value until it is repaired (S3)', async () => {
+  const file = await createClosedLog(3);
   flipBit(file, ringAt + voteBytes + layout.lineBytes + 7);
   const log = await openLog(file);
   const ballot = { configuration: 1, round: 3, proposer: 2 };
@@ -32,20 +33,20 @@ test('a value that is lost is known by slot and ballot, until it is there again 
   await expect(log.read(1, 3, MiB)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   expect(await log.read(3, 3, MiB)).toHaveLength(1);
 
-  // An older vote does not stand in for it; the same one does.
+  // An older vote does not replace the lost one, but the same vote does.
   await append(log, [vote(2, 2)]);
   expect(log.info().damaged.size).toBe(1);
   await append(log, [vote(2, 3)]);
   expect(log.info().damaged.size).toBe(0);
   expect(await log.read(1, 3, MiB)).toHaveLength(3);
   await log.close();
-  const again = await openLog(file);
-  expect(again.info().damaged.size).toBe(0);
-  await again.close();
+  const reopened = await openLog(file);
+  expect(reopened.info().damaged.size).toBe(0);
+  await reopened.close();
 });
 
-test('a damaged header of a record: the log is refused, for more may be lost', async () => {
-  const file = await closedLog(3);
+test('rejects a log with a corrupt record header', async () => {
+  const file = await createClosedLog(3);
   flipBit(file, ringAt + voteBytes + layout.slotAt);
   await expect(openLog(file)).rejects.toMatchObject({
     code: 'RSL_LOG_CORRUPT',
@@ -53,15 +54,15 @@ test('a damaged header of a record: the log is refused, for more may be lost', a
   });
 });
 
-test('one copy of each thing that steers recovery may rot: the next opening mends it', async () => {
-  const file = await closedLog(3);
-  for (const at of [
+test('repairs one corrupt copy of the superblock or the commit word on open', async () => {
+  const file = await createClosedLog(3);
+  for (const offset of [
     layout.superblockAAt,
     layout.commitWordAAt,
     layout.commitWordBAt,
     layout.superblockBAt,
   ]) {
-    flipBit(file, at + 3);
+    flipBit(file, offset + 3);
     const log = await openLog(file);
     expect(await recoverRecords(log)).toHaveLength(3);
     await log.close();

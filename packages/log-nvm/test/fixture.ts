@@ -1,4 +1,4 @@
-/** What the tests of this package share: files, and addons that fail. */
+/** Shared test helpers for temporary files, corruption and failure injection. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -11,43 +11,42 @@ import { isSlotRecord, recordBytesOf, readRecordHeader } from '../src/record.ts'
 
 export * from './records.ts';
 
-const folders: string[] = [];
+const directories: string[] = [];
 
 afterAll(() => {
-  for (const folder of folders) fs.rmSync(folder, { recursive: true, force: true });
+  for (const directory of directories) fs.rmSync(directory, { recursive: true, force: true });
 });
 
-/** In a folder of its own on a file system in memory, if there is one; gone after the tests. */
+/** Returns a path in a new directory, on tmpfs if available. It is deleted after the tests. */
 export function createTempFilePath(): string {
   const root = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
-  const folder = fs.mkdtempSync(path.join(root, 'rsl-nvm-'));
-  folders.push(folder);
-  return path.join(folder, 'log');
+  const directory = fs.mkdtempSync(path.join(root, 'rsl-nvm-'));
+  directories.push(directory);
+  return path.join(directory, 'log');
 }
 
-/** Where the ring begins in the file. */
+/** The file offset of the ring. */
 export const ringAt = layout.retainedAt + 2 * retainedBytesMax;
 
-/** Where the first value of a slot is in the file, if the ring has not begun anew. */
+/** Returns the file offset of a slot's first value. The ring must not have wrapped around. */
 export function findValueOffset(file: string, slot: number): number {
   const memory = byteViewOf(fs.readFileSync(file));
-  for (let at = ringAt; ; ) {
-    const stored = readRecordHeader(memory, at);
-    if (isSlotRecord(stored) && stored.slot === slot) return at + layout.lineBytes;
-    at += recordBytesOf(stored.length);
+  for (let offset = ringAt; ; ) {
+    const stored = readRecordHeader(memory, offset);
+    if (isSlotRecord(stored) && stored.slot === slot) return offset + layout.lineBytes;
+    offset += recordBytesOf(stored.length);
   }
 }
 
-/** Rot: one bit of the byte at `at`. */
-export function flipBit(file: string, at: number): void {
+export function flipBit(file: string, offset: number): void {
   const fd = fs.openSync(file, 'r+');
   const byte = Buffer.alloc(1);
-  fs.readSync(fd, byte, 0, 1, at);
-  fs.writeSync(fd, Uint8Array.of((byte[0] as number) ^ 4), 0, 1, at);
+  fs.readSync(fd, byte, 0, 1, offset);
+  fs.writeSync(fd, Uint8Array.of((byte[0] as number) ^ 4), 0, 1, offset);
   fs.closeSync(fd);
 }
 
-/** The same log with another way to commit. Its other methods want the object that they are of. */
+/** Replaces a native log's `commit`. Its other methods are bound, because they check `this`. */
 export const withCommit = (native: NativeLog, commit: NativeLog['commit']): NativeLog =>
   new Proxy(native, {
     get(target, name) {

@@ -1,3 +1,4 @@
+/** Checks the on-device format against golden bytes. */
 import fs from 'node:fs';
 import { SeededRandom } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
@@ -12,26 +13,26 @@ import {
   vote,
 } from './fixture.ts';
 
-const halfLine = layout.lineBytes / 2;
+const halfLineBytes = layout.lineBytes / 2;
 
-/** Bytes as docs/reference/nvm-format.md describes them: logs that are out there have to be read for ever. */
-test('the bytes of a superblock and of records never change', async () => {
+test('writes the golden bytes for a superblock and for records', async () => {
+  // Existing logs must stay readable. The format is specified in docs/reference/nvm-format.md.
   const file = createTempFilePath();
   const log = await openLog(file, testOptions, createContext({ random: new SeededRandom(7) }));
   await append(log, [vote(5, 2, 3), { kind: 'start', count: 3, nonce: 2 ** 40 + 9 }]);
   await log.close();
   const bytes = fs.readFileSync(file);
-  const lines = (at: number, count: number): string[] =>
+  const hexLines = (offset: number, count: number): string[] =>
     Array.from({ length: 2 * count }, (_, i) =>
-      bytes.toString('hex', at + i * halfLine, at + (i + 1) * halfLine),
+      bytes.toString('hex', offset + i * halfLineBytes, offset + (i + 1) * halfLineBytes),
     );
-  expect(lines(layout.superblockAAt, 1)).toMatchInlineSnapshot(`
+  expect(hexLines(layout.superblockAAt, 1)).toMatchInlineSnapshot(`
     [
       "52534c4e564c4f4701000000000000004e29658d339183ff0000100000000000",
       "000010000000000000000000000000000000000000000000f36e8a00ad2d91db",
     ]
   `);
-  expect(lines(ringAt, 3)).toMatchInlineSnapshot(`
+  expect(hexLines(ringAt, 3)).toMatchInlineSnapshot(`
     [
       "00000000000000000300000015910a0b02000200010000000200000000000000",
       "050000000000000000000000000000000000000000000000c2f15f8b833774e8",
@@ -43,7 +44,7 @@ test('the bytes of a superblock and of records never change', async () => {
   `);
 });
 
-/** CRC-64/XZ, bit by bit. */
+/** A bitwise CRC-64/XZ, independent of the native implementation. */
 function crc64(bytes: Uint8Array): bigint {
   const ones = 2n ** 64n - 1n;
   let crc = ones;
@@ -54,17 +55,17 @@ function crc64(bytes: Uint8Array): bigint {
   return crc ^ ones;
 }
 
-test('a log of a later version is refused, and stays as it is (S8)', async () => {
+test('rejects a log with a later format version without modifying it (S8)', async () => {
   const file = createTempFilePath();
   const log = await openLog(file);
   await append(log, [vote(1)]);
   await log.close();
   const bytes = fs.readFileSync(file);
-  for (const at of [layout.superblockAAt, layout.superblockBAt]) {
-    const checked = bytes.subarray(at, at + 56);
-    expect(bytes.readBigUInt64LE(at + 56)).toBe(crc64(checked));
-    bytes.writeBigUInt64LE(2n, at + 8);
-    bytes.writeBigUInt64LE(crc64(checked), at + 56);
+  for (const offset of [layout.superblockAAt, layout.superblockBAt]) {
+    const covered = bytes.subarray(offset, offset + 56);
+    expect(bytes.readBigUInt64LE(offset + 56)).toBe(crc64(covered));
+    bytes.writeBigUInt64LE(2n, offset + 8);
+    bytes.writeBigUInt64LE(crc64(covered), offset + 56);
   }
   fs.writeFileSync(file, bytes);
   await expect(openLog(file)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });

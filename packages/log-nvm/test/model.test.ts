@@ -1,14 +1,15 @@
+/** Compares an NVM log with an in-memory model. */
 import { crc32 } from 'node:zlib';
 import { compareBallots, type LogRecord, type LogStore, noOp } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { append, MiB, openLog, recoverRecords, createTempFilePath, vote } from './fixture.ts';
 
-/** A log in memory, as simple as can be. Full when the ring would be. */
+/** A minimal in-memory log that serves as the reference. */
 class Model {
   records: LogRecord[] = [];
   firstSlot = 1;
-  /** Of all votes and promises of this life, forgotten ones too. */
+  /** The highest round voted in since the last renewal, including truncated votes. */
   round = 0;
 
   append(records: readonly LogRecord[]): void {
@@ -18,33 +19,33 @@ class Model {
     }
   }
 
-  /** What a new store keeps of the old one: what is decided. */
+  /** A renewal retains only decided values. */
   renew(): void {
-    const through = this.records.reduce(
+    const decidedThrough = this.records.reduce(
       (slot, record) => (record.kind === 'decided-through' ? Math.max(slot, record.slot) : slot),
       0,
     );
-    this.records = this.records.filter((r) => r.kind !== 'vote' || r.slot <= through);
+    this.records = this.records.filter((r) => r.kind !== 'vote' || r.slot <= decidedThrough);
     this.round = 0;
   }
 
-  ofSlots(): LogRecord[] {
+  slotRecords(): LogRecord[] {
     return this.records.filter(
       (r) => (r.kind === 'vote' || r.kind === 'decided') && r.slot >= this.firstSlot,
     );
   }
 
-  /** Checksum of the newest value. */
+  /** Returns the checksum of the slot's decided value, or else of its newest vote. */
   value(slot: number): number | undefined {
-    const values = this.ofSlots().filter((r) => 'slot' in r && r.slot === slot);
+    const values = this.slotRecords().filter((r) => 'slot' in r && r.slot === slot);
     const newest = values.findLast(({ kind }) => kind === 'decided') ?? values.at(-1);
     if (newest?.kind === 'vote') return crc32(newest.vote.value.bytes);
     return newest?.kind === 'decided' ? crc32(newest.value.bytes) : undefined;
   }
 }
 
-/** In one line, with the checksum of the bytes that are there: quick to compare. */
-function shapeOf(record: LogRecord): string {
+/** Formats a record for cheap comparison, with the checksum of its actual bytes. */
+function formatRecord(record: LogRecord): string {
   if (record.kind === 'decided') return `decided ${record.slot} ${crc32(record.value.bytes)}`;
   if (record.kind !== 'vote') return record.kind;
   const { ballot, value } = record.vote;
@@ -61,7 +62,7 @@ const votes = fc.array(
   fc.tuple(by, fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 60_000 })),
   { minLength: 1, maxLength: 5 },
 );
-const steps: fc.Arbitrary<Step[]> = fc.array(
+const stepsArbitrary: fc.Arbitrary<Step[]> = fc.array(
   fc.oneof(
     { weight: 12, arbitrary: fc.record({ kind: fc.constant('append' as const), votes }) },
     { weight: 3, arbitrary: fc.record({ kind: fc.constant('decide' as const), by }) },
@@ -73,8 +74,8 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { minLength: 20, maxLength: 120 },
 );
 
-/** The log and the model, in which slots are counted from the first that is not forgotten. */
-class Run {
+/** Applies steps to a log and to the model. Slots in steps are relative to `firstSlot`. */
+class StepRunner {
   readonly #file = createTempFilePath();
   readonly #model = new Model();
   readonly #assumePmem: boolean;
@@ -87,15 +88,15 @@ class Run {
   async open(): Promise<void> {
     this.log = await openLog(this.#file, { bytes: MiB, assumePmem: this.#assumePmem });
     const records = await recoverRecords(this.log);
-    const ofSlots = records.filter(({ kind }) => kind === 'vote' || kind === 'decided');
-    expect(ofSlots.map(shapeOf)).toEqual(this.#model.ofSlots().map(shapeOf));
-    const highest = records.reduce(
+    const slotRecords = records.filter(({ kind }) => kind === 'vote' || kind === 'decided');
+    expect(slotRecords.map(formatRecord)).toEqual(this.#model.slotRecords().map(formatRecord));
+    const promised = records.reduce(
       (ballot, r) =>
         r.kind === 'promise' && compareBallots(r.ballot, ballot) > 0 ? r.ballot : ballot,
       { configuration: 1, round: 0, proposer: 0 },
     );
-    const voted = ofSlots.map((r) => (r.kind === 'vote' ? r.vote.ballot.round : 0));
-    expect(Math.max(highest.round, ...voted)).toBeGreaterThanOrEqual(this.#model.round);
+    const votedRounds = slotRecords.map((r) => (r.kind === 'vote' ? r.vote.ballot.round : 0));
+    expect(Math.max(promised.round, ...votedRounds)).toBeGreaterThanOrEqual(this.#model.round);
   }
 
   async step(step: Step): Promise<void> {
@@ -113,9 +114,9 @@ class Run {
     } else if (step.kind === 'read') {
       const from = model.firstSlot + step.by;
       const values = await this.log.read(from, from + 3, 1e9);
-      const wanted = [0, 1, 2, 3].map((i) => model.value(from + i));
-      const count = wanted.includes(undefined) ? wanted.indexOf(undefined) : wanted.length;
-      expect(values.map(({ value }) => crc32(value.bytes))).toEqual(wanted.slice(0, count));
+      const expected = [0, 1, 2, 3].map((i) => model.value(from + i));
+      const count = expected.includes(undefined) ? expected.indexOf(undefined) : expected.length;
+      expect(values.map(({ value }) => crc32(value.bytes))).toEqual(expected.slice(0, count));
     } else if (step.kind === 'renew') {
       await this.log.renew();
       model.renew();
@@ -126,7 +127,7 @@ class Run {
     expect(this.log.info().firstSlot).toBe(model.firstSlot);
   }
 
-  /** All of it is stored, or nothing for want of room. */
+  /** An append is either stored completely or rejected because the log is full. */
   async #append(records: readonly LogRecord[]): Promise<void> {
     try {
       await append(this.log, records);
@@ -138,15 +139,15 @@ class Run {
 }
 
 test.each([true, false])(
-  'behaves like a log in memory, whatever is asked of it (assumePmem: %s)',
+  'matches an in-memory model for any sequence of operations (assumePmem: %s)',
   async (assumePmem) => {
     await fc.assert(
-      fc.asyncProperty(steps, async (given) => {
-        const run = new Run(assumePmem);
-        await run.open();
-        for (const step of given) await run.step(step);
-        await run.step({ kind: 'restart' });
-        await run.log.close();
+      fc.asyncProperty(stepsArbitrary, async (steps) => {
+        const runner = new StepRunner(assumePmem);
+        await runner.open();
+        for (const step of steps) await runner.step(step);
+        await runner.step({ kind: 'restart' });
+        await runner.log.close();
       }),
       { numRuns: 30, endOnFailure: true },
     );

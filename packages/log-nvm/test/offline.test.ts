@@ -1,3 +1,4 @@
+/** Tests `verifyNvmLog` and `growNvmLog`. */
 import fs from 'node:fs';
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
@@ -14,7 +15,7 @@ import {
   vote,
 } from './fixture.ts';
 
-async function closedLog(slots: number): Promise<string> {
+async function createClosedLog(slots: number): Promise<string> {
   const file = createTempFilePath();
   const log = await openLog(file);
   for (let slot = 1; slot <= slots; slot += 1) {
@@ -25,27 +26,27 @@ async function closedLog(slots: number): Promise<string> {
   return file;
 }
 
-const slotsIn = (file: string): number[] => {
+const readableSlots = (file: string): number[] => {
   const slots: number[] = [];
   const visit = (record: LogRecord) => void (record.kind === 'vote' && slots.push(record.slot));
   verifyNvmLog(file, { visit });
   return slots;
 };
 
-test('verify: all of a log that opens, and what can be read of one that does not', async () => {
-  const file = await closedLog(9);
+test('verifyNvmLog reports damage and visits every readable record', async () => {
+  const file = await createClosedLog(9);
   expect(verifyNvmLog(file)).toEqual({ values: [], bytes: 0 });
   flipBit(file, findValueOffset(file, 4));
   const ballot = { configuration: 1, round: 3, proposer: 2 };
   expect(verifyNvmLog(file)).toEqual({ values: [{ slot: 4, ballot }], bytes: 0 });
-  // The header of a vote: its value takes 79 lines more.
+  // Corrupt a vote's header, which also makes the 79 cache lines of its value unreadable.
   flipBit(file, findValueOffset(file, 7) - layout.lineBytes + layout.slotAt);
   await expect(openLog(file)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   expect(verifyNvmLog(file).bytes).toBe(80 * layout.lineBytes);
-  expect(slotsIn(file)).toEqual([1, 2, 3, 5, 6, 8, 9]);
+  expect(readableSlots(file)).toEqual([1, 2, 3, 5, 6, 8, 9]);
 });
 
-test('verify and grow: not while a replica has it open', async () => {
+test('verifyNvmLog and growNvmLog reject a log that is open', async () => {
   const file = createTempFilePath();
   const log = await openLog(file);
   const locked = { code: 'RSL_STORAGE_LOCKED' };
@@ -54,9 +55,9 @@ test('verify and grow: not while a replica has it open', async () => {
   await log.close();
 });
 
-test('grow: the same store, with all that it has, and more room', async () => {
-  // The ring has begun anew a few times by then.
-  const file = await closedLog(700);
+test("growNvmLog adds space, and preserves the store's identity and records", async () => {
+  // Enough votes to wrap around the ring a few times.
+  const file = await createClosedLog(700);
   const before = await openLog(file);
   const records = await recoverRecords(before);
   const { store, position, firstSlot, bytesFree } = before.info();
@@ -65,7 +66,7 @@ test('grow: the same store, with all that it has, and more room', async () => {
 
   const log = await openLog(file);
   expect(log.info()).toMatchObject({ store, position, firstSlot, copied: 'no', created: false });
-  // Room is given back in larger parts.
+  // Slightly less than 2 MiB, because truncated space is released in chunks.
   expect(log.info().bytesFree).toBeGreaterThan(bytesFree + 1.9 * MiB);
   expect(await recoverRecords(log)).toEqual(records);
   for (let slot = 701; slot <= 1_000; slot += 1) await append(log, [vote(slot, 3, 5_000)]);
@@ -74,8 +75,8 @@ test('grow: the same store, with all that it has, and more room', async () => {
   await expect(growNvmLog(file, MiB)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
 
-test('grow: a copy is told from the original still (S2a)', async () => {
-  const original = await closedLog(3);
+test('growNvmLog does not hide that a file is a copy (S2a)', async () => {
+  const original = await createClosedLog(3);
   const copy = createTempFilePath();
   fs.copyFileSync(original, copy);
   await growNvmLog(copy, 2 * MiB);

@@ -1,3 +1,4 @@
+/** Tests the checks made when an NVM log is created or opened. */
 import fs from 'node:fs';
 import { defaultLimits } from '@rsl/core';
 import { expect, test } from 'vitest';
@@ -13,16 +14,16 @@ import {
   vote,
 } from './fixture.ts';
 
-test('a file system without persistent memory: the mode says so, and why', async () => {
+test('reports the commit mode, and the reason for falling back to msync', async () => {
   const log = await openLog(createTempFilePath(), { bytes: MiB });
-  expect(log.info().mode).toMatch(/^nvm, msync: no persistent memory is mapped here \(.+\)$/);
+  expect(log.info().mode).toMatch(/^nvm, msync: not on persistent memory \(.+\)$/);
   await log.close();
   const assumed = await openLog(createTempFilePath());
   expect(assumed.info().mode).toMatch(/^nvm, pmem assumed, cl(wb|flush(opt)?)$/);
   await assumed.close();
 });
 
-test('requirePmem: an error instead, and nothing is left behind', async () => {
+test('fails without leaving a file if requirePmem cannot be met', async () => {
   const file = createTempFilePath();
   await expect(openLog(file, { bytes: MiB, requirePmem: true })).rejects.toMatchObject({
     code: 'RSL_DEVICE_UNAVAILABLE',
@@ -31,22 +32,22 @@ test('requirePmem: an error instead, and nothing is left behind', async () => {
   expect(fs.readdirSync(file.slice(0, -'/log'.length))).toEqual([]);
 });
 
-test('a log in which no leader would ever take a command is refused (S5)', async () => {
+test('rejects a log that is too small for logReserveBytes (S5)', async () => {
   const file = createTempFilePath();
-  const user = createContext({ limits: defaultLimits });
+  const defaultContext = createContext({ limits: defaultLimits });
   const tooSmall = { code: 'RSL_INVALID_OPTION', option: 'bytes' };
-  await expect(openLog(file, testOptions, user)).rejects.toMatchObject(tooSmall);
-  // Also one that was made when less was reserved.
+  await expect(openLog(file, testOptions, defaultContext)).rejects.toMatchObject(tooSmall);
+  // The check also applies to an existing log that was created with a smaller reserve.
   await (await openLog(file)).close();
-  await expect(openLog(file, testOptions, user)).rejects.toMatchObject(tooSmall);
+  await expect(openLog(file, testOptions, defaultContext)).rejects.toMatchObject(tooSmall);
 });
 
-test('of many that make it at the same time one has it, and no draft is left', async () => {
+test('lets exactly one of many concurrent creators open the log, and leaves no draft', async () => {
   const file = createTempFilePath();
-  const all = await Promise.allSettled(Array.from({ length: 6 }, () => openLog(file)));
-  const logs = all.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const results = await Promise.allSettled(Array.from({ length: 6 }, () => openLog(file)));
+  const logs = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   expect(logs).toHaveLength(1);
-  for (const result of all) {
+  for (const result of results) {
     if (result.status === 'rejected') {
       expect(result.reason).toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
     }
@@ -55,18 +56,20 @@ test('of many that make it at the same time one has it, and no draft is left', a
   await logs[0]?.close();
 });
 
-test('a log of another group or replica is refused (S8)', async () => {
+test('rejects a log of another group or replica (S8)', async () => {
   const file = createTempFilePath();
   await (await openLog(file)).close();
-  const wrong = { code: 'RSL_WRONG_STORE' };
+  const wrongStore = { code: 'RSL_WRONG_STORE' };
   await expect(openLog(file, testOptions, createContext({ group: 'x' }))).rejects.toMatchObject(
-    wrong,
+    wrongStore,
   );
-  await expect(openLog(file, testOptions, createContext({ self: 2 }))).rejects.toMatchObject(wrong);
+  await expect(openLog(file, testOptions, createContext({ self: 2 }))).rejects.toMatchObject(
+    wrongStore,
+  );
   await (await openLog(file)).close();
 });
 
-test('what is no log is refused, and stays as it is (S6)', async () => {
+test('rejects a file that is not a log without modifying it (S6)', async () => {
   for (const content of [Buffer.alloc(0), Buffer.alloc(MiB), Buffer.from('something else')]) {
     const file = createTempFilePath();
     fs.writeFileSync(file, content);
@@ -76,7 +79,7 @@ test('what is no log is refused, and stays as it is (S6)', async () => {
 });
 
 test.each([true, false])(
-  'a file that was cut off is an error, no signal (%s)',
+  'reports a truncated file as an error instead of crashing (assumePmem: %s)',
   async (assumePmem) => {
     const file = createTempFilePath();
     const log = await openLog(file, { bytes: MiB, assumePmem });
@@ -89,7 +92,7 @@ test.each([true, false])(
   },
 );
 
-test('a copy is told from the original until the operator says it was moved (S2a)', async () => {
+test('reports a copy until it is opened with moved: true (S2a)', async () => {
   const file = createTempFilePath();
   const log = await openLog(file);
   await append(log, [vote(1)]);
@@ -101,9 +104,9 @@ test('a copy is told from the original until the operator says it was moved (S2a
     [true, 'no'],
     [false, 'no'],
   ] as const) {
-    const again = await openLog(file, { ...testOptions, moved });
-    expect(await recoverRecords(again)).toEqual([vote(1)]);
-    expect(again.info().copied).toBe(copied);
-    await again.close();
+    const reopened = await openLog(file, { ...testOptions, moved });
+    expect(await recoverRecords(reopened)).toEqual([vote(1)]);
+    expect(reopened.info().copied).toBe(copied);
+    await reopened.close();
   }
 });

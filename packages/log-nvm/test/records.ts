@@ -1,4 +1,4 @@
-/** Contexts, records and openings, for tests and for the processes that they start. */
+/** Builds contexts, records and logs. Does not import vitest, so child processes can use it. */
 import { crc32 } from 'node:zlib';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore, PortContext } from '@rsl/core/protocol';
@@ -11,9 +11,9 @@ export const testOptions: NvmLogOptions = { assumePmem: true, bytes: MiB };
 
 export const openLog = (
   file: string,
-  chosen: NvmLogOptions = testOptions,
+  options: NvmLogOptions = testOptions,
   context: PortContext = createContext(),
-): Promise<LogStore> => nvmLog(file, chosen).open(context);
+): Promise<LogStore> => nvmLog(file, options).open(context);
 
 export const testClock: Clock = {
   nowMs: () => performance.now(),
@@ -25,14 +25,14 @@ export const testClock: Clock = {
   defer: (run) => void setImmediate(run),
 };
 
-export const createContext = (change: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (overrides: Partial<PortContext> = {}): PortContext => ({
   group: 'test',
   self: 1,
   limits: { ...defaultLimits, logReserveBytes: 64 * 1024 },
   clock: testClock,
   random: new SeededRandom(Math.floor(Math.random() * 2 ** 32)),
   logger: silentLogger,
-  ...change,
+  ...overrides,
 });
 
 export const append = (log: LogStore, records: readonly LogRecord[]): Promise<void> =>
@@ -47,7 +47,7 @@ export function vote(slot: number, round = 1, length = 20): LogRecord {
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }
 
-/** With values of their own. */
+/** Copies the values of votes, which are valid only during the visit. */
 export async function recoverRecords(log: LogStore): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
   await log.recover((record) => {

@@ -1,10 +1,11 @@
+/**
+ * Exponential backoff with jitter. Each delay is drawn from the upper half of its range, so that
+ * peers that were disconnected together do not all reconnect at the same moment.
+ */
 import type { Random } from '@rsl/core';
 import { ensures, requires } from '@rsl/contracts';
 
-/**
- * How long to wait before dialing again: twice as long each time, up to a largest wait, and drawn
- * from the upper half, so that peers that lost each other at one moment do not meet at one moment.
- */
+/** Doubles the delay after each call, from `delayMsMin` up to `delayMsMax`. */
 export class Backoff {
   readonly #delayMsMin: number;
   readonly #delayMsMax: number;
@@ -12,26 +13,21 @@ export class Backoff {
   #delayMs: number;
 
   constructor(delayMsMin: number, delayMsMax: number, random: Random) {
-    requires(() => 0 < delayMsMin && delayMsMin <= delayMsMax, 'peering-1 a delay has bounds');
+    requires(() => 0 < delayMsMin && delayMsMin <= delayMsMax, 'peering-1 delay bounds are valid');
     this.#delayMsMin = delayMsMin;
     this.#delayMsMax = delayMsMax;
     this.#random = random;
     this.#delayMs = delayMsMin;
   }
 
-  /** The next wait. */
   nextDelayMs(): number {
     const half = Math.floor(this.#delayMs / 2);
-    const drawn = this.#delayMs - this.#random.nextInt(half + 1);
+    const delay = this.#delayMs - this.#random.nextInt(half + 1);
     this.#delayMs = Math.min(this.#delayMs * 2, this.#delayMsMax);
-    ensures(
-      () => drawn > 0 && drawn <= this.#delayMsMax,
-      'peering-2 a delay keeps its bounds (L6)',
-    );
-    return drawn;
+    ensures(() => delay > 0 && delay <= this.#delayMsMax, 'peering-2 a delay is in bounds (L6)');
+    return delay;
   }
 
-  /** After a connection that lasted. */
   reset(): void {
     this.#delayMs = this.#delayMsMin;
   }

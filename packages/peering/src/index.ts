@@ -1,6 +1,6 @@
 /**
- * What a transport between replicas is beside the network under it: who dials, greetings, links
- * between processes, channels of groups on them, queues, silence. Private, inlined as source.
+ * The network-independent part of a transport: dialing, handshakes, links between processes,
+ * per-group channels, send queues and failure detection. Private; bundled into each transport.
  *
  * @module @rsl/peering
  */
@@ -12,8 +12,12 @@ export type {
   HandshakeHandler,
   PeerListener,
 } from './connection/transport-backend.ts';
-export { Connection, type HelloReader, type ConnectionProtocol } from './connection/connection.ts';
-export type { ConnectionOwner } from './connection/connection-owner.ts';
+export {
+  Connection,
+  type ConnectionOwner,
+  type ConnectionProtocol,
+  type HelloReader,
+} from './connection/connection.ts';
 export {
   type ControlType,
   envelopeBytes,
@@ -42,7 +46,6 @@ export {
   validatePeeringSettings,
   validateNotGreater,
   parseNumericOptions,
-  type PeeringOptions,
   peeringRanges,
   type PeeringSettings,
 } from './options.ts';

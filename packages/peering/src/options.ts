@@ -1,25 +1,7 @@
+/** Defaults and validation for the numeric options that all transports share. */
 import { InvalidOptionError } from '@rsl/core';
 
-/** What every transport between replicas may bound. */
-export interface PeeringOptions {
-  /** Connections that others dialed, all groups; a peer has two. */
-  readonly connectionsMax?: number;
-  /** Connections that others dialed and that have not finished their handshake. */
-  readonly handshakesMax?: number;
-  /** From the start of a dial, or of an accepted connection, to the end of its handshake. */
-  readonly handshakeTimeoutMs?: number;
-  /** A connection that was silent for so long is asked for a sign of life. */
-  readonly pingIntervalMs?: number;
-  /** A connection that was silent for so long is closed. */
-  readonly deadAfterMs?: number;
-  /** How long the holder of an id has to answer when somebody else comes with the same id. */
-  readonly probeTimeoutMs?: number;
-  /** The first wait before dialing again; it doubles up to the largest. */
-  readonly reconnectDelayMsMin?: number;
-  readonly reconnectDelayMsMax?: number;
-}
-
-/** Every number: what it is unless given, and its range. */
+/** The options are documented in `TcpOptions` of @rsl/transport-tcp. */
 export const peeringRanges = {
   connectionsMax: { default: 256, min: 2, max: 65_536 },
   handshakesMax: { default: 64, min: 1, max: 65_536 },
@@ -37,59 +19,53 @@ export interface OptionRange {
   readonly max: number;
 }
 
-/** The options, checked and complete. */
+/** Validated options, with defaults applied. */
 export type PeeringSettings = { readonly [K in keyof typeof peeringRanges]: number };
 
-/** Throws RSL_INVALID_OPTION if two of them contradict each other. */
-export function validatePeeringSettings(numbers: PeeringSettings): void {
-  validateNotGreater(numbers, 'pingIntervalMs', 'deadAfterMs');
-  validateNotGreater(numbers, 'reconnectDelayMsMin', 'reconnectDelayMsMax');
+/** Throws RSL_INVALID_OPTION if two settings contradict each other. */
+export function validatePeeringSettings(settings: PeeringSettings): void {
+  validateNotGreater(settings, 'pingIntervalMs', 'deadAfterMs');
+  validateNotGreater(settings, 'reconnectDelayMsMin', 'reconnectDelayMsMax');
 }
 
 /**
- * Every number of `ranges`, given or not; `others` are the names of what is no number. Throws
- * RSL_INVALID_OPTION.
+ * Validates the options listed in `ranges` and applies their defaults. Throws RSL_INVALID_OPTION
+ * for a value out of range, or for a name that is in neither `ranges` nor `otherNames`.
  */
 export function parseNumericOptions<Name extends string>(
   ranges: Readonly<Record<Name, OptionRange>>,
   options: object,
-  others: readonly string[],
+  otherNames: readonly string[],
 ): { readonly [K in Name]: number } {
   for (const name of Object.keys(options)) {
-    if (!others.includes(name) && !Object.hasOwn(ranges, name)) {
+    if (!otherNames.includes(name) && !Object.hasOwn(ranges, name)) {
       throw new InvalidOptionError(name, 'this transport has no option of that name');
     }
   }
-  const given = new Map<string, unknown>(Object.entries(options));
+  const values = new Map<string, unknown>(Object.entries(options));
   const names = Object.keys(ranges) as Name[];
-  const numbers = names.map((name) => [name, numberOf(name, given.get(name), ranges[name])]);
+  const numbers = names.map((name) => [name, parseInteger(name, values.get(name), ranges[name])]);
   return Object.fromEntries(numbers) as { [K in Name]: number };
 }
 
-function numberOf(
-  name: string,
-  given: unknown,
-  { default: otherwise, min, max }: OptionRange,
-): number {
-  const value: unknown = given ?? otherwise;
+function parseInteger(name: string, option: unknown, range: OptionRange): number {
+  const { min, max } = range;
+  const value: unknown = option ?? range.default;
   if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) {
     return value;
   }
-  throw new InvalidOptionError(
-    name,
-    `must be a whole number of ${min} … ${max}, not ${String(value)}`,
-  );
+  const message = `must be an integer from ${min} to ${max}, got ${String(value)}`;
+  throw new InvalidOptionError(name, message);
 }
 
+/** Throws RSL_INVALID_OPTION if the option `lesser` exceeds the option `greater`. */
 export function validateNotGreater<Name extends string>(
   numbers: { readonly [K in Name]: number },
   lesser: Name,
   greater: Name,
 ): void {
   if (numbers[lesser] > numbers[greater]) {
-    throw new InvalidOptionError(
-      lesser,
-      `${numbers[lesser]} is more than ${greater}, ${numbers[greater]}`,
-    );
+    const message = `must not exceed ${greater} (${numbers[greater]}), got ${numbers[lesser]}`;
+    throw new InvalidOptionError(lesser, message);
   }
 }

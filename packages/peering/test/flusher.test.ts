@@ -1,38 +1,43 @@
+/** Tests when the flusher runs early flushes. */
 import type { Clock } from '@rsl/core';
 import { expect, test } from 'vitest';
-import { Flusher } from '../src/connection/context.ts';
+import { Flusher } from '../src/connection/flusher.ts';
 
-function stage() {
-  const atEndOfTurn: (() => void)[] = [];
-  const sooner: (() => void)[] = [];
+function setUp() {
+  const endOfTurnCallbacks: (() => void)[] = [];
+  const earlyCallbacks: (() => void)[] = [];
   const clock: Clock = {
     nowMs: () => 0,
     wallMs: () => 0,
     everyMs: () => () => {},
-    defer: (run) => void atEndOfTurn.push(run),
+    defer: (run) => void endOfTurnCallbacks.push(run),
   };
-  return { atEndOfTurn, sooner, flusher: new Flusher(clock, (run) => void sooner.push(run)) };
+  return {
+    endOfTurnCallbacks,
+    earlyCallbacks,
+    flusher: new Flusher(clock, (run) => void earlyCallbacks.push(run)),
+  };
 }
 
-test('what is said to clients leaves before the turn ends, with one wake-up for all', () => {
-  const { atEndOfTurn, flusher, sooner } = stage();
+test('flushes all connections in one callback before the end of the turn', () => {
+  const { endOfTurnCallbacks, flusher, earlyCallbacks } = setUp();
   const flushed: string[] = [];
   for (const name of ['a', 'b']) flusher.add({ flush: () => void flushed.push(name) });
-  expect([sooner.length, atEndOfTurn.length, flushed]).toEqual([1, 0, []]);
-  sooner.pop()?.();
+  expect([earlyCallbacks.length, endOfTurnCallbacks.length, flushed]).toEqual([1, 0, []]);
+  earlyCallbacks.pop()?.();
   expect(flushed).toEqual(['a', 'b']);
 });
 
-test('who sends more after every flush does not keep the turn from ending', () => {
-  const { atEndOfTurn, flusher, sooner } = stage();
+test('yields to the event loop when a sender writes after every flush', () => {
+  const { endOfTurnCallbacks, flusher, earlyCallbacks } = setUp();
   const connection = { flush: (): void => {} };
   let flushes = 0;
-  for (; atEndOfTurn.length === 0 && flushes < 1_000; flushes += 1) {
+  for (; endOfTurnCallbacks.length === 0 && flushes < 1_000; flushes += 1) {
     flusher.add(connection);
-    sooner.pop()?.();
+    earlyCallbacks.pop()?.();
   }
   expect(flushes).toBe(65);
-  atEndOfTurn.pop()?.();
+  endOfTurnCallbacks.pop()?.();
   flusher.add(connection);
-  expect([sooner.length, atEndOfTurn.length]).toEqual([1, 0]);
+  expect([earlyCallbacks.length, endOfTurnCallbacks.length]).toEqual([1, 0]);
 });

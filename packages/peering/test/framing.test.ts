@@ -1,3 +1,4 @@
+/** Tests the envelope format, the frame splitter and the chunk queue. */
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -18,39 +19,41 @@ import {
   slabBytes,
 } from '../src/connection/chunk-queue.ts';
 
-const golden = (name: string): Buffer =>
+const readFixture = (name: string): Buffer =>
   Buffer.from(
     readFileSync(new URL(`./fixtures/${name}.hex`, import.meta.url), 'utf8').replace(/#.*|\s/g, ''),
     'hex',
   );
 
-/** What a queue puts on the wire, in one piece. */
-function wireOf(fill: (queue: ChunkQueue) => void): Buffer {
+/** Returns the bytes that a queue would write after `fill`. */
+function encodeWith(fill: (queue: ChunkQueue) => void): Buffer {
   const queue = new ChunkQueue(new SlabPool());
   fill(queue);
-  const { bytes: all } = queue;
+  const { bytes: queuedBytes } = queue;
   const wire = Buffer.concat(queue.takeAll().map(({ bytes }) => Uint8Array.from(bytes)));
-  expect(wire.length).toBe(all);
+  expect(wire.length).toBe(queuedBytes);
   expect(queue.bytes).toBe(0);
   return wire;
 }
 
-interface Cut {
+interface RecordingSplitter {
   readonly frames: Buffer[];
   readonly splitter: FrameSplitter;
 }
 
-function cutter(
+function createSplitter(
   frameBytesMax: number,
-  pings: string[] = [],
+  events: string[] = [],
   channels: 'one' | 'many' = 'many',
-): Cut {
+): RecordingSplitter {
   const frames: Buffer[] = [];
   const splitter = new FrameSplitter(frameBytesMax, {
     frame: (bytes) => frames.push(Buffer.from(Uint8Array.from(bytes))),
-    ping: (number) => pings.push(`ping ${number}`),
-    pong: (number) => pings.push(`pong ${number}`),
-    ...(channels === 'one' ? {} : { control: (type, channel) => pings.push(`${type} ${channel}`) }),
+    ping: (number) => events.push(`ping ${number}`),
+    pong: (number) => events.push(`pong ${number}`),
+    ...(channels === 'one'
+      ? {}
+      : { control: (type, channel) => events.push(`${type} ${channel}`) }),
   });
   return { frames, splitter };
 }
@@ -71,23 +74,23 @@ const envelope = (type: number, length: number, channel = 1): Uint8Array => {
   return bytes;
 };
 
-test('an envelope on the wire is what the golden bytes say', () => {
-  // Whoever changes this has changed the wire format: raise the version of the handshake.
-  const wire = wireOf((queue) => {
+test('encodes and decodes envelopes as in the golden fixture', () => {
+  // Changing the fixture changes the wire format and requires a new protocol version.
+  const wire = encodeWith((queue) => {
     queue.pushFrame(0x030201, [Buffer.from('ab'), Buffer.from('c')], 3);
     queue.pushPing('ping', 0x01020304);
     queue.pushPing('pong', 0xfffefdfc);
   });
-  expect(wire.toString('hex')).toBe(golden('envelope').toString('hex'));
+  expect(wire.toString('hex')).toBe(readFixture('envelope').toString('hex'));
 
-  const pings: string[] = [];
-  const { frames, splitter } = cutter(10, pings);
-  splitter.push(golden('envelope'));
+  const events: string[] = [];
+  const { frames, splitter } = createSplitter(10, events);
+  splitter.push(readFixture('envelope'));
   expect(frames.map(String)).toEqual(['abc']);
-  expect(pings).toEqual([`ping ${0x01020304}`, `pong ${0xfffefdfc}`]);
+  expect(events).toEqual([`ping ${0x01020304}`, `pong ${0xfffefdfc}`]);
 });
 
-test('any frames, in any parts, come out of any chunks as they went in', () => {
+test('round-trips frames regardless of how they are split into parts and chunks', () => {
   const part = fc.oneof(
     { weight: 8, arbitrary: fc.uint8Array({ maxLength: 200 }) },
     { weight: 1, arbitrary: fc.nat(3 * zeroCopyBytesMin).map((n) => new Uint8Array(n).fill(n)) },
@@ -99,19 +102,19 @@ test('any frames, in any parts, come out of any chunks as they went in', () => {
     fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 1, max: 100_000 })),
   );
   fc.assert(
-    fc.property(fc.array(frame, { maxLength: 20 }), sizes, (sent, cuts) => {
-      const wire = wireOf((queue) => {
+    fc.property(fc.array(frame, { maxLength: 20 }), sizes, (sent, chunkSizes) => {
+      const wire = encodeWith((queue) => {
         for (const parts of sent) queue.pushFrame(1, parts, Buffer.concat(parts).length);
       });
-      const { frames, splitter } = cutter(4 * 3 * zeroCopyBytesMin);
-      // Each chunk is overwritten after use, as a receive buffer is.
-      let at = 0;
-      for (const size of cuts) {
-        if (at >= wire.length) break;
-        const chunk = Uint8Array.from(wire.subarray(at, at + size));
+      const { frames, splitter } = createSplitter(4 * 3 * zeroCopyBytesMin);
+      // Overwrite each chunk after use, as a reused receive buffer would be.
+      let offset = 0;
+      for (const size of chunkSizes) {
+        if (offset >= wire.length) break;
+        const chunk = Uint8Array.from(wire.subarray(offset, offset + size));
         splitter.push(chunk);
         chunk.fill(0xee);
-        at += size;
+        offset += size;
       }
       expect(frames.map(({ length }) => length)).toEqual(sent.map((p) => Buffer.concat(p).length));
       expect(Buffer.concat(frames).equals(Buffer.concat(sent.flat()))).toBe(true);
@@ -121,10 +124,10 @@ test('any frames, in any parts, come out of any chunks as they went in', () => {
   );
 });
 
-test('any bytes make frames or a violation, and nothing else', () => {
+test('throws only WireViolation on arbitrary bytes', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 64 }), { maxLength: 20 }), (chunks) => {
-      const { splitter } = cutter(1_000);
+      const { splitter } = createSplitter(1_000);
       violationOf(() => {
         for (const chunk of chunks) splitter.push(chunk);
       });
@@ -133,7 +136,7 @@ test('any bytes make frames or a violation, and nothing else', () => {
   );
 });
 
-test('every length, type and channel is looked at before anything is done with it', () => {
+test('validates the length, type and channel of every envelope', () => {
   const { frame, ping, join, opened } = envelopeTypes;
   const cases: [string | undefined, 'one' | 'many', Uint8Array][] = [
     [undefined, 'many', envelope(frame, 100)],
@@ -156,26 +159,26 @@ test('every length, type and channel is looked at before anything is done with i
     ['type', 'one', envelope(join, 21)],
   ];
   for (const [reason, channels, bytes] of cases) {
-    // Whole at once, and byte by byte.
-    expect(violationOf(() => cutter(100, [], channels).splitter.push(bytes))).toBe(reason);
-    const { splitter } = cutter(100, [], channels);
-    const singly = (): void => {
+    // First as one chunk, then byte by byte.
+    expect(violationOf(() => createSplitter(100, [], channels).splitter.push(bytes))).toBe(reason);
+    const { splitter } = createSplitter(100, [], channels);
+    const pushBytewise = (): void => {
       for (const byte of bytes) splitter.push(Uint8Array.of(byte));
       splitter.push(Uint8Array.of(0));
     };
-    expect(violationOf(singly)).toBe(reason);
+    expect(violationOf(pushBytewise)).toBe(reason);
   }
 });
 
-test('a header that announces much makes us allocate little', () => {
-  const { splitter } = cutter(1 << 30);
+test('does not allocate the length that a header declares', () => {
+  const { splitter } = createSplitter(1 << 30);
   const before = process.memoryUsage().arrayBuffers;
   splitter.push(envelope(envelopeTypes.frame, 1 << 30));
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(1 << 20);
 });
 
-test('a large frame in small chunks costs its length, not its square', () => {
-  // 64 MiB in chunks of 4 KiB: putting each chunk behind the others anew would move 512 GiB.
+test('assembles a large frame from small chunks in linear time', () => {
+  // Concatenating after every 4 KiB chunk would copy 512 GiB for this 64 MiB frame.
   const bytes = 64 << 20;
   let frames = 0;
   const splitter = new FrameSplitter(bytes, {
@@ -189,11 +192,11 @@ test('a large frame in small chunks costs its length, not its square', () => {
   expect(frames).toBe(1);
 });
 
-test('whoever stops in the middle of a chunk gets no more frames', () => {
-  let seen = 0;
+test('delivers no more frames after stop() in the middle of a chunk', () => {
+  let delivered = 0;
   const splitter = new FrameSplitter(10, {
     frame: () => {
-      seen += 1;
+      delivered += 1;
       splitter.stop();
     },
     ping: () => {},
@@ -202,27 +205,27 @@ test('whoever stops in the middle of a chunk gets no more frames', () => {
   splitter.push(
     Buffer.concat([envelope(1, 1, 0), Buffer.from('a'), envelope(1, 1, 0), Buffer.from('b')]),
   );
-  expect(seen).toBe(1);
+  expect(delivered).toBe(1);
 });
 
-test('small frames share a slab; large parts are passed through where they lie', () => {
+test('copies small frames into one slab and does not copy large parts', () => {
   const queue = new ChunkQueue(new SlabPool());
   const large = new Uint8Array(zeroCopyBytesMin);
   for (let i = 0; i < 100; i++) queue.pushFrame(1, [Buffer.from('small')], 5);
   queue.pushFrame(1, [Buffer.from('header'), large], 6 + large.length);
   queue.pushFrame(1, [Buffer.from('small')], 5);
   expect(queue.bytes).toBe(101 * 13 + 14 + large.length);
-  const pieces = queue.takeAll();
-  expect(pieces.length).toBe(3);
-  expect(pieces[1]?.bytes).toBe(large);
+  const chunks = queue.takeAll();
+  expect(chunks.length).toBe(3);
+  expect(chunks[1]?.bytes).toBe(large);
 });
 
-test('a channel that fills slab after slab gives whole frames, about a turn of them', () => {
-  // Whole, or frames of another channel would come in the middle of one.
+test('takeFrames returns whole frames of about the requested size', () => {
+  // With a partial frame, another channel's data could be written into the middle of it.
   const sizes = [1, 100, 5_000, 15_000, zeroCopyBytesMin, 40_000, 200_000];
   const frame = fc.array(fc.constantFrom(...sizes), { minLength: 1, maxLength: 12 });
   fc.assert(
-    fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, about) => {
+    fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, targetBytes) => {
       const queue = new ChunkQueue(new SlabPool(), firstSlabBytes);
       for (const parts of sent) {
         const filled = parts.map((size) => new Uint8Array(size).fill(size));
@@ -231,14 +234,14 @@ test('a channel that fills slab after slab gives whole frames, about a turn of t
       const largest = Math.max(0, ...sent.map((parts) => parts.reduce((a, b) => a + b, 8)));
       let frames = 0;
       while (queue.bytes > 0) {
-        const pieces = queue.takeFrames(about);
-        const bytes = Buffer.concat(pieces.map((piece) => Uint8Array.from(piece.bytes)));
-        expect(bytes.length).toBeLessThan(about + largest + slabBytes);
-        expect(pieces.reduce((sum, { frameBytes }) => sum + frameBytes, 0)).toBe(bytes.length);
-        const cut = cutter(1 << 24);
-        cut.splitter.push(bytes);
-        expect(cut.splitter.bufferedBytes).toBe(0);
-        frames += cut.frames.length;
+        const chunks = queue.takeFrames(targetBytes);
+        const bytes = Buffer.concat(chunks.map((chunk) => Uint8Array.from(chunk.bytes)));
+        expect(bytes.length).toBeLessThan(targetBytes + largest + slabBytes);
+        expect(chunks.reduce((sum, { frameBytes }) => sum + frameBytes, 0)).toBe(bytes.length);
+        const receiver = createSplitter(1 << 24);
+        receiver.splitter.push(bytes);
+        expect(receiver.splitter.bufferedBytes).toBe(0);
+        frames += receiver.frames.length;
       }
       expect(frames).toBe(sent.length);
     }),
@@ -246,21 +249,21 @@ test('a channel that fills slab after slab gives whole frames, about a turn of t
   );
 });
 
-test('slabs are used again once they are written, and only then', () => {
+test('reuses a slab only after it has been written', () => {
   const slabs = new SlabPool();
-  const outgoing = new WriteScheduler(
+  const scheduler = new WriteScheduler(
     { frameBytesMax: 100, sendQueueBytesMax: 1_000 },
     { slabs, counters: new Counters() },
     () => {},
   );
-  const queue = outgoing.createQueue(1, () => {});
+  const queue = scheduler.createQueue(1, () => {});
   queue.send([Buffer.from('first')]);
-  const first = outgoing.startWrite(undefined, undefined);
+  const first = scheduler.startWrite(undefined, undefined);
   queue.send([Buffer.from('second')]);
-  if (first !== undefined) outgoing.completeWrite(first);
+  if (first !== undefined) scheduler.completeWrite(first);
   const slab = first?.chunks[0]?.slab;
   expect(slab).toBeDefined();
-  const second = outgoing.startWrite(undefined, undefined);
+  const second = scheduler.startWrite(undefined, undefined);
   expect(second?.chunks[0]?.slab).not.toBe(slab);
   expect(slabs.acquire(slabBytes)).toBe(slab);
 });

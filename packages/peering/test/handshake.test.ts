@@ -1,3 +1,4 @@
+/** Tests the encoding of handshakes between processes. */
 import { readFileSync } from 'node:fs';
 import { FrameError } from '@rsl/core';
 import fc from 'fast-check';
@@ -12,7 +13,7 @@ import {
   refusalReasons,
 } from '../src/connection/handshake.ts';
 
-const golden = (name: string): Buffer =>
+const readFixture = (name: string): Buffer =>
   Buffer.from(
     readFileSync(new URL(`./fixtures/${name}.hex`, import.meta.url), 'utf8').replace(/#.*|\s/g, ''),
     'hex',
@@ -30,29 +31,29 @@ const hello: Handshake = {
   processId: '0123456789abcdef',
 };
 
-test('a hello on the wire is what the golden bytes say', () => {
-  // Whoever changes this has changed the wire format: raise the version.
-  expect(encodeHandshake(hello).toString('hex')).toBe(golden('hello').toString('hex'));
-  expect(decodeHandshake(golden('hello'))).toEqual(hello);
+test('encodes and decodes a hello as in the golden fixture', () => {
+  // Changing the fixture changes the wire format and requires a new protocol version.
+  expect(encodeHandshake(hello).toString('hex')).toBe(readFixture('hello').toString('hex'));
+  expect(decodeHandshake(readFixture('hello'))).toEqual(hello);
 });
 
-test('a refusal on the wire is what the golden bytes say', () => {
+test('encodes and decodes a refusal as in the golden fixture', () => {
   const refusal: Handshake = {
     ...hello,
     kind: 'refusal',
     lane: 'votes',
     reason: refusalReasons.connected.code,
   };
-  expect(encodeHandshake(refusal).toString('hex')).toBe(golden('refusal').toString('hex'));
-  expect(decodeHandshake(golden('refusal'))).toEqual(refusal);
+  expect(encodeHandshake(refusal).toString('hex')).toBe(readFixture('refusal').toString('hex'));
+  expect(decodeHandshake(readFixture('refusal'))).toEqual(refusal);
 });
 
-test('a hello of a later version that is longer than ours is understood', () => {
-  const bytes = golden('hello-longer');
+test('decodes a longer hello from a later version', () => {
+  const bytes = readFixture('hello-longer');
   expect(decodeHandshake(bytes)).toEqual({ ...hello, versionMax: 2 });
 });
 
-const greetings: fc.Arbitrary<Handshake> = fc.record({
+const handshakes: fc.Arbitrary<Handshake> = fc.record({
   kind: fc.constantFrom('hello', 'welcome', 'refusal'),
   versionMin: fc.nat(255),
   versionMax: fc.nat(255),
@@ -64,28 +65,33 @@ const greetings: fc.Arbitrary<Handshake> = fc.record({
   processId: fc.stringMatching(/^[0-9a-f]{16}$/),
 });
 
-test('every greeting comes back, in any chunks, with what follows it', () => {
+test('reads any handshake from any chunks and returns the trailing bytes', () => {
   fc.assert(
-    fc.property(greetings, fc.nat(20), fc.array(fc.nat(100)), (greeting, more, cuts) => {
-      const wire = Buffer.concat([encodeHandshake(greeting), Buffer.alloc(more, 7)]);
-      const reader = new HandshakeReader();
-      let at = 0;
-      for (const cut of [...cuts, wire.length]) {
-        const whole = reader.push(wire.subarray(at, at + cut));
-        at += cut;
-        if (whole === undefined) continue;
-        expect(whole.handshake).toEqual(greeting);
-        const after = Buffer.concat([whole.rest, wire.subarray(at)]);
-        expect(after.equals(Buffer.alloc(more, 7))).toBe(true);
-        return;
-      }
-      expect.unreachable('it never came');
-    }),
+    fc.property(
+      handshakes,
+      fc.nat(20),
+      fc.array(fc.nat(100)),
+      (handshake, trailingBytes, chunkSizes) => {
+        const wire = Buffer.concat([encodeHandshake(handshake), Buffer.alloc(trailingBytes, 7)]);
+        const reader = new HandshakeReader();
+        let offset = 0;
+        for (const size of [...chunkSizes, wire.length]) {
+          const result = reader.push(wire.subarray(offset, offset + size));
+          offset += size;
+          if (result === undefined) continue;
+          expect(result.handshake).toEqual(handshake);
+          const after = Buffer.concat([result.rest, wire.subarray(offset)]);
+          expect(after.equals(Buffer.alloc(trailingBytes, 7))).toBe(true);
+          return;
+        }
+        expect.unreachable('the reader never returned a handshake');
+      },
+    ),
   );
 });
 
-test('a greeting with any one bit changed is no greeting', () => {
-  const bytes = golden('hello');
+test('rejects a handshake with any single bit flipped', () => {
+  const bytes = readFixture('hello');
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const changed = Buffer.from(bytes);
     changed.writeUInt8(changed.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
@@ -93,15 +99,15 @@ test('a greeting with any one bit changed is no greeting', () => {
   }
 });
 
-test('what is no greeting is known by its first byte, and never collected', () => {
+test('rejects a wrong magic or an excessive length without waiting for more bytes', () => {
   expect(() => new HandshakeReader().push(Buffer.from('G'))).toThrow(/magic/);
   expect(() => new HandshakeReader().push(Buffer.from('GET / HTTP/1.1'))).toThrow(/magic/);
-  const long = Buffer.from(golden('hello'));
+  const long = Buffer.from(readFixture('hello'));
   long.writeUInt32LE(handshakeBytesMax + 1, 8);
   expect(() => new HandshakeReader().push(long)).toThrow(/length/);
 });
 
-test('every refusal has its own code, and codes of later versions are survived', () => {
+test('gives each refusal reason a unique code and tolerates unknown codes', () => {
   const codes = Object.values(refusalReasons).map(({ code }) => code);
   expect(new Set(codes).size).toBe(codes.length);
   expect(refusalReasonOf(refusalReasons['wrong-id'].code)).toBe('wrong-id');

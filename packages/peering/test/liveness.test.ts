@@ -1,3 +1,4 @@
+/** Tests dead-peer detection during a slow write. */
 import { EventEmitter } from 'node:events';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
 import { expect, test } from 'vitest';
@@ -8,8 +9,8 @@ import {
   type SocketLike,
 } from '../src/index.ts';
 
-/** Takes what is written, and has nobody at its other end. */
-class SlowWire extends EventEmitter implements SocketLike {
+/** Buffers writes and never receives anything. */
+class SlowSocket extends EventEmitter implements SocketLike {
   readonly remoteAddress = '10.0.0.1';
   writableLength = 0;
 
@@ -25,7 +26,7 @@ class SlowWire extends EventEmitter implements SocketLike {
   destroy(): void {}
 }
 
-test('a peer that takes what is written lives, however long one write takes', () => {
+test('keeps a connection open while a slow write makes progress', () => {
   let nowMs = 0;
   const clock: Clock = {
     nowMs: () => nowMs,
@@ -37,36 +38,36 @@ test('a peer that takes what is written lives, however long one write takes', ()
     pingIntervalMs: peeringRanges.pingIntervalMs.default,
     deadAfterMs: peeringRanges.deadAfterMs.default,
   };
-  const around = createConnectionContext(settings, clock, silentLogger);
-  const wire = new SlowWire();
-  let ended = '';
+  const context = createConnectionContext(settings, clock, silentLogger);
+  const socket = new SlowSocket();
+  let closeReason = '';
   const owner = {
     onHandshake() {},
     onFrame() {},
     onAlive() {},
-    onClose: (_: unknown, why: string) => void (ended = why),
+    onClose: (_: unknown, reason: string) => void (closeReason = reason),
   };
   const createReader = () => ({ push: () => undefined });
   const connection = new Connection(
-    wire,
+    socket,
     'a peer',
     { limits: defaultLimits, createReader },
-    around,
+    context,
     owner,
   );
   connection.startFrames(defaultLimits.frameBytesMax, () => {});
   connection.createQueue(1, () => {}).send([new Uint8Array(1 << 20)]);
-  expect(wire.writableLength).toBeGreaterThan(1 << 20);
-  const pass = (): void => {
+  expect(socket.writableLength).toBeGreaterThan(1 << 20);
+  const advance = (): void => {
     nowMs += 100;
-    around.time.tick();
+    context.time.tick();
     connection.tick();
   };
   for (let i = 0; i < 100; i++) {
-    wire.writableLength -= 5_000;
-    pass();
+    socket.writableLength -= 5_000;
+    advance();
   }
-  expect(ended).toBe('');
-  for (let i = 0; i < 31; i++) pass();
-  expect(ended).toBe('silent for 3000 ms');
+  expect(closeReason).toBe('');
+  for (let i = 0; i < 31; i++) advance();
+  expect(closeReason).toBe('silent for 3000 ms');
 });

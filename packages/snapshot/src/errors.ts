@@ -1,17 +1,17 @@
+/** Converts file system errors and unknown thrown values to the library's error types. */
 import { RslError, StorageError } from '@rsl/core';
 
-/** A call on the medium that failed, as an error that says what to do. */
+/** Wraps a failed system call in a `StorageError`. Returns any other error unchanged. */
 export function toStorageError(file: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
   if (code === 'ENOSPC' || code === 'EDQUOT') {
-    const what = `${file}: no room on the medium; the snapshots that are there are as they were`;
-    return new StorageError('RSL_STORAGE_FULL', what, { cause });
+    const problem = `${file}: the disk is full; existing snapshots are intact`;
+    return new StorageError('RSL_STORAGE_FULL', problem, { cause });
   }
   return new StorageError('RSL_STORAGE_FAILED', `${file}: ${message}`, { cause });
 }
 
-/** Runs it; what fails on the medium is told with the file's name. */
 export async function withStorageErrors<T>(file: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
@@ -23,6 +23,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
 export const toError = (cause: unknown): Error =>
   cause instanceof Error ? cause : new Error(String(cause));
 
-/** For those who cannot be given the error itself. */
+/** For responses that cross threads, which cannot carry the error object. */
 export const errorCodeOf = (cause: unknown): string =>
   cause instanceof RslError ? cause.code : 'RSL_INTERNAL';

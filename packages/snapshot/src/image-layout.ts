@@ -1,2 +1,2 @@
-/** Of what `ReplicatedState.save` gives: the layout of its snapshots. */
+/** The format version of the images that `ReplicatedState.save` produces. */
 export const imageLayout = 1;

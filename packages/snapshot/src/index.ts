@@ -1,11 +1,10 @@
 /**
- * Snapshots of replicated state: saved, kept in files, verified, given to other replicas and
- * fetched from them.
+ * Snapshots of replicated state: saving, file storage, verification, and transfer between replicas.
  *
  * @module @rsl/snapshot
  */
 export { type CopySnapshotOptions, copySnapshot } from './store/copy-snapshot.ts';
-export { fileSnapshots } from './store/file-snapshots.ts';
+export { fileSnapshots } from './store/file-snapshot-store.ts';
 export { defaultSaveOptions, type SaveOptions } from './service/save-options.ts';
 export type { SnapshotProgress } from './service/progress.ts';
 export type { SavedSnapshot } from './service/snapshot-saver.ts';

@@ -24,7 +24,7 @@ export function checkFreeze(lastChange: number): void {
   );
 }
 
-/** Wraps the image of a save that has just begun, so that `checkFreeze` knows who is reading. */
+/** Wraps the image of a new save, so that `checkFreeze` can identify the save being run. */
 export function withFreezeCheck(image: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
   latestSave += 1;
   const save = latestSave;

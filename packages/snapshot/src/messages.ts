@@ -1,142 +1,136 @@
+/**
+ * The messages of the snapshot layer, both between replicas and between the engine and application
+ * sides of one replica. All are plain objects, so they can cross threads.
+ */
 import type { Membership, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
 
-/**
- * What the snapshot layer says: to its own kind on other replicas (`Word`), and to its half beside
- * the state machine, which has the store (`Order`, `Answer`). Plain objects, so that both cross
- * threads.
- */
-
-/** Its frames: see `codec/frame.ts` of @rsl/core. */
+/** The frame channel of this layer. See `codec/frame.ts` in @rsl/core. */
 export const snapshotChannel = 16;
 
-/** What a replica has made of all slots up to this one, as a snapshot. */
+/** Identifies the state that a replica reached by executing all slots up to `slot`. */
 export interface StateDigest {
   readonly slot: Slot;
-  /** Others than this one cannot be compared with it. */
+  /** Digests are comparable only if their layouts are equal. */
   readonly layout: number;
-  /** SHA-256 of the content, hexadecimal. */
+  /** SHA-256 of the snapshot's content, in hex. */
   readonly digest: string;
 }
 
-// ---- between replicas
+/**
+ * Which side of a divergence is wrong. `here`: a quorum agrees on a state that differs from this
+ * replica's. `elsewhere`: a quorum agrees with this replica. `unknown`: no quorum agrees yet.
+ */
+export type DivergenceVerdict = 'here' | 'elsewhere' | 'unknown';
 
+/** A message between replicas. */
 export type SnapshotMessage =
   /**
-   * Who has a snapshot with `need` in it, or behind it? Sent to everybody, again and again. For
-   * whoever needs a state one is saved, if nobody has any.
+   * Broadcast periodically to find a snapshot at or after `neededSlot`. If the purpose is `state`,
+   * a receiver that has no such snapshot saves one.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
-  /** Those that can be read there, the newest first; `leads`: it has other things to do. */
+  /** The snapshots that the sender can serve, newest first. A leader is a less preferred source. */
   | {
       readonly kind: 'offer';
       readonly snapshots: readonly SnapshotMeta[];
       readonly isLeader: boolean;
     }
-  /** Bytes of the one with this digest; at most `bytesMax`. Many may be on their way. */
+  /** Requests a range of a snapshot. Several requests may be in flight. */
   | {
       readonly kind: 'get';
       readonly digest: string;
       readonly offset: number;
       readonly bytesMax: number;
     }
-  /** As asked; fewer bytes only at the end. */
+  /** The reply to `get`. It is shorter than requested at the end of the snapshot. */
   | {
       readonly kind: 'chunk';
       readonly digest: string;
       readonly offset: number;
       readonly bytes: Uint8Array;
     }
-  /** It cannot be read there, or not any more. */
+  /** The sender cannot serve this snapshot. */
   | { readonly kind: 'unavailable'; readonly digest: string }
-  /** Whoever asked needs no more of it. */
+  /** The sender needs no more chunks of this snapshot. */
   | { readonly kind: 'done'; readonly digest: string }
-  /** Of a slot after which all members save, and what this one has executed itself (P7). */
+  /** The digest of the sender's own state at a comparison slot, for divergence detection. */
   | ({ readonly kind: 'digest' } & StateDigest);
 
-// ---- between the halves
-
+/** From the engine side to the application side, which owns the store. */
 export type SnapshotRequest =
   /**
-   * Governs the slots from `from` on, as their `execute` effects say (R8): said before the first
-   * one that is executed, and before the first of every other configuration. Not answered.
+   * `membership` applies from `fromSlot` on. Sent before the first slot is executed, and before the
+   * first slot of every later configuration. No response.
    */
   | {
       readonly kind: 'membership-changed';
       readonly fromSlot: Slot;
       readonly membership: Membership;
     }
-  /** Whether this replica leads: whenever that changes; at the start it does not. Not answered. */
+  /** Sent on every change; a replica starts as a follower. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
-  /** Opens it for a peer, unless it is open; then reads. Answered by `read` or `unreadable`. */
+  /** Reads for a peer, opening the snapshot if needed. Response: `read` or `read-failed`. */
   | {
       readonly kind: 'read';
       readonly digest: string;
       readonly offset: number;
       readonly bytesMax: number;
-      /** Given back with the answer. */
       readonly requestId: number;
     }
-  /** No peer reads it any more. */
+  /** No peer is reading this snapshot any more. */
   | { readonly kind: 'release'; readonly digest: string }
   /**
-   * Begins a copy, or goes on with one of the same; any other is left. Answered by `copying`. The
-   * requestId is given back with every answer until the next `copy`: what comes late for an earlier
-   * one is told by it.
+   * Starts or resumes a copy, and suspends any other. Response: `copying`. All responses for this
+   * copy carry `requestId`, which distinguishes them from late responses for an earlier copy.
    */
   | { readonly kind: 'copy'; readonly meta: SnapshotMeta; readonly requestId: number }
-  /**
-   * The next bytes of the copy. Answered by `written`; not at all, like `commit`, if what came
-   * before it for the same copy has failed.
-   */
+  /** Appends to the copy. Response: `written`, or none if the copy has already failed. */
   | { readonly kind: 'write'; readonly bytes: Uint8Array }
-  /** The copy is complete. Answered by `copied`. */
+  /** Completes the copy. Response: `copied`, or none if the copy has already failed. */
   | { readonly kind: 'commit' }
-  /** The copy rests where it is: a later one of the same goes on there. Not answered. */
+  /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** A peer needs one with this slot in it, and there is none here: the state has it. */
+  /** A peer needs a snapshot that covers a slot that was executed here but not yet saved. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /**
-   * Members have made different states of the same slots (P7): `others` have another one than
-   * this replica. `here`: a quorum has one and the same other. `elsewhere`: a quorum has this one.
-   */
+  /** After `slot`, the states of `others` differ from this replica's. */
   | {
       readonly kind: 'diverged';
       readonly slot: Slot;
-      readonly verdict: 'here' | 'elsewhere' | 'unknown';
+      readonly verdict: DivergenceVerdict;
       readonly others: readonly ReplicaId[];
     }
-  /** Nobody has given a snapshot with this slot in it for a while: people should know. */
+  /** No peer has served a snapshot that covers this slot for `giveUpMs`. Warns the operator. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
-  /** Replaces the state by this snapshot. Answered by `installed`. */
+  /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
   | { readonly kind: 'install'; readonly meta: SnapshotMeta };
 
-/** What can go wrong carries the code of an RslError. */
+/** From the application side to the engine side. Failures carry the code of an `RslError`. */
 export type SnapshotResponse =
-  /** Those that are committed, the newest first: at the start, and whenever that changes. */
+  /** The committed snapshots, newest first. Sent at startup and on every change. */
   | {
       readonly kind: 'snapshots';
       readonly snapshots: readonly SnapshotMeta[];
-      /** At the start: of which one a copy has left bytes behind, if of any. */
+      /** Only at startup: the snapshot that an interrupted copy belongs to. */
       readonly partialCopy?: SnapshotKey | undefined;
     }
   /**
-   * At a start: so many bytes of values of the log were executed again, of the slots up to this one
-   * and behind the last such word. Less than 1 MiB behind the last of them is not told.
+   * During log replay at startup: the bytes of values replayed since the previous report, up to
+   * `slot`. A final remainder below 1 MiB is not reported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
-  /** What was executed here was saved after a slot after which all members save. */
+  /** This replica saved its own state at a comparison slot. */
   | ({ readonly kind: 'state-digest' } & StateDigest)
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }
-  /** So many bytes are there already, verified. */
+  /** `bytes` are already on disk and verified, so the copy continues from that offset. */
   | { readonly kind: 'copying'; readonly bytes: number; readonly requestId: number }
-  /** So many bytes are there now. */
+  /** `bytes` is the total written so far. */
   | { readonly kind: 'written'; readonly bytes: number; readonly requestId: number }
-  /** Durable, verified, and among the committed ones. */
+  /** The copy is verified, durable and committed. */
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta; readonly requestId: number }
-  /** Of `copy`, `write` or `commit`. What was there may still be gone on with. */
+  /** A `copy`, `write` or `commit` failed. The partial copy may still be resumable. */
   | { readonly kind: 'copy-failed'; readonly code: string; readonly requestId: number }
-  /** The state is the one after `slot`. */
+  /** The state reflects every slot up to `slot`. */
   | { readonly kind: 'installed'; readonly slot: Slot; readonly membership: Membership }
-  /** The state is as it was before: what could not be read is condemned. */
+  /** The state is unchanged. The snapshot was quarantined if it was corrupt. */
   | { readonly kind: 'install-failed'; readonly code: string };

@@ -1,33 +1,33 @@
+/** `SnapshotMap`: a map with cheap point-in-time views, for state machines that save snapshots. */
 import { ensures, invariant } from '@rsl/contracts';
 import { currentChangeStamp, checkFreeze } from './late-freeze.ts';
 
-/** One map of V8's holds at most 2^24 entries, and stands still for long before when it grows. */
+/** A V8 map holds at most 2^24 entries, and stalls on rehashing long before that. */
 const entriesPerShard = 8_192;
 
 type Key = string | number;
 
-/** Of a frozen view: how a key stood when it was frozen, if it has changed since. */
+/** Stored as the old value of a key that was added after the freeze. */
 const wasAbsent = Symbol('was absent');
-type Past<V> = V | typeof wasAbsent;
+type OldValue<V> = V | typeof wasAbsent;
 
 /**
- * A map that can be frozen: what it holds at that moment can be walked later, bit by bit, while the
- * map goes on changing. To freeze costs a pointer for each 8,192 entries; while a view is open, the
- * first change of a key that it has not come to yet keeps the value as it was, so that a view costs
- * as much memory as is changed beside it.
+ * A map that can be frozen: `freeze()` returns a view of its current entries, which can be iterated
+ * gradually while the map continues to change. Freezing costs one pointer per 8,192 entries. While
+ * a view is open, the first change to a key that it has not yet visited retains the old value, so
+ * its memory use is proportional to the changes. Replace values instead of mutating them, or views
+ * will see the mutation.
  *
- * Entries are spread over shards by a hash of their keys, and shards are split one at a time
- * (linear hashing: W. Litwin, VLDB 1980), so that no call stands still for all of them, and there
- * is no bound but memory. They are walked in an order that depends on the keys alone: by the
- * hashes, read from their last bit on (split-ordered: O. Shalev and N. Shavit, JACM 2006), so that
- * equal maps have equal orders, whatever became of them before and however often they were split.
- * Values are replaced, never changed in place, or a view would change.
+ * Keys are hashed to shards, which are split one at a time (linear hashing: W. Litwin, VLDB 1980),
+ * so no call stalls to rehash all entries, and size is limited only by memory. Iteration is in
+ * order of bit-reversed hash (split ordering: O. Shalev and N. Shavit, JACM 2006). That order
+ * depends only on the keys, so equal maps iterate identically regardless of their history.
  */
 export class SnapshotMap<K extends Key, V> {
   #shards: Map<K, V>[] = [new Map()];
-  /** Shards below this one are split already, at this level. */
+  /** The next shard to split. Lower shards have already been split at this level. */
   #split = 0;
-  /** Shards at the beginning of this level: a power of two. */
+  /** The number of shards at the start of this level: a power of two. */
   #level = 1;
   #size = 0;
   #lastChange = 0;
@@ -37,44 +37,44 @@ export class SnapshotMap<K extends Key, V> {
     return this.#size;
   }
 
-  /** What is under the key now, whatever is frozen. */
+  /** Returns the current value of the key, regardless of open views. */
   get(key: K): V | undefined {
     return this.#shardOf(key).get(key);
   }
 
-  /** Is there anything under the key now? */
+  /** Returns whether the key is currently present. */
   has(key: K): boolean {
     return this.#shardOf(key).has(key);
   }
 
-  /** Puts a value under the key; may split one shard, of about 8,192 entries. */
+  /** Sets the value of the key. May split one shard of about 8,192 entries. */
   set(key: K, value: V): this {
-    const at = this.#indexOf(key);
-    const shard = this.#shards[at] as Map<K, V>;
-    if (this.#views.size > 0) this.#keep(at, shard, key);
-    const before = shard.size;
+    const index = this.#indexOf(key);
+    const shard = this.#shards[index] as Map<K, V>;
+    if (this.#views.size > 0) this.#preserve(index, shard, key);
+    const sizeBefore = shard.size;
     shard.set(key, value);
     this.#lastChange = currentChangeStamp();
-    if (shard.size !== before) {
+    if (shard.size !== sizeBefore) {
       this.#size += 1;
       if (this.#size > this.#shards.length * entriesPerShard) this.#splitOne();
     }
     return this;
   }
 
-  /** True if there was something under the key. */
+  /** Deletes the key. Returns true if it was present. */
   delete(key: K): boolean {
-    const at = this.#indexOf(key);
-    const shard = this.#shards[at] as Map<K, V>;
+    const index = this.#indexOf(key);
+    const shard = this.#shards[index] as Map<K, V>;
     if (!shard.has(key)) return false;
-    if (this.#views.size > 0) this.#keep(at, shard, key);
+    if (this.#views.size > 0) this.#preserve(index, shard, key);
     shard.delete(key);
     this.#size -= 1;
     this.#lastChange = currentChangeStamp();
     return true;
   }
 
-  /** Open views go on as if nothing had happened. */
+  /** Deletes all entries. Open views are not affected. */
   clear(): void {
     this.#shards = [new Map()];
     this.#split = 0;
@@ -83,29 +83,29 @@ export class SnapshotMap<K extends Key, V> {
     this.#lastChange = currentChangeStamp();
   }
 
-  /** As it is when the walk begins, in the order of the keys' hashes. */
+  /** Iterates in hash order over the entries that exist when iteration starts. */
   *[Symbol.iterator](): IterableIterator<[K, V]> {
     yield* this.freeze();
   }
 
   /**
-   * What it holds now, to be walked once, in the order of the keys' hashes; close it if it is not
-   * walked to its end.
+   * Returns a view of the current entries, which can be iterated once, in hash order. Close the
+   * view if you do not iterate it to the end.
    *
    * @throws If called from `save()` on a map that has changed since that save began.
    */
   freeze(): FrozenMap<K, V> {
     checkFreeze(this.#lastChange);
-    const walk = walkOf(this.#level, this.#split);
-    const view: View<K, V> = new View(this.#size, [...this.#shards], walk, () =>
+    const order = shardIndexes(this.#level, this.#split);
+    const view: View<K, V> = new View(this.#size, [...this.#shards], order, () =>
       this.#views.delete(view),
     );
     this.#views.add(view);
     return view;
   }
 
-  #keep(at: number, shard: Map<K, V>, key: K): void {
-    for (const view of this.#views) view.keep(at, shard, key);
+  #preserve(index: number, shard: Map<K, V>, key: K): void {
+    for (const view of this.#views) view.preserve(index, shard, key);
   }
 
   #shardOf(key: K): Map<K, V> {
@@ -114,24 +114,24 @@ export class SnapshotMap<K extends Key, V> {
 
   #indexOf(key: K): number {
     const hash = hashOf(key);
-    const at = hash & (this.#level - 1);
-    return at < this.#split ? hash & (2 * this.#level - 1) : at;
+    const index = hash & (this.#level - 1);
+    return index < this.#split ? hash & (2 * this.#level - 1) : index;
   }
 
-  /** One shard becomes two. A view that has it goes on with the old one, which nobody changes. */
+  /** Splits the next shard. Open views retain the original shard, which is not modified again. */
   #splitOne(): void {
-    const from = this.#shards[this.#split] as Map<K, V>;
-    const stay = this.#views.size > 0 ? new Map(from) : from;
-    const leave = new Map<K, V>();
-    const { size } = from;
+    const shard = this.#shards[this.#split] as Map<K, V>;
+    const low = this.#views.size > 0 ? new Map(shard) : shard;
+    const high = new Map<K, V>();
+    const { size } = shard;
     const bit = this.#level;
-    for (const [key, value] of stay) {
+    for (const [key, value] of low) {
       if ((hashOf(key) & bit) === 0) continue;
-      leave.set(key, value);
-      stay.delete(key);
+      high.set(key, value);
+      low.delete(key);
     }
-    this.#shards[this.#split] = stay;
-    this.#shards.push(leave);
+    this.#shards[this.#split] = low;
+    this.#shards.push(high);
     this.#split += 1;
     if (this.#split === this.#level) {
       this.#level *= 2;
@@ -139,58 +139,58 @@ export class SnapshotMap<K extends Key, V> {
     }
     invariant(
       () => this.#shards.length === this.#level + this.#split,
-      'snapshot-map-1 every shard below the next one to split has its other half at the end',
+      'snapshot-map-1 each split at this level has appended one shard',
     );
-    ensures(() => stay.size + leave.size === size, 'snapshot-map-2 a split loses nothing');
+    ensures(() => low.size + high.size === size, 'snapshot-map-2 a split loses no entries');
   }
 }
 
-/** What a map held at one moment. */
+/** The entries of a `SnapshotMap` at the time of `freeze()`. */
 export interface FrozenMap<K, V> extends Iterable<[K, V]> {
-  /** How many entries it held then. */
+  /** The number of entries in the view. */
   readonly size: number;
-  /** Nobody walks it any more. A second call does nothing. */
+  /** Releases the view. Safe to call more than once. */
   close(): void;
 }
 
 class View<K extends Key, V> implements FrozenMap<K, V> {
   readonly size: number;
-  readonly #ended: () => void;
-  /** As they were; undefined once it has come past. */
+  readonly #onClosed: () => void;
+  /** The shards at the time of the freeze. Each is dropped once it has been visited. */
   #shards: (Map<K, V> | undefined)[];
-  readonly #walk: Iterable<number>;
-  /** By shard: keys that have changed, as they were. */
-  readonly #past = new Map<number, Map<K, Past<V>>>();
-  #isWalked = false;
+  readonly #order: Iterable<number>;
+  /** Per shard, the old values of keys that have changed since the freeze. */
+  readonly #oldValues = new Map<number, Map<K, OldValue<V>>>();
+  #isConsumed = false;
 
-  constructor(size: number, shards: Map<K, V>[], walk: Iterable<number>, ended: () => void) {
+  constructor(size: number, shards: Map<K, V>[], order: Iterable<number>, onClosed: () => void) {
     this.size = size;
     this.#shards = shards;
-    this.#walk = walk;
-    this.#ended = ended;
+    this.#order = order;
+    this.#onClosed = onClosed;
   }
 
-  /** The key is about to change. A shard that was split since is nobody's but this view's. */
-  keep(at: number, shard: ReadonlyMap<K, V>, key: K): void {
-    if (this.#shards[at] !== shard) return;
-    let past = this.#past.get(at);
-    if (past === undefined) this.#past.set(at, (past = new Map()));
-    if (past.has(key)) return;
-    past.set(key, shard.has(key) ? (shard.get(key) as V) : wasAbsent);
+  /** Call before changing `key`. A shard that was replaced since the freeze needs no tracking. */
+  preserve(index: number, shard: ReadonlyMap<K, V>, key: K): void {
+    if (this.#shards[index] !== shard) return;
+    let oldValues = this.#oldValues.get(index);
+    if (oldValues === undefined) this.#oldValues.set(index, (oldValues = new Map()));
+    if (oldValues.has(key)) return;
+    oldValues.set(key, shard.has(key) ? (shard.get(key) as V) : wasAbsent);
   }
 
   *[Symbol.iterator](): IterableIterator<[K, V]> {
-    if (this.#isWalked) throw new Error('a frozen map is walked once');
-    this.#isWalked = true;
-    let left = this.size;
+    if (this.#isConsumed) throw new Error('a frozen map can be iterated only once');
+    this.#isConsumed = true;
+    let remaining = this.size;
     try {
-      for (const at of this.#walk) {
-        const entries = this.#take(at);
-        left -= entries.length;
-        yield* inOrder(entries);
+      for (const index of this.#order) {
+        const entries = this.#takeShard(index);
+        remaining -= entries.length;
+        yield* sortEntries(entries);
       }
       ensures(
-        () => left === 0 || this.#shards.length === 0,
+        () => remaining === 0 || this.#shards.length === 0,
         'snapshot-map-3 a view has as many entries as the map had',
       );
     } finally {
@@ -199,75 +199,74 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
   }
 
   close(): void {
-    this.#isWalked = true;
+    this.#isConsumed = true;
     this.#shards = [];
-    this.#past.clear();
-    this.#ended();
+    this.#oldValues.clear();
+    this.#onClosed();
   }
 
-  /** The entries of a shard, as they were. */
-  #take(at: number): [K, V][] {
-    const shard = this.#shards[at] ?? new Map<K, V>();
-    const past = this.#past.get(at);
-    this.#shards[at] = undefined;
-    if (past === undefined) return [...shard];
+  /** Returns the entries that the shard had at the time of the freeze, and drops the shard. */
+  #takeShard(index: number): [K, V][] {
+    const shard = this.#shards[index] ?? new Map<K, V>();
+    const oldValues = this.#oldValues.get(index);
+    this.#shards[index] = undefined;
+    if (oldValues === undefined) return [...shard];
     const entries: [K, V][] = [];
-    for (const entry of shard) if (!past.has(entry[0])) entries.push(entry);
-    for (const [key, value] of past) if (value !== wasAbsent) entries.push([key, value]);
-    this.#past.delete(at);
+    for (const entry of shard) if (!oldValues.has(entry[0])) entries.push(entry);
+    for (const [key, value] of oldValues) if (value !== wasAbsent) entries.push([key, value]);
+    this.#oldValues.delete(index);
     return entries;
   }
 }
 
-/** The shards in the order of what their keys' hashes end with, read from the last bit on. */
-function* walkOf(level: number, split: number): Generator<number, void, undefined> {
+/** Yields the shard indexes in order of bit-reversed hash. */
+function* shardIndexes(level: number, split: number): Generator<number, void, undefined> {
   const shift = Math.clz32(level) + 1;
   for (let i = 0; i < level; i += 1) {
-    const at = level === 1 ? 0 : reversed(i) >>> shift;
-    yield at;
-    if (at < split) yield at + level;
+    const index = level === 1 ? 0 : reverseBits(i) >>> shift;
+    yield index;
+    if (index < split) yield index + level;
   }
 }
 
-/** Of one map of V8's and one of its past. */
-const placesMax = 2 ** 25;
-/** What is left of a rank beside a place in the 53 bits of a double. */
-const ranksPerStep = 2 ** 3;
+/** Bounds a shard's entry count in a view: one V8 map plus one map of old values. */
+const entriesMax = 2 ** 25;
+/** A 31-bit rank loses 3 bits, so that it fits in a 53-bit double with a 25-bit position. */
+const ranksPerBucket = 2 ** 3;
 
-/** By rank, equal ones by key: numbers are sorted ten times as fast as entries. */
-function inOrder<K extends Key, V>(entries: [K, V][]): [K, V][] {
+/** Sorts by rank, then by key. Sorting packed numbers is ten times faster than sorting entries. */
+function sortEntries<K extends Key, V>(entries: [K, V][]): [K, V][] {
   if (entries.length < 2) return entries;
-  // Not `from`, which V8 does not optimize: commands wait for this.
-  const steps = new Float64Array(entries.length);
-  for (let place = 0; place < entries.length; place += 1) {
-    const rank = rankOf((entries[place] as [K, V])[0]);
-    steps[place] = Math.floor(rank / ranksPerStep) * placesMax + place;
+  // Avoids `Float64Array.from`, which V8 does not optimize; commands are blocked during this sort.
+  const packed = new Float64Array(entries.length);
+  for (let position = 0; position < entries.length; position += 1) {
+    const rank = rankOf((entries[position] as [K, V])[0]);
+    packed[position] = Math.floor(rank / ranksPerBucket) * entriesMax + position;
   }
-  steps.sort();
-  const ordered = entries.map((_, i) => entries[(steps[i] as number) & (placesMax - 1)] as [K, V]);
-  const stepAt = (i: number): number => Math.floor((steps[i] as number) / placesMax);
-  for (let from = 0, to = 1; to <= ordered.length; to += 1) {
-    if (to < ordered.length && stepAt(to) === stepAt(from)) continue;
+  packed.sort();
+  const sorted = entries.map((_, i) => entries[(packed[i] as number) & (entriesMax - 1)] as [K, V]);
+  const bucketAt = (i: number): number => Math.floor((packed[i] as number) / entriesMax);
+  for (let from = 0, to = 1; to <= sorted.length; to += 1) {
+    if (to < sorted.length && bucketAt(to) === bucketAt(from)) continue;
     if (to - from > 1) {
-      const equal = ordered
+      const ties = sorted
         .slice(from, to)
-        .sort(([a], [b]) => rankOf(a) - rankOf(b) || order(a, b));
-      for (const [i, entry] of equal.entries()) ordered[from + i] = entry;
+        .sort(([a], [b]) => rankOf(a) - rankOf(b) || compareKeys(a, b));
+      for (const [i, entry] of ties.entries()) sorted[from + i] = entry;
     }
     from = to;
   }
-  return ordered;
+  return sorted;
 }
 
-/** Numbers before texts. */
-const order = (a: Key, b: Key): number =>
+/** Numbers sort before strings. */
+const compareKeys = (a: Key, b: Key): number =>
   typeof a === typeof b ? (a < b ? -1 : 1) : typeof a === 'number' ? -1 : 1;
 
-/** 31 bits: those of the hash, the last one first. */
-const rankOf = (key: Key): number => reversed(hashOf(key)) >>> 1;
+/** The 31-bit hash with its bits reversed. */
+const rankOf = (key: Key): number => reverseBits(hashOf(key)) >>> 1;
 
-/** 32 bits, the last one first. */
-function reversed(bits: number): number {
+function reverseBits(bits: number): number {
   let out = ((bits >>> 1) & 0x5555_5555) | ((bits & 0x5555_5555) << 1);
   out = ((out >>> 2) & 0x3333_3333) | ((out & 0x3333_3333) << 2);
   out = ((out >>> 4) & 0x0f0f_0f0f) | ((out & 0x0f0f_0f0f) << 4);
@@ -275,9 +274,10 @@ function reversed(bits: number): number {
   return (out >>> 16) | (out << 16);
 }
 
+/** How many characters are hashed at each end of a string key. */
 const charactersMax = 24;
 
-/** 31 bits, evenly spread in the low ones. FNV-1a, of long keys the two ends; then a finaliser. */
+/** A 31-bit hash: FNV-1a, followed by a finalizer that mixes the low bits well. */
 function hashOf(key: Key): number {
   let hash = 0x811c9dc5;
   if (typeof key === 'number') {

@@ -1,3 +1,4 @@
+/** `snapshots()`: the layer that saves snapshots, truncates the log and transfers state. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
 import type {
   ApplicationLayer,
@@ -25,82 +26,86 @@ import {
 } from './protocol/protocol-options.ts';
 import { snapshotChannel } from './messages.ts';
 
-/** All but `store` may be left out; docs/reference/limits.md has defaults and ranges. */
+/** Options for `snapshots()`. See docs/reference/limits.md for defaults and ranges. */
 export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<SnapshotProtocolOptions> {
-  /** Where they live: `fileSnapshots(directory)`. */
+  /** Where snapshots are stored, usually `fileSnapshots(directory)`. */
   readonly store: Port<SnapshotStore>;
 }
 
-/** A layer for one replica, and the operator's hand on it. */
+/** The snapshot layer of one replica, with its administrative API. */
 export interface Snapshots extends Layer {
   /**
-   * Saves the state right behind the last executed slot, also while saving is stopped; resolves
-   * once the snapshot is durable. RSL_CLOSED unless the replica runs; RSL_STORAGE_FULL and
-   * RSL_STORAGE_FAILED, the replica goes on; RSL_OVERLOADED while 1,024 callers wait.
+   * Saves the state as of the last executed slot, even while saving is paused, and resolves once
+   * the snapshot is durable. Rejects with RSL_CLOSED if the replica is not running, RSL_OVERLOADED
+   * if 1,024 calls are pending, or RSL_STORAGE_FULL or RSL_STORAGE_FAILED, which are not fatal.
    */
   saveNow(): Promise<SavedSnapshot>;
-  /** Nothing is saved by policy until it is allowed again; what is being saved is given up. */
+  /** Pauses automatic saves, and aborts any automatic save in progress. */
   pauseSaving(): void;
-  /** Undoes `pauseSaving`: what is due is saved at once. */
+  /** Resumes automatic saves. A save that is due starts immediately. */
   resumeSaving(): void;
-  /** The committed ones, the newest first; none before the replica runs. */
+  /** The committed snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /**
-   * To copy one elsewhere while the replica runs: readable until it is closed, whatever becomes of
-   * it here. RSL_SNAPSHOT_GONE, RSL_CLOSED.
+   * Opens a snapshot, for example to back it up while the replica runs. It stays readable until it
+   * is closed, even if it is discarded. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }
 
 /**
- * Saves the state of a replica now and then, cuts its log, gives its snapshots to others, and
- * fetches one when it is too far behind: for `startReplica({ layers: [snapshots({ … })] })`. One
- * for each replica; when that was closed it may be used for the next start.
+ * Enables snapshots: `startReplica({ layers: [snapshots({ store })] })`. The replica periodically
+ * saves its state, truncates its log, serves snapshots to peers, and fetches one if it falls too
+ * far behind. An instance serves one replica at a time, and can be reused after that one is closed.
  *
- * RSL_INVALID_OPTION for anything that cannot be meant.
+ * Throws RSL_INVALID_OPTION for an invalid option.
  */
-export function snapshots({ store, ...given }: SnapshotsOptions): Snapshots {
+export function snapshots({ store, ...options }: SnapshotsOptions): Snapshots {
   if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
-  const { keeper, layer } = split(given);
-  const complete = resolveSaveOptions(keeper);
-  const copies = complete.followersOnly ? copiesLike(complete) : {};
-  return new OneReplicasSnapshots(store, complete, resolveProtocolOptions({ ...copies, ...layer }));
+  const { save, protocol } = splitOptions(options);
+  const saveOptions = resolveSaveOptions(save);
+  const implied = saveOptions.followersOnly ? copyTriggers(saveOptions) : {};
+  const protocolOptions = resolveProtocolOptions({ ...implied, ...protocol });
+  return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
-/** A leader that saves nothing copies as often as it would save. */
-const copiesLike = ({ everyBytes, everySlots }: SaveOptions): Partial<SnapshotProtocolOptions> => ({
+/** With `followersOnly`, the leader copies as often as it would otherwise save. */
+const copyTriggers = ({
+  everyBytes,
+  everySlots,
+}: SaveOptions): Partial<SnapshotProtocolOptions> => ({
   copyAfterBytes: everyBytes,
   copyAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
 });
 
-/** The engine's half on another thread; see `Port.remote`. */
+/** Opens the engine side of the layer on a worker thread. See `Port.remote`. */
 export const remoteSnapshots = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 
-class OneReplicasSnapshots implements Snapshots {
+class SnapshotsImpl implements Snapshots {
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
   readonly engine: Port<EngineLayer>;
   readonly application: Port<ApplicationLayer>;
   readonly #store: Port<SnapshotStore>;
   readonly #options: SaveOptions;
-  #keeper: SnapshotService | undefined;
+  #service: SnapshotService | undefined;
 
-  constructor(store: Port<SnapshotStore>, options: SaveOptions, layer: SnapshotProtocolOptions) {
+  constructor(store: Port<SnapshotStore>, options: SaveOptions, protocol: SnapshotProtocolOptions) {
     const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
     const module = new URL(file, import.meta.url).href;
     this.#store = store;
     this.#options = options;
     this.engine = {
-      ...remoteSnapshots(layer),
-      remote: { module, name: 'remoteSnapshots', options: layer },
+      ...remoteSnapshots(protocol),
+      remote: { module, name: 'remoteSnapshots', options: protocol },
     };
     this.application = { open: (context) => this.#open(context) };
   }
 
   get list(): readonly SnapshotMeta[] {
-    return this.#keeper?.snapshots ?? [];
+    return this.#service?.snapshots ?? [];
   }
 
   async saveNow(): Promise<SavedSnapshot> {
@@ -120,38 +125,32 @@ class OneReplicasSnapshots implements Snapshots {
   }
 
   get #running(): SnapshotService {
-    if (this.#keeper?.isRunning === true) return this.#keeper;
-    throw new ClosedError('the replica of these snapshots does not run');
+    if (this.#service?.isRunning === true) return this.#service;
+    throw new ClosedError('the replica that uses this snapshots() is not running');
   }
 
   async #open(context: PortContext): Promise<ApplicationLayer> {
-    if (this.#keeper?.isRunning === true) {
-      const why = 'these snapshots are another replica’s, which runs; each needs its own';
-      throw new InvalidOptionError('layers', why);
+    if (this.#service?.isRunning === true) {
+      const reason = 'this snapshots() is in use by a running replica; create one per replica';
+      throw new InvalidOptionError('layers', reason);
     }
-    this.#keeper = new SnapshotService(await this.#store.open(context), this.#options, context);
-    return this.#keeper;
+    this.#service = new SnapshotService(await this.#store.open(context), this.#options, context);
+    return this.#service;
   }
 }
 
-/** Each option has one of the two halves as its own. */
-function split(given: Omit<SnapshotsOptions, 'store'>): {
-  keeper: Partial<SaveOptions>;
-  layer: Partial<SnapshotProtocolOptions>;
+/** Separates the application side's options from the engine side's. */
+function splitOptions(options: Omit<SnapshotsOptions, 'store'>): {
+  save: Partial<SaveOptions>;
+  protocol: Partial<SnapshotProtocolOptions>;
 } {
-  const keeper: Record<string, unknown> = {};
-  const layer: Record<string, unknown> = {};
-  for (const [name, value] of Object.entries(given)) {
-    if (Object.hasOwn(defaultProtocolOptions, name)) layer[name] = value;
-    else if (Object.hasOwn(keeperNames, name)) keeper[name] = value;
-    else throw new InvalidOptionError(name, 'is no such option');
+  const saveDefaults = resolveSaveOptions();
+  const save: Record<string, unknown> = {};
+  const protocol: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(options)) {
+    if (Object.hasOwn(defaultProtocolOptions, name)) protocol[name] = value;
+    else if (Object.hasOwn(saveDefaults, name)) save[name] = value;
+    else throw new InvalidOptionError(name, 'unknown option');
   }
-  return { keeper, layer };
+  return { save, protocol };
 }
-
-const keeperNames = {
-  ...defaultSaveOptions,
-  followersOnly: false,
-  onDiverged: 'stop',
-  onProgress: undefined,
-};

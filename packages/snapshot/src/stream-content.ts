@@ -1,17 +1,18 @@
+/** Streams the content of a snapshot. */
 import type { SnapshotReader } from '@rsl/core/protocol';
 
-/** Read at a time: a whole chunk of the file store as shipped, which is given without a copy. */
-const pieceBytes = 1024 * 1024;
+/** Matches the file store's default chunk size, so that reads need no copy. */
+const readBytes = 1024 * 1024;
 
-/** All content, a piece at a time. `about` hears where each begins. */
+/** Calls `onProgress` with the offset of each read. */
 export async function* streamContent(
   reader: SnapshotReader,
-  about?: (bytes: number) => void,
+  onProgress?: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < reader.meta.bytes; ) {
-    about?.(at);
-    const piece = await reader.read(at, pieceBytes);
-    at += piece.length;
-    yield piece;
+  for (let offset = 0; offset < reader.meta.bytes; ) {
+    onProgress?.(offset);
+    const chunk = await reader.read(offset, readBytes);
+    offset += chunk.length;
+    yield chunk;
   }
 }

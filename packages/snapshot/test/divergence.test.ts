@@ -1,4 +1,4 @@
-// One state machine does not do what the others do: it is found, and its replica stops (P7).
+/** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
 import type { Batch, BatchResults } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -21,56 +21,60 @@ const options = {
   offerWaitMs: 20,
 };
 
-/** From some slot on it differs. */
-class Wrong extends DigestMachine {
-  readonly #from: number;
+/** Diverges from a plain `DigestMachine`, starting at the given slot. */
+class DivergingMachine extends DigestMachine {
+  readonly #fromSlot: number;
 
-  constructor(from: number) {
+  constructor(fromSlot: number) {
     super();
-    this.#from = from;
+    this.#fromSlot = fromSlot;
   }
 
   override execute(batch: Batch, results: BatchResults): void {
     super.execute(batch, results);
-    if (batch.slot >= this.#from) this.digest ^= 1;
+    if (batch.slot >= this.#fromSlot) this.digest ^= 1;
   }
 }
 
-type Told = Extract<SnapshotProgress, { readonly kind: 'diverged' }>;
+type DivergedEvent = Extract<SnapshotProgress, { readonly kind: 'diverged' }>;
 
-/** What each member has said of a difference. */
-function listening(): Told[] {
-  const told: Told[] = [];
+/** Collects the `diverged` events of all replicas. Call before starting them. */
+function collectDivergences(): DivergedEvent[] {
+  const events: DivergedEvent[] = [];
   group.onProgress = (progress) => {
-    if (progress.kind === 'diverged') told.push(progress);
+    if (progress.kind === 'diverged') events.push(progress);
   };
-  return told;
+  return events;
 }
 
-test('a minority that differs sets its snapshots aside and stops; a start heals it', async () => {
-  let wrongFrom = 35;
-  const machine = (id: number) => (id === 3 ? new Wrong(wrongFrom) : new DigestMachine());
+test('a diverged replica quarantines its snapshots and stops; a restart repairs it', async () => {
+  let divergesAt = 35;
+  const machine = (id: number) =>
+    id === 3 ? new DivergingMachine(divergesAt) : new DigestMachine();
   group = new Group({ snapshots: options, machine });
-  const told = listening();
+  const events = collectDivergences();
   await group.bootstrap();
-  const wrong = group.replica(3);
+  const diverging = group.replica(3);
   let reason: string | undefined;
-  wrong.on('stopped', ({ error }) => (reason = error?.code));
-  await Promise.race([group.proposeCommands(200), until('it stops', () => reason !== undefined)]);
+  diverging.on('stopped', ({ error }) => (reason = error?.code));
+  await Promise.race([
+    group.proposeCommands(200),
+    until('replica 3 stops', () => reason !== undefined),
+  ]);
   expect(reason).toBe('RSL_DIVERGED');
-  expect(told.find(({ verdict }) => verdict === 'here')?.others).toEqual([1, 2]);
-  expect(told.filter(({ slot }) => slot < wrongFrom)).toEqual([]);
+  expect(events.find(({ verdict }) => verdict === 'here')?.others).toEqual([1, 2]);
+  expect(events.filter(({ slot }) => slot < divergesAt)).toEqual([]);
   expect(group.snapshotDisk(3).snapshots.size).toBe(0);
   await group.stop(3);
-  wrongFrom = Infinity;
+  divergesAt = Infinity;
   await group.proposeCommands(30);
   await group.start(3);
   await group.waitForConvergence();
 });
 
-test('all that execute the same save the same after common slots', async () => {
+test('replicas that execute the same commands never report a divergence', async () => {
   group = new Group({ snapshots: options });
-  const told = listening();
+  const events = collectDivergences();
   await group.bootstrap();
   const session = await group.replica(2).openSession({ timeoutMs: 15_000 });
   for (let i = 0; i < 20; i += 1) await session.propose(new Uint8Array(4).fill(i));
@@ -78,18 +82,18 @@ test('all that execute the same save the same after common slots', async () => {
   await session.close();
   await group.proposeCommands(20);
   await group.waitForConvergence();
-  expect(told).toEqual([]);
+  expect(events).toEqual([]);
   expect(group.ids.every((id) => group.replica(id).status().state !== 'stopped')).toBe(true);
 });
 
-test('asked only to warn, it warns, and goes on', async () => {
-  const machine = (id: number) => (id === 3 ? new Wrong(5) : new DigestMachine());
+test('with onDiverged set to warn, a diverged replica reports it and continues', async () => {
+  const machine = (id: number) => (id === 3 ? new DivergingMachine(5) : new DigestMachine());
   group = new Group({ snapshots: { ...options, onDiverged: 'warn' }, machine });
-  const told = listening();
+  const events = collectDivergences();
   await group.bootstrap();
   await group.proposeCommands(60);
-  await until('it is told', () => told.some(({ verdict }) => verdict === 'here'));
-  expect(told.some(({ verdict }) => verdict === 'elsewhere')).toBe(true);
+  await until('the divergence is reported', () => events.some(({ verdict }) => verdict === 'here'));
+  expect(events.some(({ verdict }) => verdict === 'elsewhere')).toBe(true);
   expect(group.replica(3).status().state).not.toBe('stopped');
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
 });

@@ -1,10 +1,7 @@
-/**
- * A medium that keeps what was made durable and nothing more: after each call it tells what a crash
- * may leave there.
- */
+/** An in-memory file system that tracks durability and lists the states that a crash can leave. */
 import type { FileSystem, OpenFile } from '../src/store/file-system.ts';
 
-/** The bytes of one file: as they are read, and as they are on the medium for sure. */
+/** One file: the bytes that a read returns, and the bytes that are guaranteed to be on disk. */
 interface Content {
   bytes: Uint8Array;
   durable: Uint8Array;
@@ -12,23 +9,23 @@ interface Content {
 
 type Names = Map<string, Content>;
 
-const missing = (file: string): Error =>
+const notFoundError = (file: string): Error =>
   Object.assign(new Error(`ENOENT: ${file}`), { code: 'ENOENT' });
 
 export interface CrashImage {
-  /** Which call the crash comes after. */
+  /** Describes the call that preceded the crash, and what survived. */
   readonly after: string;
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 
 export class FakeFileSystem implements FileSystem {
-  /** As programs see them. */
+  /** The current directory entries. */
   #names: Names;
-  /** As they are after a crash, whatever the order in which the rest is written. */
+  /** The directory entries at the last directory fsync. */
   #durableNames: Names;
-  /** Hears of every call once it is done, the failed ones too. */
+  /** Called after each successful call that modifies or syncs a file or the directory. */
   onCall: (call: string) => void = () => {};
-  /** How much more can be written. */
+  /** The free space. A write that exceeds it fails with ENOSPC. */
   bytesFree = Infinity;
 
   constructor(files: ReadonlyMap<string, Uint8Array> = new Map()) {
@@ -43,44 +40,43 @@ export class FakeFileSystem implements FileSystem {
     return this.#names.get(file)?.bytes ?? new Uint8Array(0);
   }
 
-  /** The same once more, as programs see it. */
+  /** Copies the current state, including unsynced changes. */
   clone(): FakeFileSystem {
-    return new FakeFileSystem(bytesOf(this.#names, current));
+    return new FakeFileSystem(toFiles(this.#names, current));
   }
 
-  /** A bit of this byte is another one. */
-  flipBit(file: string, at: number): void {
+  flipBit(file: string, offset: number): void {
     const bytes = this.bytesOf(file);
-    bytes[at] = (bytes[at] as number) ^ 0x10;
+    bytes[offset] = (bytes[offset] as number) ^ 0x10;
   }
 
-  /** Of what is not durable nothing, everything, or an arbitrary part may be there. */
-  *crashImages(after: string, chance: (below: number) => number): Generator<CrashImage> {
-    yield { after: `${after}, nothing else`, files: bytesOf(this.#durableNames, durable) };
-    yield { after: `${after}, everything`, files: bytesOf(this.#names, current) };
-    yield { after: `${after}, no names`, files: bytesOf(this.#durableNames, current) };
-    yield { after: `${after}, names only`, files: bytesOf(this.#names, durable) };
-    const torn = (content: Content): Uint8Array => tornOf(content, chance);
-    yield { after: `${after}, torn`, files: bytesOf(this.#names, torn) };
-    yield { after: `${after}, torn, no names`, files: bytesOf(this.#durableNames, torn) };
+  /** Yields the states in which none, all, or an arbitrary part of the unsynced changes survive. */
+  *crashImages(after: string, randomBelow: (limit: number) => number): Generator<CrashImage> {
+    yield { after: `${after}, synced only`, files: toFiles(this.#durableNames, durable) };
+    yield { after: `${after}, nothing lost`, files: toFiles(this.#names, current) };
+    yield { after: `${after}, entries lost`, files: toFiles(this.#durableNames, current) };
+    yield { after: `${after}, data lost`, files: toFiles(this.#names, durable) };
+    const torn = (content: Content): Uint8Array => tearContent(content, randomBelow);
+    yield { after: `${after}, torn`, files: toFiles(this.#names, torn) };
+    yield { after: `${after}, torn, entries lost`, files: toFiles(this.#durableNames, torn) };
   }
 
-  open = async (file: string, how: 'create' | 'write' | 'read'): Promise<OpenFile> => {
-    const known = this.#names.get(file);
-    if (how === 'create') {
-      if (known !== undefined) throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
+  open = async (file: string, mode: 'create' | 'write' | 'read'): Promise<OpenFile> => {
+    const existing = this.#names.get(file);
+    if (mode === 'create') {
+      if (existing !== undefined) throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
       const content = { bytes: new Uint8Array(0), durable: new Uint8Array(0) };
       this.#names.set(file, content);
       this.onCall('create');
-      return this.#fileOf(content);
+      return this.#createHandle(content);
     }
-    if (known === undefined) throw missing(file);
-    return this.#fileOf(known);
+    if (existing === undefined) throw notFoundError(file);
+    return this.#createHandle(existing);
   };
 
   rename = async (from: string, to: string): Promise<void> => {
     const content = this.#names.get(from);
-    if (content === undefined) throw missing(from);
+    if (content === undefined) throw notFoundError(from);
     this.#names.delete(from);
     this.#names.set(to, content);
     this.onCall('rename');
@@ -101,12 +97,12 @@ export class FakeFileSystem implements FileSystem {
     this.onCall('sync directory');
   };
 
-  /** The others are other media. */
+  /** Locking always succeeds, so a test can reopen a store as if its process had been killed. */
   lock = async () => ({ release: async (): Promise<void> => {} });
 
   makeDirectory = async (): Promise<void> => {};
 
-  #fileOf(content: Content): OpenFile {
+  #createHandle(content: Content): OpenFile {
     return {
       write: async (parts, position) => {
         for (const part of parts) {
@@ -131,10 +127,10 @@ export class FakeFileSystem implements FileSystem {
         return done;
       },
       length: async () => content.bytes.length,
-      linkCount: async () => [...this.#names.values()].filter((named) => named === content).length,
+      linkCount: async () => [...this.#names.values()].filter((other) => other === content).length,
       truncate: async (length) => {
         content.bytes = content.bytes.slice(0, length);
-        this.onCall('cut');
+        this.onCall('truncate');
       },
       sync: async () => {
         content.durable = content.bytes.slice();
@@ -148,25 +144,25 @@ export class FakeFileSystem implements FileSystem {
 const durable = (content: Content): Uint8Array => content.durable;
 const current = (content: Content): Uint8Array => content.bytes;
 
-const bytesOf = (
+const toFiles = (
   names: Names,
-  of: (content: Content) => Uint8Array,
+  select: (content: Content) => Uint8Array,
 ): ReadonlyMap<string, Uint8Array> =>
-  new Map([...names].map(([name, content]) => [name, of(content).slice()]));
+  new Map([...names].map(([name, content]) => [name, select(content).slice()]));
 
 const sectorBytes = 512;
 
-/** Each sector as it was or as it is; the length as it was, as it is, or in between. */
-function tornOf(
+/** Simulates a torn write: each sector is old or new, and the length is between old and new. */
+function tearContent(
   { bytes, durable: before }: Content,
-  chance: (below: number) => number,
+  randomBelow: (limit: number) => number,
 ): Uint8Array {
-  const least = Math.min(bytes.length, before.length);
-  const length = least + chance(Math.abs(bytes.length - before.length) + 1);
+  const minLength = Math.min(bytes.length, before.length);
+  const length = minLength + randomBelow(Math.abs(bytes.length - before.length) + 1);
   const torn = new Uint8Array(length);
-  for (let at = 0; at < length; at += sectorBytes) {
-    const source = chance(2) === 0 ? bytes : before;
-    torn.set(source.subarray(at, Math.min(at + sectorBytes, length)), at);
+  for (let offset = 0; offset < length; offset += sectorBytes) {
+    const source = randomBelow(2) === 0 ? bytes : before;
+    torn.set(source.subarray(offset, Math.min(offset + sectorBytes, length)), offset);
   }
   return torn;
 }

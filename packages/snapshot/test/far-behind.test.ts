@@ -1,4 +1,4 @@
-// Story 3 of the package, on whole replicas: from far behind, while connections break and die.
+/** Tests state transfer on complete replicas, with partitions, restarts and a failing source. */
 import type { Limits } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { defaultProtocolOptions } from '../src/index.ts';
@@ -37,14 +37,17 @@ const options = {
   giveUpMs: 2_000,
   chunkBytes: 16 * 1024,
   windowChunks: 4,
-  // Slow enough for all that is to happen meanwhile.
+  // Slow enough that the faults are injected while the copy is still running.
   bytesPerSecondMax: 1_500_000,
 };
 
-/** A group of three, two of which have gone on without the third, and keep nothing for it. */
-async function farBehind(snapshots = options, more: Partial<Limits> = {}): Promise<number> {
-  // A leader teaches from memory what its log has lost: here it remembers little.
-  const limits = { cacheBytesMax: 64 * 1024, ...more };
+/** Stops a follower, and runs the other two replicas until they have truncated its next slot. */
+async function createLaggingReplica(
+  snapshots = options,
+  extraLimits: Partial<Limits> = {},
+): Promise<number> {
+  // A leader can serve truncated slots from its cache, so make the cache small.
+  const limits = { cacheBytesMax: 64 * 1024, ...extraLimits };
   const machine = (): KeyValueMachine => new KeyValueMachine();
   group = await new Group({ machine, limits, snapshots }).bootstrap();
   const { id } = await group.follower();
@@ -52,40 +55,40 @@ async function farBehind(snapshots = options, more: Partial<Limits> = {}): Promi
   await group.stop(id);
   const running = [...group.replicas.values()];
   for (let i = 0; i < 2 * keys; i += 1) await running[0]?.propose(command(i));
-  await until('nobody keeps its next slot', () =>
+  await until('every peer has truncated the next slot', () =>
     running.every((replica) => replica.status().firstSlot > through + 1),
   );
   return id;
 }
 
-test('from far behind it goes on after cuts, its restart and the death of a source', async () => {
-  const id = await farBehind();
-  const here = (): number => group.snapshotDisk(id).partialCopy?.bytes.length ?? 0;
-  const copying = group.snapshotDisk(id);
+test('a lagging replica catches up despite partitions, a restart and a lost source', async () => {
+  const id = await createLaggingReplica();
+  const copiedBytes = (): number => group.snapshotDisk(id).partialCopy?.bytes.length ?? 0;
+  const disk = group.snapshotDisk(id);
   await group.start(id);
   for (const bytes of [300_000, 600_000, 900_000]) {
-    await until(`${bytes} bytes`, () => here() >= bytes);
-    const { partialCopy } = copying;
-    let lost = 0;
+    await until(`${bytes} bytes`, () => copiedBytes() >= bytes);
+    const { partialCopy } = disk;
+    let dropped = 0;
     group.shouldDeliver = (from, to) => {
-      const isCut = from === id || to === id;
-      lost += isCut ? 1 : 0;
-      return !isCut;
+      const isDropped = from === id || to === id;
+      dropped += isDropped ? 1 : 0;
+      return !isDropped;
     };
-    await until('its frames are missed', () => lost >= 10);
+    await until('ten frames are dropped', () => dropped >= 10);
     group.shouldDeliver = () => true;
-    expect(copying.partialCopy?.meta).toEqual(partialCopy?.meta);
-    expect(here()).toBeGreaterThanOrEqual(bytes);
+    expect(disk.partialCopy?.meta).toEqual(partialCopy?.meta);
+    expect(copiedBytes()).toBeGreaterThanOrEqual(bytes);
   }
 
-  const left = copying.partialCopy?.meta;
-  const bytes = here();
+  const partialMeta = disk.partialCopy?.meta;
+  const bytes = copiedBytes();
   expect(bytes).toBeGreaterThan(0);
   await group.stop(id);
   await group.start(id);
-  await until('it goes on', () => here() > bytes || copying.snapshots.size > 0);
-  if (copying.partialCopy !== undefined) expect(copying.partialCopy.meta).toEqual(left);
-  // If that was the only one to have it, another one is copied.
+  await until('the copy resumes', () => copiedBytes() > bytes || disk.snapshots.size > 0);
+  if (disk.partialCopy !== undefined) expect(disk.partialCopy.meta).toEqual(partialMeta);
+  // If the stopped peer is the only source of this snapshot, the replica copies another.
   const others = [...group.replicas.keys()].filter((other) => other !== id);
   await group.stop(others[0] as number);
 
@@ -93,16 +96,16 @@ test('from far behind it goes on after cuts, its restart and the death of a sour
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
 });
 
-test('a group whose frames are smaller than a chunk copies a snapshot all the same', async () => {
+test('a snapshot is copied even if the frame limit is below the chunk size', async () => {
   const { chunkBytes, windowChunks } = defaultProtocolOptions;
-  const values = {
+  const valueLimits = {
     commandBytesMax: 16 * 1024,
     batchBytesMax: 16 * 1024,
     replyValueBytesMax: 16 * 1024,
   };
-  const id = await farBehind(
+  const id = await createLaggingReplica(
     { ...options, chunkBytes, windowChunks, bytesPerSecondMax: 0 },
-    { ...values, frameBytesMax: 128 * 1024 },
+    { ...valueLimits, frameBytesMax: 128 * 1024 },
   );
   const [other] = group.replicas.keys();
   await group.start(id);

@@ -13,8 +13,8 @@ import { createTempDirectory } from './store-fixture.ts';
 type Counts = SnapshotMap<string, number>;
 type Save = (counts: Counts) => ReturnType<StateMachine['save']>;
 
-/** Counts how often each command was executed, so a command that is applied twice shows. */
-function counter(save: Save, counts: Counts = new SnapshotMap()): StateMachine {
+/** Counts how often each command was executed, which reveals a command that is applied twice. */
+function createCounter(save: Save, counts: Counts = new SnapshotMap()): StateMachine {
   return {
     execute(batch: Batch, results: BatchResults) {
       for (let i = 0; i < batch.count; i += 1) {
@@ -48,29 +48,32 @@ describe.each([
   ['an async generator', asyncLines],
 ])('save() as %s', (_, save) => {
   test('excludes commands that execute before the first chunk is read', async () => {
-    const source = new StandaloneMachine(counter(save));
+    const source = new StandaloneMachine(createCounter(save));
     source.execute('alice');
     const image = source.state.save();
     source.execute('alice');
 
     const restored: Counts = new SnapshotMap();
-    await new StandaloneMachine(counter(save, restored)).state.load(1, image);
+    await new StandaloneMachine(createCounter(save, restored)).state.load(1, image);
     expect([...restored]).toEqual([['alice', 1]]);
   });
 
-  test.each(stateMachineCases)('passes the conformance case: $name', (each) => {
+  test.each(stateMachineCases)('passes the conformance case: $name', (testCase) => {
     const commands = ['a', 'b', 'a', 'c', 'a', 'b'].map((name) => Buffer.from(name));
-    const open = () => ({ machine: counter(save), commands });
-    return each.run(open);
+    const open = () => ({ machine: createCounter(save), commands });
+    return testCase.run(open);
   });
 });
 
-test('the conformance suite finds a freeze that follows an await', async () => {
-  async function* late(counts: Counts): AsyncGenerator<Uint8Array> {
+test('the conformance suite detects a freeze that follows an await', async () => {
+  async function* freezeAfterAwait(counts: Counts): AsyncGenerator<Uint8Array> {
     await Promise.resolve();
     yield* lines(counts);
   }
-  const open = () => ({ machine: counter(late), commands: [Buffer.from('a'), Buffer.from('b')] });
+  const open = () => ({
+    machine: createCounter(freezeAfterAwait),
+    commands: [Buffer.from('a'), Buffer.from('b')],
+  });
   const frozenView = stateMachineCases.find(({ name }) => name.includes('frozen view'));
   await expect(frozenView?.run(open)).rejects.toThrow(/deep-equal/);
 });
@@ -81,8 +84,8 @@ describe('a map that is frozen after the first chunk', () => {
     yield* lines(counts);
   }
 
-  function saveTo(directory: string, meanwhile: (source: StandaloneMachine) => void) {
-    const source = new StandaloneMachine(counter(headerFirst));
+  function saveTo(directory: string, duringSave: (source: StandaloneMachine) => void) {
+    const source = new StandaloneMachine(createCounter(headerFirst));
     source.execute('alice');
     const descriptor = {
       slot: 1,
@@ -91,13 +94,13 @@ describe('a map that is frozen after the first chunk', () => {
     };
     const image = () => {
       const saved = source.state.save();
-      queueMicrotask(() => meanwhile(source));
+      queueMicrotask(() => duringSave(source));
       return saved;
     };
     return writeSnapshot({ directory, group: 'tested', self: 1, descriptor, image });
   }
 
-  test('fails the save if it has changed since, and leaves no snapshot', async () => {
+  test('fails the save if the map has changed, and leaves no snapshot', async () => {
     const directory = createTempDirectory();
     await expect(saveTo(directory, (source) => source.execute('alice'))).rejects.toThrow(
       /Freeze every map before save\(\) yields its first chunk/,

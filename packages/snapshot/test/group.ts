@@ -21,7 +21,7 @@ import {
   snapshots,
 } from '../src/index.ts';
 
-/** How replicas start: set by the files of `apart`. */
+/** The tests in `integration/worker` set this to run each engine on an in-process worker. */
 export const mode: { useWorker: boolean } = { useWorker: false };
 
 export interface GroupOptions {
@@ -36,13 +36,13 @@ const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } })
 
 export class Group {
   readonly #options: GroupOptions;
-  /** Frames that get through. */
+  /** Return false to drop a frame. */
   shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
   readonly network = new MemoryNetwork({
     deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
   });
   readonly ids = [1, 2, 3];
-  /** Of those that start from now on. */
+  /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
   readonly snapshotDisks = new Map(this.ids.map((id) => [id, new MemorySnapshotDisk()]));
@@ -56,8 +56,8 @@ export class Group {
 
   async start(id: number): Promise<Replica> {
     const disk = this.disks.get(id) as MemoryDisk;
-    const shelf = this.snapshotDisks.get(id) as MemorySnapshotDisk;
-    const store = this.#options.store?.(id) ?? memorySnapshots(shelf);
+    const snapshotDisk = this.snapshotDisks.get(id) as MemorySnapshotDisk;
+    const store = this.#options.store?.(id) ?? memorySnapshots(snapshotDisk);
     const { onProgress } = this;
     const layer = snapshots({
       store,
@@ -108,13 +108,15 @@ export class Group {
   }
 
   async leader(): Promise<Replica> {
-    let found: Replica | undefined;
-    await this.until('a leader', () => {
+    let leader: Replica | undefined;
+    await this.until('a leader is elected', () => {
       const running = [...this.replicas.values()];
-      found = running.find((r) => r.status().state === 'leader');
-      return found !== undefined && running.every((r) => r.status().leader === found?.id);
+      leader = running.find((replica) => replica.status().state === 'leader');
+      return (
+        leader !== undefined && running.every((replica) => replica.status().leader === leader?.id)
+      );
     });
-    return found as Replica;
+    return leader as Replica;
   }
 
   async follower(): Promise<Replica> {
@@ -127,23 +129,24 @@ export class Group {
     this.replicas.delete(id);
   }
 
-  /** So many commands, one to a slot. */
-  async proposeCommands(commands: number, bytes = 16): Promise<void> {
-    for (let i = 0; i < commands; i += 1)
+  /** Proposes the commands one at a time, so that each takes its own slot. */
+  async proposeCommands(count: number, bytes = 16): Promise<void> {
+    for (let i = 0; i < count; i += 1)
       await [...this.replicas.values()][0]?.propose(new Uint8Array(bytes).fill(i));
   }
 
   async waitForConvergence(): Promise<void> {
     const running = [...this.replicas.keys()];
     await this.until(
-      'all are equal',
+      'all replicas have the same state',
       () => new Set(running.map((id) => this.digest(id))).size === 1,
     );
   }
 
-  async until(what: string, holds: () => boolean): Promise<void> {
-    if (this.#usesRealTime) await vi.waitFor(() => assert(holds(), what), { timeout: 20_000 });
-    else await until(what, holds);
+  async until(description: string, condition: () => boolean): Promise<void> {
+    if (this.#usesRealTime)
+      await vi.waitFor(() => assert(condition(), description), { timeout: 20_000 });
+    else await until(description, condition);
   }
 
   get #usesRealTime(): boolean {
@@ -160,5 +163,5 @@ export const clock = new SimulatedClock();
 const random = new SeededRandom(1);
 afterAll(() => clock.cancelTimers());
 
-export const until = (what: string, holds: () => boolean): Promise<void> =>
-  clock.until(what, holds);
+export const until = (description: string, condition: () => boolean): Promise<void> =>
+  clock.until(description, condition);

@@ -1,9 +1,10 @@
+/** A key-value state machine for tests, built on `SnapshotMap`. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
 import { SnapshotMap } from '../src/snapshot-map.ts';
 
-const nothing = new Uint8Array(0);
+const emptyResult = new Uint8Array(0);
 
-/** What the helper is for: a map, saved as it was when the save began. Commands: `key=value`. */
+/** Commands have the form `key=value`. */
 export class KeyValueMachine implements StateMachine {
   readonly map = new SnapshotMap<string, string>();
   executed: number[] = [];
@@ -14,7 +15,7 @@ export class KeyValueMachine implements StateMachine {
     for (let i = 0; i < batch.count; i += 1) {
       const [key = '', value = ''] = textOf(batch, i).split('=');
       this.map.set(key, value);
-      results.push(nothing);
+      results.push(emptyResult);
     }
   }
 
@@ -40,16 +41,16 @@ export class KeyValueMachine implements StateMachine {
     for await (const chunk of chunks) {
       const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) this.#take(line);
+      for (const line of lines) this.#loadLine(line);
     }
-    if (rest !== '') this.#take(rest);
+    if (rest !== '') this.#loadLine(rest);
   }
 
   get entries(): string[] {
     return [...this.map].map(([key, value]) => `${key}=${value}`).sort();
   }
 
-  #take(line: string): void {
+  #loadLine(line: string): void {
     const [key = '', value = ''] = line.split('=');
     this.map.set(key, value);
   }

@@ -1,3 +1,4 @@
+/** Tests the administrative API and the option validation of `snapshots()`. */
 import { createHash } from 'node:crypto';
 import {
   MemorySnapshotDisk,
@@ -12,76 +13,82 @@ import { createPortContext } from './store-fixture.ts';
 
 type Options = Omit<SnapshotsOptions, 'store'>;
 
-const made = (options: Options = {}) =>
+const createLayer = (options: Options = {}) =>
   snapshots({ store: memorySnapshots(new MemorySnapshotDisk()), ...options });
 
-async function stage(options: Options = {}) {
-  const handle = made(options);
-  const lone = new StandaloneMachine(new DigestMachine());
+async function setUp(options: Options = {}) {
+  const layer = createLayer(options);
+  const standalone = new StandaloneMachine(new DigestMachine());
   const open = async () => {
-    const beside = await handle.application.open({
+    const service = await layer.application.open({
       ...createPortContext(),
       clock: new TestClock(),
     });
     const { group } = membershipOf(1);
-    const nothing = () => {};
-    const told = { initialState: undefined, setInitialState: nothing, setMembership: nothing };
-    const heard = { respond: nothing, fail: nothing };
-    const host = { state: lone.state, group, ...told, ...heard };
-    await lone.start({
-      loadLatest: (firstSlot) => beside.start(host, firstSlot),
-      onExecuted: (slot, value) => beside.onExecuted(slot, value),
+    const noop = () => {};
+    const context = {
+      state: standalone.state,
+      group,
+      initialState: undefined,
+      setInitialState: noop,
+      setMembership: noop,
+      respond: noop,
+      fail: noop,
+    };
+    await standalone.start({
+      loadLatest: (firstSlot) => service.start(context, firstSlot),
+      onExecuted: (slot, value) => service.onExecuted(slot, value),
     });
-    beside.onRequest({ kind: 'membership-changed', fromSlot: 1, membership: membershipOf(1) });
-    return beside;
+    service.onRequest({ kind: 'membership-changed', fromSlot: 1, membership: membershipOf(1) });
+    return service;
   };
-  return { lone, handle, open };
+  return { standalone, layer, open };
 }
 
-describe('the handle of an operator', () => {
-  test('works while the replica runs, and says when it does not', async () => {
-    const { lone, handle, open } = await stage();
-    await expect(handle.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    expect(handle.list).toEqual([]);
-    const beside = await open();
-    lone.execute('a');
-    const { meta } = await handle.saveNow();
-    expect(handle.list).toEqual([meta]);
-    await beside.close();
-    await expect(handle.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+describe('the administrative API', () => {
+  test('works while the replica runs, and rejects with RSL_CLOSED otherwise', async () => {
+    const { standalone, layer, open } = await setUp();
+    await expect(layer.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    expect(layer.list).toEqual([]);
+    const service = await open();
+    standalone.execute('a');
+    const { meta } = await layer.saveNow();
+    expect(layer.list).toEqual([meta]);
+    await service.close();
+    await expect(layer.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
 
-  test('the state can be copied from a running replica, whatever goes on there', async () => {
-    const { lone, handle, open } = await stage({ keep: 1 });
-    const beside = await open();
-    lone.execute('a');
-    const { meta } = await handle.saveNow();
-    const reader = await handle.open(meta);
-    lone.execute('b');
-    await handle.saveNow();
-    await expect(handle.open(meta)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_GONE' });
+  test('an open snapshot stays readable after it is discarded', async () => {
+    const { standalone, layer, open } = await setUp({ keep: 1 });
+    const service = await open();
+    standalone.execute('a');
+    const { meta } = await layer.saveNow();
+    const reader = await layer.open(meta);
+    standalone.execute('b');
+    await layer.saveNow();
+    await expect(layer.open(meta)).rejects.toMatchObject({ code: 'RSL_SNAPSHOT_GONE' });
     const content = await reader.read(0, meta.bytes);
     expect(createHash('sha256').update(content).digest('hex')).toBe(meta.digest);
     await reader.close();
-    await beside.close();
+    await service.close();
   });
 
-  test('nothing is saved by itself while saving is stopped', async () => {
-    const { lone, handle, open } = await stage({ everySlots: 1 });
-    const beside = await open();
-    handle.pauseSaving();
-    lone.execute('a');
+  test('nothing is saved automatically while saving is paused', async () => {
+    const { standalone, layer, open } = await setUp({ everySlots: 1 });
+    const service = await open();
+    layer.pauseSaving();
+    standalone.execute('a');
     for (let i = 0; i < 20; i += 1) await nextTurn();
-    expect(handle.list).toEqual([]);
-    handle.resumeSaving();
+    expect(layer.list).toEqual([]);
+    layer.resumeSaving();
     for (let i = 0; i < 20; i += 1) await nextTurn();
-    expect(handle.list.map(({ slot }) => slot)).toEqual([1]);
-    await beside.close();
+    expect(layer.list.map(({ slot }) => slot)).toEqual([1]);
+    await service.close();
   });
 });
 
 describe('options', () => {
-  const bad: readonly Partial<Record<string, unknown>>[] = [
+  const invalidOptions: readonly Partial<Record<string, unknown>>[] = [
     { everySlots: -1 },
     { everyBytes: 1.5 },
     { everyMs: Number.NaN },
@@ -95,16 +102,16 @@ describe('options', () => {
     { constructor: 5 },
   ];
 
-  for (const options of bad) {
-    test(`${JSON.stringify(options)} cannot be meant`, () => {
-      expect(() => made(options)).toThrowError(
+  for (const options of invalidOptions) {
+    test(`rejects ${JSON.stringify(options)}`, () => {
+      expect(() => createLayer(options)).toThrowError(
         expect.objectContaining({ code: 'RSL_INVALID_OPTION' }) as Error,
       );
     });
   }
 
-  test('undefined is as if it was not given', () => {
+  test('treats undefined as omitted', () => {
     const options = { keep: undefined } as unknown as Options;
-    expect(made(options).channel).toBe(16);
+    expect(createLayer(options).channel).toBe(16);
   });
 });

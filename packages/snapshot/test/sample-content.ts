@@ -1,4 +1,4 @@
-/** Content of tests: any length, the same each time. */
+/** Deterministic snapshot content and metadata for tests. */
 import { createHash } from 'node:crypto';
 import type { Membership, Slot, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
 
@@ -14,7 +14,7 @@ export const descriptorOf = (slot: Slot): SnapshotDescriptor => ({ slot, members
 
 export function sampleBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(length);
-  for (let at = 0; at < length; at += 1) bytes[at] = (at * 131 + (at >> 7) + length) & 0xff;
+  for (let i = 0; i < length; i += 1) bytes[i] = (i * 131 + (i >> 7) + length) & 0xff;
   return bytes;
 }
 

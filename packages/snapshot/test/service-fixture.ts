@@ -1,4 +1,4 @@
-/** A replica without its engine: a state machine, a log, and the keeper beside them. */
+/** A replica without an engine: a state machine, a log, and a `SnapshotService`. */
 import type {
   Clock,
   Logger,
@@ -40,23 +40,23 @@ export class TestClock implements Clock {
   ms = 0;
   nowMs = (): number => this.ms;
   wallMs = (): number => this.ms;
-  readonly #ticks = new Map<() => void, { dueMs: number; readonly periodMs: number }>();
+  readonly #timers = new Map<() => void, { dueMs: number; readonly periodMs: number }>();
   everyMs = (periodMs: number, tick: () => void): (() => void) => {
-    this.#ticks.set(tick, { dueMs: this.ms + periodMs, periodMs });
-    return () => void this.#ticks.delete(tick);
+    this.#timers.set(tick, { dueMs: this.ms + periodMs, periodMs });
+    return () => void this.#timers.delete(tick);
   };
   defer = (run: () => void): void => void setImmediate(run);
 
   get timerCount(): number {
-    return this.#ticks.size;
+    return this.#timers.size;
   }
 
-  /** Whoever waits for a time that has come is told, once. */
+  /** Fires each timer that is due, at most once. */
   advance(ms: number): void {
     this.ms += ms;
-    for (const [tick, due] of this.#ticks) {
-      if (due.dueMs > this.ms) continue;
-      due.dueMs = this.ms + due.periodMs;
+    for (const [tick, timer] of this.#timers) {
+      if (timer.dueMs > this.ms) continue;
+      timer.dueMs = this.ms + timer.periodMs;
       tick();
     }
   }
@@ -65,11 +65,11 @@ export class TestClock implements Clock {
 export interface ServiceFixtureOptions extends Partial<SaveOptions> {
   readonly self?: ReplicaId;
   readonly store?: Port<SnapshotStore>;
-  /** That the log belongs to; the one of `membershipOf` unless given. */
+  /** The log's group. Defaults to that of `membership`; an explicit undefined means no group. */
   readonly group?: string | undefined;
 }
 
-/** Gives everything that is under way a turn. */
+/** Yields to the event loop once. */
 export const nextTurn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
 export class ServiceFixture<M extends StateMachine> {
@@ -82,10 +82,10 @@ export class ServiceFixture<M extends StateMachine> {
   readonly warnings: string[] = [];
   readonly log: StandaloneLog;
   membership: Membership = membershipOf(1);
-  #keeper: SnapshotService | undefined;
-  #hasTold = false;
-  /** What its last start said. */
-  beginResult: 'awaiting-snapshot' | void = undefined;
+  #service: SnapshotService | undefined;
+  #hasSentMembership = false;
+  /** The result of the service's `start`. */
+  startResult: 'awaiting-snapshot' | void = undefined;
 
   constructor(machine: M, log = new StandaloneLog()) {
     this.machine = machine;
@@ -94,57 +94,62 @@ export class ServiceFixture<M extends StateMachine> {
   }
 
   get service(): SnapshotService {
-    if (this.#keeper === undefined) throw new Error('not started');
-    return this.#keeper;
+    if (this.#service === undefined) throw new Error('not started');
+    return this.#service;
   }
 
-  async start(shelf: MemorySnapshotDisk, options: ServiceFixtureOptions = {}): Promise<this> {
-    const { self = 1, store = memorySnapshots(shelf), group: _, ...rest } = options;
-    const note = (_: object, message: string): void => void this.warnings.push(message);
-    const logger: Logger = { debug: () => {}, info: () => {}, warn: note, error: note };
+  async start(disk: MemorySnapshotDisk, options: ServiceFixtureOptions = {}): Promise<this> {
+    const { self = 1, store = memorySnapshots(disk), group: _, ...rest } = options;
+    const recordWarning = (_: object, message: string): void => void this.warnings.push(message);
+    const logger: Logger = {
+      debug: () => {},
+      info: () => {},
+      warn: recordWarning,
+      error: recordWarning,
+    };
     const context = { ...createPortContext(), self, clock: this.clock, logger };
-    const onProgress = (what: SnapshotProgress): void => void this.progress.push(what);
-    const complete = resolveSaveOptions({ onProgress, ...noPolicy, ...rest });
-    const keeper = new SnapshotService(await store.open(context), complete, context);
-    this.#keeper = keeper;
-    const host = {
+    const onProgress = (event: SnapshotProgress): void => void this.progress.push(event);
+    const saveOptions = resolveSaveOptions({ onProgress, ...manualSaves, ...rest });
+    const service = new SnapshotService(await store.open(context), saveOptions, context);
+    this.#service = service;
+    const layerContext = {
       state: this.standalone.state,
       group: 'group' in options ? options.group : this.membership.group,
       initialState: undefined,
       setInitialState: () => {},
       setMembership: () => {},
-      respond: (answer: object) => void this.responses.push(answer as SnapshotResponse),
+      respond: (response: object) => void this.responses.push(response as SnapshotResponse),
       fail: (error: Error) => void this.failures.push(error),
     };
     try {
       await this.standalone.start({
         loadLatest: async (firstSlot: Slot) =>
-          (this.beginResult = await keeper.start(host, firstSlot)),
-        onExecuted: (slot: Slot, value: Value) => keeper.onExecuted(slot, value),
+          (this.startResult = await service.start(layerContext, firstSlot)),
+        onExecuted: (slot: Slot, value: Value) => service.onExecuted(slot, value),
       });
     } catch (error) {
-      await keeper.close();
+      await service.close();
       throw error;
     }
     return this;
   }
 
-  /** Which membership governs is said before the first slot, as the layer does. */
+  /** Reports the membership before the first slot, as the engine side does. */
   execute(...commands: readonly string[]): Slot {
-    if (!this.#hasTold) this.setMembership(this.membership);
+    if (!this.#hasSentMembership) this.setMembership(this.membership);
     return this.standalone.execute(...commands);
   }
 
   setMembership(membership: Membership): void {
-    this.#hasTold = true;
+    this.#hasSentMembership = true;
     this.sendRequest({ kind: 'membership-changed', fromSlot: this.log.lastSlot + 1, membership });
   }
 
-  sendRequest(order: SnapshotRequest): void {
-    this.service.onRequest(order);
+  sendRequest(request: SnapshotRequest): void {
+    this.service.onRequest(request);
   }
 
-  /** So many slots of one command each, each with a turn, so that saves go on beside them. */
+  /** Executes one command per slot, and yields after each so that saves can make progress. */
   async run(slots: number, commandOf = (i: number): string => `${i % 50}=${i}`): Promise<void> {
     for (let i = 1; i <= slots; i += 1) {
       this.execute(commandOf(this.log.lastSlot + 1));
@@ -152,29 +157,31 @@ export class ServiceFixture<M extends StateMachine> {
     }
   }
 
-  async until(what: string, isSo: () => boolean): Promise<void> {
+  async until(description: string, condition: () => boolean): Promise<void> {
     for (let i = 0; i < 20_000; i += 1) {
-      if (isSo()) return;
+      if (condition()) return;
       await nextTurn();
     }
-    throw new Error(`never: ${what}`);
+    throw new Error(`timed out waiting for: ${description}`);
   }
 
   responsesOf<K extends SnapshotResponse['kind']>(kind: K): (SnapshotResponse & { kind: K })[] {
-    return this.responses.filter((one): one is SnapshotResponse & { kind: K } => one.kind === kind);
+    return this.responses.filter(
+      (response): response is SnapshotResponse & { kind: K } => response.kind === kind,
+    );
   }
 
-  /** The answer to this order: the next one of that kind, or of another that says why not. */
+  /** Sends a request, and resolves with the next response of one of the given kinds. */
   async request<K extends SnapshotResponse['kind']>(
-    order: SnapshotRequest,
+    request: SnapshotRequest,
     ...kinds: readonly K[]
   ) {
-    const from = this.responses.length;
-    this.sendRequest(order);
-    const isIt = (one: SnapshotResponse): boolean =>
-      (kinds as readonly string[]).includes(one.kind);
-    await this.until(kinds.join(), () => this.responses.slice(from).some(isIt));
-    return this.responses.slice(from).find(isIt) as SnapshotResponse & { kind: K };
+    const start = this.responses.length;
+    this.sendRequest(request);
+    const isExpected = (response: SnapshotResponse): boolean =>
+      (kinds as readonly string[]).includes(response.kind);
+    await this.until(kinds.join(), () => this.responses.slice(start).some(isExpected));
+    return this.responses.slice(start).find(isExpected) as SnapshotResponse & { kind: K };
   }
 
   get slots(): Slot[] {
@@ -182,10 +189,10 @@ export class ServiceFixture<M extends StateMachine> {
   }
 
   async close(): Promise<void> {
-    await this.#keeper?.close();
+    await this.#service?.close();
   }
 
-  /** The whole copy of a peer's snapshot, committed here. */
+  /** Copies a peer's snapshot into this replica's store, and commits it. */
   async copyFrom(source: ServiceFixture<StateMachine>, meta: SnapshotMeta): Promise<void> {
     const { digest } = meta;
     const bytesMax = 5_000;
@@ -200,5 +207,5 @@ export class ServiceFixture<M extends StateMachine> {
   }
 }
 
-/** A test turns on what it is about. */
-const noPolicy = { everySlots: 0, everyBytes: 0, everyMs: 0, saveBytesPerSecondMax: 0 };
+/** Disables automatic saves and throttling, so that each test enables only what it needs. */
+const manualSaves = { everySlots: 0, everyBytes: 0, everyMs: 0, saveBytesPerSecondMax: 0 };

@@ -1,4 +1,4 @@
-/** What the tests of this package share. */
+/** Temporary directories and helpers for opening file stores in tests. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -16,28 +16,33 @@ afterAll(() => {
   for (const directory of directories) fs.rmSync(directory, { recursive: true, force: true });
 });
 
-/** Empty, on a file system in memory where there is one, and gone when the tests are over. */
+/** Uses tmpfs where available. The directory is deleted when the test file ends. */
 export const createTempDirectory = (): string =>
-  directoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
+  createDirectoryIn(fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir());
 
-/** The same where there is most likely a disk: memory does not care for alignment. */
-export const createTempDirectoryOnDisk = (): string => directoryIn(os.tmpdir());
+/** Avoids /dev/shm, because tmpfs does not enforce the alignment rules of direct I/O. */
+export const createTempDirectoryOnDisk = (): string => createDirectoryIn(os.tmpdir());
 
-function directoryIn(root: string): string {
+function createDirectoryIn(root: string): string {
   const directory = fs.mkdtempSync(path.join(root, 'rsl-snapshot-'));
   directories.push(directory);
   return directory;
 }
 
-const never = (): never => {
-  throw new Error('a snapshot store looks at no clock');
+const failOnClockUse = (): never => {
+  throw new Error('a snapshot store must not use the clock');
 };
 
 export const createPortContext = (group = 'kit'): PortContext => ({
   group,
   self: 1,
   limits: defaultLimits,
-  clock: { nowMs: never, wallMs: never, everyMs: never, defer: never },
+  clock: {
+    nowMs: failOnClockUse,
+    wallMs: failOnClockUse,
+    everyMs: failOnClockUse,
+    defer: failOnClockUse,
+  },
   random: new SeededRandom(1),
   logger: silentLogger,
 });

@@ -1,3 +1,4 @@
+/** Tests a downgrade, after which the store contains snapshots written by a newer version. */
 import { crc32 } from 'node:zlib';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
@@ -8,59 +9,57 @@ import { membershipOf, ServiceFixture } from './service-fixture.ts';
 import { FakeFileSystem } from './fake-file-system.ts';
 import { createPortContext, openStore, createTempDirectory } from './store-fixture.ts';
 
-// Who goes back to an earlier version finds what the later one has saved.
-
-/** As a version would write it that is not known here. */
-function asOfVersion3(header: Uint8Array): void {
+/** Rewrites a header in place to claim format version 3, which this version does not support. */
+function setVersionTo3(header: Uint8Array): void {
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength);
   const text = bytes.subarray(16, 16 + bytes.readUInt32LE(8));
   text.write(text.toString('latin1').replace('"version":1', '"version":3'), 'latin1');
   bytes.writeUInt32LE(crc32(text), 12);
 }
 
-test('snapshots of a later version are refused, and stay as they are (S6)', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data');
+test('rejects snapshots from a newer version, and leaves them in place (S6)', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data');
   for (const slot of [7, 8]) {
     const writer = await store.create(descriptorOf(slot));
     await writer.write(sampleBytes(900));
     await writer.commit();
-    asOfVersion3(medium.bytesOf(`/data/${String(slot).padStart(16, '0')}.snapshot`));
+    setVersionTo3(fileSystem.bytesOf(`/data/${String(slot).padStart(16, '0')}.snapshot`));
   }
   await store.close();
-  const before = await medium.list('/data');
-  const opened = openStore(medium, '/data');
+  const before = await fileSystem.list('/data');
+  const opened = openStore(fileSystem, '/data');
   await expect(opened).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
-  await expect(opened).rejects.toThrow('a later version');
-  expect(await medium.list('/data')).toEqual(before);
+  await expect(opened).rejects.toThrow('a newer version');
+  expect(await fileSystem.list('/data')).toEqual(before);
 });
 
-test('inspection says of them what they are', async () => {
+test('inspection identifies a snapshot from a newer version', async () => {
   const directory = createTempDirectory();
   const store = await openStore(nodeFileSystem, directory);
   const meta = await (await store.create(descriptorOf(7))).commit();
   const file = await nodeFileSystem.open(store.locationOf(meta), 'write');
   const header = await readBytesAt(file, 0, 4_096);
-  asOfVersion3(header);
+  setVersionTo3(header);
   await file.write([header], 0);
   await file.close();
   await store.close();
   const { damage } = await inspectSnapshots(directory);
-  expect(damage).toMatchObject([{ problem: 'a later version has written this' }]);
+  expect(damage).toMatchObject([{ problem: 'written by a newer version' }]);
 });
 
-test('the log is not cut behind a snapshot of a layout that cannot be loaded', async () => {
-  const shelf = new MemorySnapshotDisk();
-  const first = await new ServiceFixture(new DigestMachine()).start(shelf);
+test('does not let the log be truncated for a snapshot with an unsupported layout', async () => {
+  const disk = new MemorySnapshotDisk();
+  const first = await new ServiceFixture(new DigestMachine()).start(disk);
   await first.run(25);
   await first.close();
-  const store = await memorySnapshots(shelf).open(createPortContext());
+  const store = await memorySnapshots(disk).open(createPortContext());
   const writer = await store.create({ slot: 20, membership: membershipOf(1), layout: 2 });
   await writer.write(sampleBytes(900));
   await writer.commit();
   await store.close();
-  const stage = await new ServiceFixture(new DigestMachine(), first.log).start(shelf);
-  expect(stage.responsesOf('snapshots')).toMatchObject([{ snapshots: [] }]);
-  expect(stage.slots).toEqual([20]);
-  await stage.close();
+  const fixture = await new ServiceFixture(new DigestMachine(), first.log).start(disk);
+  expect(fixture.responsesOf('snapshots')).toMatchObject([{ snapshots: [] }]);
+  expect(fixture.slots).toEqual([20]);
+  await fixture.close();
 });

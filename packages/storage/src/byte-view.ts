@@ -1,4 +1,6 @@
-/** Memory as bytes and as numbers. */
+/** Helpers for reading and writing little-endian binary formats. */
+
+/** Two views of the same memory. */
 export interface ByteView {
   readonly bytes: Uint8Array;
   readonly view: DataView;
@@ -11,15 +13,16 @@ export const byteViewOf = (bytes: Uint8Array): ByteView => ({
   view: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength),
 });
 
-export const roundUp = (bytes: number, to: number): number => Math.ceil(bytes / to) * to;
+export const roundUp = (bytes: number, unit: number): number => Math.ceil(bytes / unit) * unit;
 
-export function setUint53(view: DataView, at: number, value: number): void {
-  view.setUint32(at, value % two32, true);
-  view.setUint32(at + 4, Math.floor(value / two32), true);
+/** Writes a non-negative safe integer as a little-endian u64. */
+export function setUint53(view: DataView, offset: number, value: number): void {
+  view.setUint32(offset, value % two32, true);
+  view.setUint32(offset + 4, Math.floor(value / two32), true);
 }
 
-/** −1 if what is there is not a safe integer. */
-export function getUint53(view: DataView, at: number): number {
-  const value = view.getUint32(at, true) + view.getUint32(at + 4, true) * two32;
+/** Reads a little-endian u64. Returns −1 if it is not a safe integer. */
+export function getUint53(view: DataView, offset: number): number {
+  const value = view.getUint32(offset, true) + view.getUint32(offset + 4, true) * two32;
   return Number.isSafeInteger(value) ? value : -1;
 }

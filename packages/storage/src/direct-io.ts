@@ -1,32 +1,34 @@
 /**
- * Writing past the page cache (`O_DIRECT`). It makes nothing durable: that still takes a sync.
- * Positions, lengths and the address of the memory have to be multiples of the medium's block.
+ * Helpers for bypassing the page cache with `O_DIRECT`, which does not replace a sync. File
+ * offsets, lengths and buffer addresses must be multiples of the disk's block size.
  */
 import fs from 'node:fs';
 
-/** Enough for nearly every medium; any other one refuses with EINVAL. */
+/** Suits nearly every disk. A disk that needs larger blocks fails with EINVAL. */
 export const directBlockBytes = 4_096;
 
-/** For `open`; 0 on systems that have none. */
+/** The `O_DIRECT` flag for `open`, or 0 on platforms without it. */
 export const directFlag: number = (fs.constants as { O_DIRECT?: number }).O_DIRECT ?? 0;
 
-type Growable = new (bytes: number, options: { maxByteLength: number }) => SharedArrayBuffer;
+type GrowableBufferConstructor = new (
+  bytes: number,
+  options: { maxByteLength: number },
+) => SharedArrayBuffer;
 
 /**
- * So many zeros that begin at a page. JavaScript tells no addresses; but what may grow must never
- * move, so V8 maps pages for it. Give every view of it a length: one without is slower.
+ * Allocates a zeroed, page-aligned buffer. JavaScript cannot request an alignment, but V8 maps
+ * whole pages for a growable buffer. Give every view a length: length-tracking views are slower.
  */
 export const allocateAlignedBuffer = (bytes: number): SharedArrayBuffer =>
-  new (SharedArrayBuffer as Growable)(bytes, { maxByteLength: bytes });
+  new (SharedArrayBuffer as GrowableBufferConstructor)(bytes, { maxByteLength: bytes });
 
-/** All of a new `allocateAlignedBuffer`. */
+/** Allocates a zeroed, page-aligned byte array. */
 export const allocateAlignedBytes = (bytes: number): Uint8Array =>
   new Uint8Array(allocateAlignedBuffer(bytes), 0, bytes);
 
 /**
- * Whether the medium of this file, which has two blocks at least, goes past the cache with blocks
- * of `directBlockBytes`. Changes nothing and never throws: what is wrong with the file is for
- * whoever uses it to find out.
+ * Tests with one read whether `file` supports direct I/O in blocks of `directBlockBytes`. The file
+ * must be at least two blocks long. Returns false on any error.
  */
 export function supportsDirectIo(file: string): boolean {
   if (directFlag === 0) return false;

@@ -1,21 +1,18 @@
 /**
- * One process per directory (S7), without a native addon. Node cannot take a file lock, but a
- * listening unix socket is held by a living process and by nothing else: the kernel refuses
- * connections the moment the process is gone, also after kill -9, and goes on accepting them
- * (into the backlog) while the process is stopped or busy. So:
+ * An exclusive lock on a directory, without a native addon. Node has no file locks, so the lock is
+ * a listening unix socket: the kernel refuses connections as soon as the process exits, even after
+ * kill -9, and keeps accepting them into the backlog while the process is stopped or busy.
  *
  *   1. Listen on a socket with a random name in the directory.
- *   2. Look at the highest `lock.<n>`. If a connection to it is taken, it is locked. If it is
- *      refused, its owner is dead, and stays dead: nobody ever listens on that socket again.
- *   3. Link the socket to `lock.<n + 1>`. Linking fails if the name exists, so of several racers
- *      who saw the same dead owner one wins; the others go back to 2.
- *   4. Look again. An owner removes only names below its own, so if `lock.<n + 1>` was free because
- *      a later owner has removed it, that owner's higher name shows: give way.
+ *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If it is
+ *      refused, the holder is dead for good, because a socket file is never listened on twice.
+ *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
+ *      several contenders wins; the others return to step 2.
+ *   4. List the directory again. A holder deletes only lower numbers, so if `lock.<n + 1>` was free
+ *      because a later holder had deleted it, that holder's higher number is visible: back off.
  *
- * No process id is read, so none can be reused. Only "connection refused" counts as dead; anything
- * else that is unclear counts as locked. A socket's address holds 107 bytes: a longer path goes
- * through /proc/self/fd. It works across containers that share the directory, not across machines
- * that share a network file system, which is no place for a log.
+ * The lock does not rely on process IDs, which can be reused, and an unclear result counts as
+ * locked. It works across containers, but not across machines that share a network file system.
  */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -23,16 +20,18 @@ import net from 'node:net';
 import path from 'node:path';
 import { StorageError } from '@rsl/core';
 
-/** Sockets' addresses end here: 108 bytes on Linux, 104 on macOS, with a zero byte. */
+/** A socket address holds 108 bytes on Linux and 104 on macOS, including the final NUL. */
 const addressBytesMax = 103;
-const claimsMax = 100;
+const attemptsMax = 100;
 const lockName = /^lock\.([1-9][0-9]{0,14})$/;
 const draftName = /^lock\.[0-9a-f]{16}\.new$/;
 
+/** A held lock. It does not keep the process alive. */
 export interface DirectoryLock {
   release(): Promise<void>;
 }
 
+/** Locks `directory`. Rejects with `RSL_STORAGE_LOCKED` if it is already locked. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const fd = fs.openSync(directory, fs.constants.O_RDONLY);
   try {
@@ -47,11 +46,10 @@ async function claim(directory: string, fd: number): Promise<DirectoryLock> {
   const draft = `lock.${randomBytes(8).toString('hex')}.new`;
   const server = await listen(directory, addressOf(directory, fd, draft));
   try {
-    const mine = await claimNumber(directory, fd, draft);
-    removeBelow(directory, mine);
+    removeStaleLocks(directory, await claimNumber(directory, fd, draft));
     return { release: () => release(server, fd) };
   } catch (error) {
-    await closed(server);
+    await closeServer(server);
     throw error;
   } finally {
     fs.rmSync(path.join(directory, draft), { force: true });
@@ -59,17 +57,17 @@ async function claim(directory: string, fd: number): Promise<DirectoryLock> {
 }
 
 async function claimNumber(directory: string, fd: number, draft: string): Promise<number> {
-  for (let claims = 0; claims < claimsMax; claims++) {
+  for (let attempts = 0; attempts < attemptsMax; attempts++) {
     const highest = highestLock(directory);
-    if (highest > 0) await refuseIfAlive(directory, addressOf(directory, fd, `lock.${highest}`));
-    const mine = highest + 1;
-    if (!linked(path.join(directory, draft), path.join(directory, `lock.${mine}`))) continue;
-    if (highestLock(directory) === mine) return mine;
-    fs.rmSync(path.join(directory, `lock.${mine}`), { force: true });
+    if (highest > 0) await rejectIfHeld(directory, addressOf(directory, fd, `lock.${highest}`));
+    const ownNumber = highest + 1;
+    if (!tryLink(path.join(directory, draft), path.join(directory, `lock.${ownNumber}`))) continue;
+    if (highestLock(directory) === ownNumber) return ownNumber;
+    fs.rmSync(path.join(directory, `lock.${ownNumber}`), { force: true });
   }
   throw new StorageError(
     'RSL_STORAGE_LOCKED',
-    `${directory}: others keep taking and leaving the lock; find out who opens it again and again`,
+    `${directory}: lost the race for the lock ${attemptsMax} times; stop the other processes`,
   );
 }
 
@@ -78,8 +76,8 @@ function highestLock(directory: string): number {
   return Math.max(0, ...numbers);
 }
 
-/** False if somebody else was quicker. */
-function linked(from: string, to: string): boolean {
+/** Returns false if another process won the race. */
+function tryLink(from: string, to: string): boolean {
   try {
     fs.linkSync(from, to);
     return true;
@@ -90,49 +88,45 @@ function linked(from: string, to: string): boolean {
   }
 }
 
-/** Resolves if the owner is dead or its lock is gone; rejects if it lives. */
-async function refuseIfAlive(directory: string, address: string): Promise<void> {
-  const { who, cause } = await ownerAt(address);
-  if (who === undefined) return;
+/** Rejects unless the lock's holder is dead or its socket has been deleted. */
+async function rejectIfHeld(directory: string, address: string): Promise<void> {
+  const { description, cause } = await probeHolder(address);
+  if (description === undefined) return;
   throw new StorageError(
     'RSL_STORAGE_LOCKED',
-    `${directory} is used by ${who}; stop that process, or use another directory`,
+    `${directory} is used by ${description}; stop that process, or use another directory`,
     { cause },
   );
 }
 
-/** Who has the lock, in words; undefined if nobody has. Takes nothing and changes nothing. */
+/** Describes the process that holds the lock, if any, without modifying the directory. */
 export async function findLockHolder(directory: string): Promise<string | undefined> {
   const highest = highestLock(directory);
   if (highest === 0) return undefined;
   const fd = fs.openSync(directory, fs.constants.O_RDONLY);
   try {
-    return (await ownerAt(addressOf(directory, fd, `lock.${highest}`))).who;
+    return (await probeHolder(addressOf(directory, fd, `lock.${highest}`))).description;
   } finally {
     fs.closeSync(fd);
   }
 }
 
-interface LockOwner {
-  /** Undefined if it is dead, or its lock is gone. */
-  readonly who?: string;
-  readonly cause?: unknown;
-}
-
-function ownerAt(address: string): Promise<LockOwner> {
+/** Resolves without a description if the holder is dead or its socket has been deleted. */
+function probeHolder(address: string): Promise<{ description?: string; cause?: unknown }> {
   return new Promise((resolve) => {
-    let said = '';
+    let reply = '';
     const socket = net.connect(address);
     socket.setTimeout(500, () => socket.destroy());
     socket.on('data', (bytes) => {
-      if (said.length < 32) said += bytes.toString('latin1');
+      if (reply.length < 32) reply += bytes.toString('latin1');
     });
     socket.on('error', (cause: NodeJS.ErrnoException) => {
       const isGone = cause.code === 'ECONNREFUSED' || cause.code === 'ENOENT';
-      resolve(isGone ? {} : { who: 'a process that cannot be asked', cause });
+      resolve(isGone ? {} : { description: 'an unreachable process', cause });
     });
     socket.on('close', (failed) => {
-      if (!failed) resolve({ who: /^[0-9]+$/.test(said) ? `process ${said}` : 'another process' });
+      if (failed) return;
+      resolve({ description: /^[0-9]+$/.test(reply) ? `process ${reply}` : 'another process' });
     });
   });
 }
@@ -143,18 +137,12 @@ function listen(directory: string, address: string): Promise<net.Server> {
       socket.on('error', () => socket.destroy());
       socket.end(String(process.pid), () => socket.destroy());
     });
-    // The lock keeps the directory, not the process.
     server.unref();
-    server.once('error', (cause) =>
-      reject(
-        new StorageError(
-          'RSL_STORAGE_UNUSABLE',
-          `${directory}: no socket can be made there to lock it (${cause.message}); use a local ` +
-            'file system that the process may write to',
-          { cause },
-        ),
-      ),
-    );
+    server.once('error', (cause) => {
+      const problem = `${directory}: cannot create the lock socket (${cause.message})`;
+      const advice = 'use a writable local file system';
+      reject(new StorageError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause }));
+    });
     server.listen(address, () => {
       server.on('error', () => {});
       resolve(server);
@@ -162,25 +150,26 @@ function listen(directory: string, address: string): Promise<net.Server> {
   });
 }
 
+/** A path that is too long for a socket address is reached through /proc/self/fd. */
 function addressOf(directory: string, fd: number, name: string): string {
-  const whole = path.join(directory, name);
-  if (Buffer.byteLength(whole) <= addressBytesMax) return whole;
+  const fullPath = path.join(directory, name);
+  if (Buffer.byteLength(fullPath) <= addressBytesMax) return fullPath;
   return path.join(`/proc/self/fd/${fd}`, name);
 }
 
-function removeBelow(directory: string, mine: number): void {
+function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
-    const number = Number(lockName.exec(name)?.[1] ?? mine);
-    if (number < mine || draftName.test(name))
+    const number = Number(lockName.exec(name)?.[1] ?? ownNumber);
+    if (number < ownNumber || draftName.test(name))
       fs.rmSync(path.join(directory, name), { force: true });
   }
 }
 
-/** The name stays: the next owner takes the next number, and no number is ever used twice. */
+/** Keeps the socket file, so that the next holder takes the next number and none is reused. */
 async function release(server: net.Server, fd: number): Promise<void> {
-  await closed(server);
+  await closeServer(server);
   fs.closeSync(fd);
 }
 
-const closed = (server: net.Server): Promise<void> =>
+const closeServer = (server: net.Server): Promise<void> =>
   new Promise((resolve) => server.close(() => resolve()));

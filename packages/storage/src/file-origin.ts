@@ -1,10 +1,7 @@
-/**
- * Which file it is that something was stored in (S2a): device, inode and birth time. A file that
- * was copied, or put back from a backup, is another one.
- */
+/** Detects a file that was copied or restored from a backup, and so may have lost promises. */
 import fs from 'node:fs';
 
-/** 0 where it is not known. */
+/** Identifies a physical file. A field is 0 if it is unknown. */
 export interface FileOrigin {
   readonly device: bigint;
   readonly inode: bigint;
@@ -12,22 +9,24 @@ export interface FileOrigin {
 }
 
 /**
- * `files`: another inode or birth time. `device`: only another number of the device, which the
- * same disk may have after a restart of the machine.
+ * Whether a store's files were copied. `files`: the inode or birth time differs. `device`: only
+ * the device number differs, which can also happen to the same disk after a reboot.
  */
 export type CopyStatus = 'no' | 'device' | 'files';
 
 export const unknownOrigin: FileOrigin = { device: 0n, inode: 0n, birthNs: 0n };
 
-/** A file system without birth times shows the time of the last change instead. */
+/** A file system without birth times reports the change time instead, which counts as unknown. */
 export function statOrigin(fd: number): FileOrigin {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };
 }
 
-export function compareOrigins(recorded: FileOrigin, now: FileOrigin): CopyStatus {
-  if (differ(recorded.inode, now.inode) || differ(recorded.birthNs, now.birthNs)) return 'files';
-  return differ(recorded.device, now.device) ? 'device' : 'no';
+/** Fields that are unknown on either side are ignored. */
+export function compareOrigins(recorded: FileOrigin, actual: FileOrigin): CopyStatus {
+  if (differ(recorded.inode, actual.inode) || differ(recorded.birthNs, actual.birthNs))
+    return 'files';
+  return differ(recorded.device, actual.device) ? 'device' : 'no';
 }
 
 const differ = (a: bigint, b: bigint): boolean => a !== 0n && b !== 0n && a !== b;

@@ -1,9 +1,13 @@
 /**
- * What every log keeps in memory, whatever it stores records in. Private: inlined as source into
- * @rsl/log-file and @rsl/log-nvm.
+ * Building blocks for durable storage: in-memory log state, binary encoding and damage reports. The
+ * directory lock and direct I/O are subpath exports. This private package is bundled into
+ * @rsl/log-file, @rsl/log-nvm and @rsl/snapshot. Unlike this index, the subpaths `byte-view`,
+ * `direct-io` and `file-origin` do not load @rsl/core, so a worker thread can import them cheaply.
  */
-export { RetainedRecords } from './retained-records.ts';
+export { DamageList } from './damage-list.ts';
+export { type LogRecordVisitor, trackPromise, valueBytesOf } from './log-records.ts';
 export { LostValues } from './lost-values.ts';
+export { RetainedRecords } from './retained-records.ts';
 export { getUint53, type ByteView, byteViewOf, roundUp, setUint53 } from './byte-view.ts';
 export {
   compareOrigins,

@@ -1,84 +1,77 @@
-/**
- * Slots of which a record is there whose value cannot be read (S3). What was lost is known by its
- * header; it stays lost until the value is there again: decided, or voted in that ballot or above.
- */
+/** Tracks slots with a lost value: the record's header is intact, but its value is unreadable. */
 import type { Ballot, Slot } from '@rsl/core/protocol';
 import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 
-interface Lost {
-  /** The highest ballot of a vote whose value is lost. */
-  lostVote: Ballot | undefined;
-  lostDecided: boolean;
-  /** The highest ballot of a vote whose value is there. */
-  heldVote: Ballot | undefined;
-  heldDecided: boolean;
+interface SlotState {
+  /** The highest ballot among the votes whose value is lost. */
+  lostVote?: Ballot | undefined;
+  isDecidedLost?: boolean;
+  /** The highest ballot among the votes whose value is intact. */
+  intactVote?: Ballot | undefined;
+  isDecidedIntact?: boolean;
 }
 
 export class LostValues {
-  readonly #bySlot = new Map<Slot, Lost>();
+  readonly #bySlot = new Map<Slot, SlotState>();
 
   get size(): number {
     return this.#bySlot.size;
   }
 
-  /** `ballot` is undefined for a learned value. */
+  /** `ballot` is undefined for a decided value. */
   markLost(slot: Slot, ballot: Ballot | undefined): void {
-    const known = this.#bySlot.get(slot);
-    const lost = known ?? {
-      lostVote: undefined,
-      lostDecided: false,
-      heldVote: undefined,
-      heldDecided: false,
-    };
-    if (known === undefined) this.#bySlot.set(slot, lost);
-    if (ballot === undefined) lost.lostDecided = true;
-    else lost.lostVote = higher(lost.lostVote, ballot);
+    const state = this.#bySlot.get(slot) ?? {};
+    this.#bySlot.set(slot, state);
+    if (ballot === undefined) state.isDecidedLost = true;
+    else state.lostVote = higher(state.lostVote, ballot);
   }
 
-  /** A value of the slot is there, before or after what was lost. */
+  /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */
   markPresent(slot: Slot, ballot: Ballot | undefined): void {
-    const lost = this.#bySlot.get(slot);
-    if (lost === undefined) return;
-    if (ballot === undefined) lost.heldDecided = true;
-    else lost.heldVote = higher(lost.heldVote, ballot);
+    const state = this.#bySlot.get(slot);
+    if (state === undefined) return;
+    if (ballot === undefined) state.isDecidedIntact = true;
+    else state.intactVote = higher(state.intactVote, ballot);
   }
 
+  /** True if the slot has a lost value that no intact value replaces. */
   isDamaged(slot: Slot): boolean {
-    const lost = this.#bySlot.get(slot);
-    return lost !== undefined && isDamaged(lost);
+    const state = this.#bySlot.get(slot);
+    return state !== undefined && isDamaged(state);
   }
 
+  /** Maps each damaged slot from `firstSlot` on to the highest ballot voted in, if any. */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
     const damaged = new Map<Slot, Ballot>();
-    for (const [slot, lost] of this.#bySlot) {
-      if (slot < firstSlot || !isDamaged(lost)) continue;
-      // Who lost a learned value has still cast the votes that are there.
-      const { lostVote, heldVote, lostDecided } = lost;
-      const vote = lostDecided && heldVote !== undefined ? higher(lostVote, heldVote) : lostVote;
+    for (const [slot, state] of this.#bySlot) {
+      if (slot < firstSlot || !isDamaged(state)) continue;
+      // Losing the decided value does not undo the replica's intact votes.
+      const { lostVote, intactVote, isDecidedLost } = state;
+      const vote = isDecidedLost && intactVote ? higher(lostVote, intactVote) : lostVote;
       damaged.set(slot, vote ?? zeroBallot);
     }
     return damaged;
   }
 
-  /** A former life's votes above `through` are nobody's any more (S2); what it learned stays so. */
+  /** A renewal discards the votes above `through`. Lost decided values stay lost. */
   dropVotesAbove(through: Slot): void {
-    for (const [slot, lost] of this.#bySlot) {
+    for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;
-      if (lost.lostDecided) Object.assign(lost, { lostVote: undefined, heldVote: undefined });
+      if (state.isDecidedLost) Object.assign(state, { lostVote: undefined, intactVote: undefined });
       else this.#bySlot.delete(slot);
     }
   }
 }
 
 /**
- * A learned value is not replaced by a vote: a decided-through may cover the slot, and would make
- * whatever is voted there later look decided (P11). A vote in the same ballot has the same value
- * (P3), and one in a higher ballot says all that the lost one said.
+ * A vote cannot replace a lost decided value: a decided-through record may cover the slot and make
+ * that vote look decided. A lost vote is replaced by a vote in the same ballot, which has the same
+ * value, or by a vote in a higher ballot, which supersedes it.
  */
-function isDamaged({ lostVote, lostDecided, heldVote, heldDecided }: Lost): boolean {
-  if (heldDecided) return false;
-  if (lostDecided || lostVote === undefined) return true;
-  return heldVote === undefined || compareBallots(heldVote, lostVote) < 0;
+function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: SlotState): boolean {
+  if (isDecidedIntact) return false;
+  if (isDecidedLost || lostVote === undefined) return true;
+  return intactVote === undefined || compareBallots(intactVote, lostVote) < 0;
 }
 
 const higher = (a: Ballot | undefined, b: Ballot): Ballot =>

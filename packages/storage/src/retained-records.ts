@@ -1,40 +1,40 @@
-/** What must outlive the slots and the segments that it was stored with (P11). */
+/** The replica state that must survive log truncation: the promise and the non-slot records. */
 import { type Ballot, compareBallots, type LogRecord, type Slot } from '@rsl/core/protocol';
 
-type Kind<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
+type RecordOf<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
 
 export class RetainedRecords {
   #promise: Ballot | undefined;
-  #configuration: Kind<'configuration'> | undefined;
-  #bootstrap: Kind<'bootstrap'> | undefined;
-  #start: Kind<'start'> | undefined;
-  #standings: Kind<'store-versions'> | undefined;
-  #decidedThrough: Kind<'decided-through'> | undefined;
-  #lease: Kind<'lease'> | undefined;
+  #configuration: RecordOf<'configuration'> | undefined;
+  #bootstrap: RecordOf<'bootstrap'> | undefined;
+  #start: RecordOf<'start'> | undefined;
+  #storeVersions: RecordOf<'store-versions'> | undefined;
+  #decidedThrough: RecordOf<'decided-through'> | undefined;
+  #lease: RecordOf<'lease'> | undefined;
 
   /** The highest ballot promised or voted in. */
   get promise(): Ballot | undefined {
     return this.#promise;
   }
 
-  /** 0 if nothing is known to be decided. */
+  /** 0 if no slot is known to be decided. */
   get decidedThrough(): Slot {
     return this.#decidedThrough?.slot ?? 0;
   }
 
-  /** A vote raises the promise (P1), so a forgotten vote leaves its ballot behind as one. */
+  /** Also called for votes, so that a vote's ballot stays promised after its slot is truncated. */
   raisePromise(ballot: Ballot): void {
     if (this.#promise === undefined || compareBallots(ballot, this.#promise) > 0) {
       this.#promise = ballot;
     }
   }
 
-  /** That of a former life is nobody's any more (S2). */
+  /** A renewed store does not inherit the promise of its former incarnation. */
   clearPromise(): void {
     this.#promise = undefined;
   }
 
-  /** Anything but what is of a slot. */
+  /** Ignores votes and decided values. */
   apply(record: LogRecord): void {
     switch (record.kind) {
       case 'promise':
@@ -50,7 +50,7 @@ export class RetainedRecords {
         this.#start = record;
         break;
       case 'store-versions':
-        this.#standings = record;
+        this.#storeVersions = record;
         break;
       case 'decided-through':
         if (record.slot >= this.decidedThrough) this.#decidedThrough = record;
@@ -62,14 +62,14 @@ export class RetainedRecords {
     }
   }
 
-  /** What a new segment begins with, so that every older one may go. */
+  /** Returns the records to write again before older parts of the log can be deleted. */
   records(): LogRecord[] {
     const records: LogRecord[] = [];
     if (this.#promise !== undefined) records.push({ kind: 'promise', ballot: this.#promise });
     if (this.#configuration !== undefined) records.push(this.#configuration);
     if (this.#bootstrap !== undefined) records.push(this.#bootstrap);
     if (this.#start !== undefined) records.push(this.#start);
-    if (this.#standings !== undefined) records.push(this.#standings);
+    if (this.#storeVersions !== undefined) records.push(this.#storeVersions);
     if (this.#decidedThrough !== undefined) records.push(this.#decidedThrough);
     if (this.#lease !== undefined) records.push(this.#lease);
     return records;

@@ -1,17 +1,18 @@
+/** Tests the encoding of store-versions records. */
 import { expect, test } from 'vitest';
 import { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 
-const standing = { store: '0123456789abcdef', count: 3, nonce: 2 ** 48 - 1, position: 2 ** 53 - 1 };
+const version = { store: '0123456789abcdef', count: 3, nonce: 2 ** 48 - 1, position: 2 ** 53 - 1 };
 
-test('standings are read as they were written', () => {
-  for (const standings of [[], [standing], [standing, { ...standing, position: 0 }]]) {
-    expect(decodeStoreVersions(encodeStoreVersions(standings))).toEqual(standings);
+test('round-trips store versions', () => {
+  for (const versions of [[], [version], [version, { ...version, position: 0 }]]) {
+    expect(decodeStoreVersions(encodeStoreVersions(versions))).toEqual(versions);
   }
 });
 
-test('anything else is none', () => {
-  const { store } = standing;
-  const wrong = [
+test('returns undefined for malformed input', () => {
+  const { store } = version;
+  const malformed = [
     '',
     '{}',
     'null',
@@ -24,6 +25,7 @@ test('anything else is none', () => {
     '[["0123",1,2,3]]',
     '[[1,1,2,3]]',
   ];
-  for (const text of wrong) expect(decodeStoreVersions(Buffer.from(text)), text).toBeUndefined();
+  for (const text of malformed)
+    expect(decodeStoreVersions(Buffer.from(text)), text).toBeUndefined();
   expect(decodeStoreVersions(Uint8Array.of(0x5b, 0xff, 0x5d))).toBeUndefined();
 });

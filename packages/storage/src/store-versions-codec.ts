@@ -1,13 +1,10 @@
-/** What other stores have said of themselves, as UTF-8 JSON. The disk is never trusted. */
+/** Encodes the store versions that peers have reported as UTF-8 JSON. */
 import type { StoreVersion } from '@rsl/core/protocol';
 
-export const encodeStoreVersions = (standings: readonly StoreVersion[]): Uint8Array =>
-  Buffer.from(
-    JSON.stringify(standings.map((s) => [s.store, s.count, s.nonce, s.position])),
-    'utf8',
-  );
+export const encodeStoreVersions = (versions: readonly StoreVersion[]): Uint8Array =>
+  Buffer.from(JSON.stringify(versions.map((v) => [v.store, v.count, v.nonce, v.position])));
 
-/** Undefined if the bytes are no standings. */
+/** Returns undefined if the bytes are malformed. */
 export function decodeStoreVersions(bytes: Uint8Array): StoreVersion[] | undefined {
   let parsed: unknown;
   try {
@@ -16,11 +13,11 @@ export function decodeStoreVersions(bytes: Uint8Array): StoreVersion[] | undefin
     return undefined;
   }
   if (!Array.isArray(parsed)) return undefined;
-  const standings = parsed.map(parseStanding);
-  return standings.every((standing) => standing !== undefined) ? standings : undefined;
+  const versions = parsed.map(parseStoreVersion);
+  return versions.every((version) => version !== undefined) ? versions : undefined;
 }
 
-function parseStanding(value: unknown): StoreVersion | undefined {
+function parseStoreVersion(value: unknown): StoreVersion | undefined {
   if (!Array.isArray(value) || value.length !== 4) return undefined;
   const [store, count, nonce, position] = value as readonly unknown[];
   if (typeof store !== 'string' || !/^[0-9a-f]{16}$/.test(store)) return undefined;

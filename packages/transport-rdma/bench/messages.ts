@@ -1,13 +1,15 @@
-// `npm run bench -- messages`: counts the system calls, wake-ups, copied bytes and garbage of one
-// round trip over TCP and over RDMA. It measures no time, because RDMA runs over fake libraries
-// here. The last line is JSON.
+/**
+ * `npm run bench -- messages`: counts the system calls, wake-ups, copied bytes and heap allocation
+ * per round trip over TCP and RDMA. It does not measure time, because RDMA uses the fake verbs
+ * library here. The last line of output is JSON.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What goes to and fro: `burst` frames, answered by as many. */
+/** In each round, `burst` frames of `bytes` bytes are sent and the same number come back. */
 export interface TrafficOptions {
   readonly kind: 'tcp' | 'rdma';
   readonly bytes: number;
@@ -15,34 +17,36 @@ export interface TrafficOptions {
   readonly rounds: number;
 }
 
-/** What a program counted of itself. */
+/** The output of traffic.ts. */
 export interface TrafficResult {
-  /** Of the second half; the one in the middle. */
+  /** The median over the measured rounds. */
   readonly heapBytesPerRound: number;
   readonly counters: Readonly<Record<string, number>>;
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'rsl-messages-'));
+const directory = mkdtempSync(join(tmpdir(), 'rsl-messages-'));
 const program = fileURLToPath(new URL('traffic.ts', import.meta.url));
-/** So large that no garbage is collected meanwhile. */
-const youngMiB = 256;
+/** A young generation large enough that garbage collection rarely runs during the benchmark. */
+const semiSpaceMiB = 256;
 
-/** What the system was called for by the main thread, between the marks. */
-function callsIn(trace: string): readonly { readonly name: string; readonly gave: number }[] {
+/** Returns the main thread's system calls between the two markers in an strace log. */
+function parseSyscalls(
+  trace: string,
+): readonly { readonly name: string; readonly result: number }[] {
   const lines = trace.split('\n');
-  const [main = ''] = /^\d+/.exec(lines[0] ?? '') ?? [];
-  const begins = lines.findIndex((line) => line.includes('/traffic-begins'));
-  const ends = lines.findIndex((line) => line.includes('/traffic-ends'));
-  return lines.slice(begins + 1, ends).flatMap((line) => {
-    if (!line.startsWith(main)) return [];
-    const [, name, gave] = /^\d+ +(?:<\.\.\. )?(\w+)(?: resumed>|\().* = (-?\d+)/.exec(line) ?? [];
-    return name === undefined ? [] : [{ name, gave: Number(gave) }];
+  const [mainThreadId = ''] = /^\d+/.exec(lines[0] ?? '') ?? [];
+  const start = lines.findIndex((line) => line.includes('/traffic-begins'));
+  const end = lines.findIndex((line) => line.includes('/traffic-ends'));
+  return lines.slice(start + 1, end).flatMap((line) => {
+    if (!line.startsWith(mainThreadId)) return [];
+    const [, name, text] = /^\d+ +(?:<\.\.\. )?(\w+)(?: resumed>|\().* = (-?\d+)/.exec(line) ?? [];
+    return name === undefined ? [] : [{ name, result: Number(text) }];
   });
 }
 
 function measure(traffic: TrafficOptions): Readonly<Record<string, number | string>> {
-  const trace = join(folder, 'trace');
-  const watched = [
+  const trace = join(directory, 'trace');
+  const straceFlags = [
     '-f',
     '--seccomp-bpf',
     '-qq',
@@ -51,26 +55,29 @@ function measure(traffic: TrafficOptions): Readonly<Record<string, number | stri
     '-e',
     'trace=execve,desc,network,file',
   ];
-  const heap = [`--min-semi-space-size=${youngMiB}`, `--max-semi-space-size=${youngMiB}`];
-  const node = [process.execPath, ...process.execArgv, ...heap, program];
-  const args = [...watched, ...node, JSON.stringify(traffic)];
-  const printed = execFileSync('strace', args, { encoding: 'utf8' });
-  const { heapBytesPerRound, counters } = JSON.parse(printed) as TrafficResult;
-  const calls = callsIn(readFileSync(trace, 'utf8'));
+  const heapFlags = [
+    `--min-semi-space-size=${semiSpaceMiB}`,
+    `--max-semi-space-size=${semiSpaceMiB}`,
+  ];
+  const node = [process.execPath, ...process.execArgv, ...heapFlags, program];
+  const args = [...straceFlags, ...node, JSON.stringify(traffic)];
+  const output = execFileSync('strace', args, { encoding: 'utf8' });
+  const { heapBytesPerRound, counters } = JSON.parse(output) as TrafficResult;
+  const calls = parseSyscalls(readFileSync(trace, 'utf8'));
   const frames = traffic.rounds * traffic.burst;
-  const each = (count: number): number => Number((count / frames).toFixed(2));
+  const perFrame = (count: number): number => Number((count / frames).toFixed(2));
   const waits = calls.filter(({ name }) => name.startsWith('epoll_'));
-  const moves = calls.filter(({ name }) => /^(read|write|send|recv)/.test(name));
-  const copied = moves.reduce((sum, { gave }) => sum + Math.max(0, gave), 0);
-  // Over RDMA a sender copies into a slot what the device takes; a receiver reads it in its slot.
-  const intoSlots = traffic.kind === 'rdma' ? (counters['bytesOut'] ?? 0) / 2 : 0;
+  const transfers = calls.filter(({ name }) => /^(read|write|send|recv)/.test(name));
+  const copied = transfers.reduce((sum, { result }) => sum + Math.max(0, result), 0);
+  // An RDMA sender copies each byte into a send slot. The receiver reads its slot in place.
+  const slotCopies = traffic.kind === 'rdma' ? (counters['bytesOut'] ?? 0) / 2 : 0;
   return {
     transport: traffic.kind,
     bytes: traffic.bytes,
     burst: traffic.burst,
-    'system calls': each(waits.length + moves.length),
-    'wake-ups': each(waits.filter(({ gave }) => gave > 0).length),
-    'bytes copied': Math.round((copied + intoSlots) / frames),
+    'system calls': perFrame(waits.length + transfers.length),
+    'wake-ups': perFrame(waits.filter(({ result }) => result > 0).length),
+    'bytes copied': Math.round((copied + slotCopies) / frames),
     'heap bytes': Math.round(heapBytesPerRound / traffic.burst),
   };
 }
@@ -85,5 +92,5 @@ try {
   console.table(rows);
   console.log(JSON.stringify(rows));
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }

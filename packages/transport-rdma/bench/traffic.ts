@@ -1,5 +1,7 @@
-// The program that `messages.ts` watches: frames to a replica on another thread and back, over one
-// transport. Prints what it counted itself as JSON. Marks in the trace say when it begins and ends.
+/**
+ * The workload that messages.ts traces: exchanges frames with a worker thread over one transport
+ * and prints its own measurements as JSON. Two marker system calls delimit the measured part.
+ */
 import { existsSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
@@ -21,15 +23,15 @@ const transport = await port.open(createPortContext());
 const frame = new Uint8Array(bytes);
 const id = isMainThread ? 1 : 2;
 let arrived = 0;
-let whole = (): void => {};
+let onBurstReceived = (): void => {};
 const endpoint: Endpoint = transport.open(
   { group: 'traffic', id, store: `${id}`.repeat(16), instance: id },
   {
     frame: () => {
       arrived += 1;
-      if (arrived % burst === 0) whole();
+      if (arrived % burst === 0) onBurstReceived();
     },
-    peer: (_, isUp) => void (isUp && isMainThread && play()),
+    peer: (_, isUp) => void (isUp && isMainThread && runRounds()),
     drain: () => {},
   },
 );
@@ -38,26 +40,27 @@ function send(): void {
   for (let i = 0; i < burst; i++) endpoint.send(3 - id, 'votes', [frame]);
 }
 
-/** Between two looks at the heap; a collection spoils one of them at most. */
-const roundsEach = 25;
+/** Rounds between heap samples. A garbage collection distorts at most one sample. */
+const roundsPerSample = 25;
 
-function play(): void {
+function runRounds(): void {
   let round = 0;
-  const heaps: number[] = [];
-  whole = () => {
+  const heapSamples: number[] = [];
+  onBurstReceived = () => {
     round += 1;
-    // What is compiled and made once is made before it begins.
+    // The first half of the rounds is warm-up.
     if (round === rounds) existsSync('/traffic-begins');
-    if (round >= rounds && round % roundsEach === 0) heaps.push(getHeapStatistics().used_heap_size);
+    if (round >= rounds && round % roundsPerSample === 0)
+      heapSamples.push(getHeapStatistics().used_heap_size);
     if (round < 2 * rounds) return send();
     existsSync('/traffic-ends');
-    const made = heaps.slice(1).map((heap, i) => heap - (heaps[i] ?? 0));
-    const [heapBytes = 0] = made.sort((a, b) => a - b).slice(made.length / 2);
-    const counted: TrafficResult = {
-      heapBytesPerRound: heapBytes / roundsEach,
+    const deltas = heapSamples.slice(1).map((heap, i) => heap - (heapSamples[i] ?? 0));
+    const [heapBytes = 0] = deltas.sort((a, b) => a - b).slice(deltas.length / 2);
+    const result: TrafficResult = {
+      heapBytesPerRound: heapBytes / roundsPerSample,
       counters: transport.counters(),
     };
-    process.stdout.write(JSON.stringify(counted), () => process.exit());
+    process.stdout.write(JSON.stringify(result), () => process.exit());
   };
   send();
 }
@@ -68,6 +71,6 @@ if (isMainThread) {
     endpoint.setPeers([{ id: 2, addresses: { [kind]: address } }]);
   });
 } else {
-  whole = send;
+  onBurstReceived = send;
   parentPort?.postMessage(transport.address);
 }

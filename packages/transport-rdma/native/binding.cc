@@ -1,25 +1,25 @@
-// What JavaScript sees: `Network`, an endpoint. Events are handed over together, one call for each
-// time that the loop woke up.
+// Exposes an endpoint to JavaScript as the class `Network`. Events are delivered in batches, with
+// one call per wake-up of the event loop.
 #include <arpa/inet.h>
 #include <napi.h>
 
 #include <algorithm>
 #include <memory>
 
+#include "endpoint-watcher.h"
 #include "endpoint.h"
 #include "probe.h"
-#include "watched.h"
 
 namespace {
 
 using rsl::Endpoint;
 using rsl::Event;
 
-/** Events for one call into JavaScript, four numbers each. */
+/** The largest batch. Each event is four numbers. */
 constexpr size_t events_per_call = 1024;
 
-/** The address as it is written; names were looked up before. */
-sockaddr_storage address_of(const Napi::Env &env, const std::string &host, uint32_t port) {
+/** Parses an IP address. JavaScript has already resolved host names. */
+sockaddr_storage parse_address(const Napi::Env &env, const std::string &host, uint32_t port) {
   sockaddr_storage address = {};
   auto *v4 = reinterpret_cast<sockaddr_in *>(&address);
   auto *v6 = reinterpret_cast<sockaddr_in6 *>(&address);
@@ -28,34 +28,34 @@ sockaddr_storage address_of(const Napi::Env &env, const std::string &host, uint3
   } else if (inet_pton(AF_INET6, host.c_str(), &v6->sin6_addr) == 1) {
     address.ss_family = AF_INET6;
   } else {
-    throw Napi::TypeError::New(env, host + " is no IP address");
+    throw Napi::TypeError::New(env, "expected an IP address, got " + host);
   }
-  // In the same place for both.
+  // The port has the same offset in both address families.
   v4->sin_port = htons(static_cast<uint16_t>(port));
   return address;
 }
 
-Napi::Error error_of(const Napi::Env &env, const rsl::Fault &fault) {
-  Napi::Error error = Napi::Error::New(env, fault.what());
-  error.Set("code", Napi::String::New(env, fault.code));
+Napi::Error to_js_error(const Napi::Env &env, const rsl::Error &failure) {
+  Napi::Error error = Napi::Error::New(env, failure.what());
+  error.Set("code", Napi::String::New(env, failure.code));
   return error;
 }
 
-std::vector<uint8_t> bytes_of(const Napi::Value &value) {
+std::vector<uint8_t> to_bytes(const Napi::Value &value) {
   const auto bytes = value.As<Napi::Uint8Array>();
   return {bytes.Data(), bytes.Data() + bytes.ByteLength()};
 }
 
-uint32_t number_of(const Napi::Value &value) { return value.As<Napi::Number>().Uint32Value(); }
+uint32_t to_uint32(const Napi::Value &value) { return value.As<Napi::Number>().Uint32Value(); }
 
-/** Without a host it listens nowhere. */
-rsl::Settings settings_of(const Napi::Env &env, const Napi::Object &options) {
-  const auto number = [&options](const char *name) { return number_of(options.Get(name)); };
+/** An empty host leaves `listen` unset. */
+rsl::Settings parse_settings(const Napi::Env &env, const Napi::Object &options) {
+  const auto number = [&options](const char *name) { return to_uint32(options.Get(name)); };
   const std::string host = options.Get("host").As<Napi::String>();
   rsl::Settings settings;
   settings.library_folder = options.Get("libraryFolder").As<Napi::String>();
-  if (!host.empty()) settings.listen = address_of(env, host, number("port"));
-  settings.shape = {number("slotBytes"), number("credits")};
+  if (!host.empty()) settings.listen = parse_address(env, host, number("port"));
+  settings.layout = {number("slotBytes"), number("credits")};
   settings.lanes_max = number("lanesMax");
   settings.ack_timeout = static_cast<uint8_t>(number("ackTimeout"));
   settings.retries = static_cast<uint8_t>(number("retries"));
@@ -63,55 +63,55 @@ rsl::Settings settings_of(const Napi::Env &env, const Napi::Object &options) {
   return settings;
 }
 
-/** options: every port of every device. Throws an Error whose code says what is missing. */
+/** probe(options): lists all ports. Throws an Error whose code names the missing prerequisite. */
 Napi::Value probe(const Napi::CallbackInfo &info) {
   const Napi::Env env = info.Env();
-  const rsl::Settings settings = settings_of(env, info[0].As<Napi::Object>());
-  auto found = Napi::Array::New(env);
+  const rsl::Settings settings = parse_settings(env, info[0].As<Napi::Object>());
+  auto ports = Napi::Array::New(env);
   try {
     for (const rsl::Port &port : rsl::probe(settings)) {
-      auto told = Napi::Object::New(env);
+      auto entry = Napi::Object::New(env);
       auto addresses = Napi::Array::New(env);
       for (const std::string &address : port.addresses)
         addresses.Set(addresses.Length(), Napi::String::New(env, address));
-      told.Set("name", Napi::String::New(env, port.device));
-      told.Set("port", Napi::Number::New(env, port.number));
-      told.Set("linkLayer", port.is_infiniband ? "infiniband" : "ethernet");
-      told.Set("state", Napi::Number::New(env, port.state));
-      told.Set("addresses", addresses);
-      found.Set(found.Length(), told);
+      entry.Set("name", Napi::String::New(env, port.device));
+      entry.Set("port", Napi::Number::New(env, port.number));
+      entry.Set("linkLayer", port.is_infiniband ? "infiniband" : "ethernet");
+      entry.Set("state", Napi::Number::New(env, port.state));
+      entry.Set("addresses", addresses);
+      ports.Set(ports.Length(), entry);
     }
-  } catch (const rsl::Fault &fault) {
-    throw error_of(env, fault);
+  } catch (const rsl::Error &failure) {
+    throw to_js_error(env, failure);
   }
-  return found;
+  return ports;
 }
 
 class Network : public Napi::ObjectWrap<Network> {
  public:
-  /** options, hear(count): events are in `events`. Throws an Error with a code. */
+  /** new Network(options, onEvents). Throws an Error with a code. */
   explicit Network(const Napi::CallbackInfo &info)
       : Napi::ObjectWrap<Network>(info), context_(info.Env(), "rsl-rdma") {
     const Napi::Env env = info.Env();
-    const rsl::Settings settings = settings_of(env, info[0].As<Napi::Object>());
+    const rsl::Settings settings = parse_settings(env, info[0].As<Napi::Object>());
     try {
-      watched_ = new rsl::Watched(env, settings, [this] { turn(); });
-    } catch (const rsl::Fault &fault) {
-      throw error_of(env, fault);
+      watcher_ = new rsl::EndpointWatcher(env, settings, [this] { dispatch(); });
+    } catch (const rsl::Error &failure) {
+      throw to_js_error(env, failure);
     }
-    hear_ = Napi::Persistent(info[1].As<Napi::Function>());
+    on_events_ = Napi::Persistent(info[1].As<Napi::Function>());
     auto events = Napi::Uint32Array::New(env, events_per_call * 4);
     events_ = Napi::Persistent(events.As<Napi::Object>());
-    numbers_ = events.Data();
+    event_data_ = events.Data();
     auto *slab = new std::shared_ptr<uint8_t>(endpoint().slab());
     const auto memory = Napi::ArrayBuffer::New(
         env, slab->get(), endpoint().slab_bytes(),
-        [](Napi::Env, void *, std::shared_ptr<uint8_t> *held) { delete held; }, slab);
+        [](Napi::Env, void *, std::shared_ptr<uint8_t> *owner) { delete owner; }, slab);
     auto self = info.This().As<Napi::Object>();
     self.Set("events", events);
     self.Set("slab", memory);
     self.Set("port", Napi::Number::New(env, endpoint().port()));
-    // Kept while it is open, whoever forgets it.
+    // Prevent garbage collection until `close`.
     Ref();
   }
 
@@ -124,7 +124,7 @@ class Network : public Napi::ObjectWrap<Network> {
                         InstanceMethod<&Network::end>("end"),
                         InstanceMethod<&Network::release>("release"),
                         InstanceMethod<&Network::close_lane>("closeLane"),
-                        InstanceMethod<&Network::greeting>("greeting"),
+                        InstanceMethod<&Network::private_data>("privateData"),
                         InstanceMethod<&Network::remote>("remote"),
                         InstanceMethod<&Network::counts>("counts"),
                         InstanceMethod<&Network::close>("close")});
@@ -132,71 +132,71 @@ class Network : public Napi::ObjectWrap<Network> {
 
  private:
   Endpoint &endpoint() {
-    if (watched_ == nullptr) throw Napi::Error::New(Env(), "the network is closed");
-    return *watched_->endpoint;
+    if (watcher_ == nullptr) throw Napi::Error::New(Env(), "the network is closed");
+    return *watcher_->endpoint;
   }
 
-  /** host, port, greeting: the lane. Throws an Error with a code. */
+  /** dial(host, port, privateData): returns the lane. Throws an Error with a code. */
   Napi::Value dial(const Napi::CallbackInfo &info) {
     const sockaddr_storage to =
-        address_of(info.Env(), info[0].As<Napi::String>(), number_of(info[1]));
+        parse_address(info.Env(), info[0].As<Napi::String>(), to_uint32(info[1]));
     try {
-      return Napi::Number::New(info.Env(), endpoint().dial(to, bytes_of(info[2])));
-    } catch (const rsl::Fault &fault) {
-      watched_->watch_work();
-      throw error_of(info.Env(), fault);
+      return Napi::Number::New(info.Env(), endpoint().dial(to, to_bytes(info[2])));
+    } catch (const rsl::Error &failure) {
+      watcher_->schedule_work();
+      throw to_js_error(info.Env(), failure);
     }
   }
 
-  /** lane, answer */
+  /** accept(lane, privateData) */
   void accept(const Napi::CallbackInfo &info) {
-    endpoint().accept(number_of(info[0]), bytes_of(info[1]));
-    watched_->watch_work();
+    endpoint().accept(to_uint32(info[0]), to_bytes(info[1]));
+    watcher_->schedule_work();
   }
 
-  /** lane, credits, slotBytes */
+  /** start(lane, credits, slotBytes) */
   void start(const Napi::CallbackInfo &info) {
-    endpoint().start(number_of(info[0]), number_of(info[1]), number_of(info[2]));
+    endpoint().start(to_uint32(info[0]), to_uint32(info[1]), to_uint32(info[2]));
   }
 
-  /** lane, bytes, from: how many were taken */
+  /** send(lane, bytes, offset): returns the number of bytes accepted. */
   Napi::Value send(const Napi::CallbackInfo &info) {
     const auto bytes = info[1].As<Napi::Uint8Array>();
-    const size_t from = std::min<size_t>(number_of(info[2]), bytes.ByteLength());
+    const size_t from = std::min<size_t>(to_uint32(info[2]), bytes.ByteLength());
     const size_t taken =
-        endpoint().send(number_of(info[0]), bytes.Data() + from, bytes.ByteLength() - from);
-    if (endpoint().has_work()) watched_->watch_work();
+        endpoint().send(to_uint32(info[0]), bytes.Data() + from, bytes.ByteLength() - from);
+    if (endpoint().has_work()) watcher_->schedule_work();
     return Napi::Number::New(info.Env(), static_cast<double>(taken));
   }
 
-  /** lane */
+  /** end(lane) */
   void end(const Napi::CallbackInfo &info) {
-    endpoint().end(number_of(info[0]));
-    watched_->watch_work();
+    endpoint().end(to_uint32(info[0]));
+    watcher_->schedule_work();
   }
 
-  /** lane, offset of a message that was kept */
+  /** release(lane, offset): frees the slot of a retained message. */
   void release(const Napi::CallbackInfo &info) {
-    endpoint().release(number_of(info[0]), number_of(info[1]));
-    watched_->watch_work();
+    endpoint().release(to_uint32(info[0]), to_uint32(info[1]));
+    watcher_->schedule_work();
   }
 
-  /** lane */
+  /** closeLane(lane) */
   void close_lane(const Napi::CallbackInfo &info) {
-    endpoint().close(number_of(info[0]));
-    watched_->watch_work();
+    endpoint().close(to_uint32(info[0]));
+    watcher_->schedule_work();
   }
 
-  /** lane: what its other side said first; empty if it is gone */
-  Napi::Value greeting(const Napi::CallbackInfo &info) {
-    const std::vector<uint8_t> *said = endpoint().greeting(number_of(info[0]));
-    if (said == nullptr) return Napi::Buffer<uint8_t>::New(info.Env(), 0);
-    return Napi::Buffer<uint8_t>::Copy(info.Env(), said->data(), said->size());
+  /** privateData(lane): returns the peer's private data, or an empty buffer if it is closed. */
+  Napi::Value private_data(const Napi::CallbackInfo &info) {
+    const std::vector<uint8_t> *data = endpoint().private_data(to_uint32(info[0]));
+    if (data == nullptr) return Napi::Buffer<uint8_t>::New(info.Env(), 0);
+    return Napi::Buffer<uint8_t>::Copy(info.Env(), data->data(), data->size());
   }
 
-  /** lane: host:port of its other side */
+  /** remote(lane): returns the peer's host:port. */
   Napi::Value remote(const Napi::CallbackInfo &info) {
-    return Napi::String::New(info.Env(), endpoint().remote(number_of(info[0])));
+    return Napi::String::New(info.Env(), endpoint().remote(to_uint32(info[0])));
   }
 
   Napi::Value counts(const Napi::CallbackInfo &info) {
@@ -207,64 +207,64 @@ class Network : public Napi::ObjectWrap<Network> {
     object.Set("messagesOut", static_cast<double>(counts.messages_out));
     object.Set("creditMessages", static_cast<double>(counts.credit_messages));
     object.Set("stalls", static_cast<double>(counts.stalls));
-    object.Set("refusedNoFreeLane", static_cast<double>(counts.refused_for_room));
+    object.Set("refusedNoFreeLane", static_cast<double>(counts.refused_no_free_lane));
     return object;
   }
 
-  /** Ends every lane. Nothing else may be called after it. */
+  /** Closes every lane. No other method may be called afterwards. */
   void close(const Napi::CallbackInfo &) {
     closing_ = true;
-    if (!in_turn_) let_go();
+    if (!dispatching_) destroy();
   }
 
-  void let_go() {
-    if (watched_ == nullptr) return;
-    rsl::Watched *watched = watched_;
-    watched_ = nullptr;
-    watched->close();
+  void destroy() {
+    if (watcher_ == nullptr) return;
+    rsl::EndpointWatcher *watcher = watcher_;
+    watcher_ = nullptr;
+    watcher->close();
     Unref();
   }
 
-  /** Hands over what happened. */
-  void turn() {
+  /** Delivers the pending events to JavaScript. */
+  void dispatch() {
     const Napi::Env env = Env();
     const Napi::HandleScope scope(env);
-    in_turn_ = true;
+    dispatching_ = true;
     endpoint().deliver([this, env](std::vector<Event> &events) {
       for (size_t from = 0; from < events.size() && !closing_; from += events_per_call) {
         const size_t count = std::min(events_per_call, events.size() - from);
-        hand_over(env, events.data() + from, count);
+        call_javascript(env, events.data() + from, count);
       }
     });
-    in_turn_ = false;
-    // Who closes it while it is told something closes it now.
-    if (closing_) let_go();
-    else watched_->watch_work();
+    dispatching_ = false;
+    // A `close` called from the callback was deferred until here.
+    if (closing_) destroy();
+    else watcher_->schedule_work();
   }
 
-  void hand_over(const Napi::Env &env, Event *events, size_t count) {
-    std::copy_n(reinterpret_cast<uint32_t *>(events), count * 4, numbers_);
-    napi_value many = Napi::Number::New(env, static_cast<double>(count));
-    // Not by the C++ wrapper: it ends the process where a thread is being terminated, for it can
-    // make no error of that.
-    const napi_status status = napi_make_callback(env, context_, env.Global(), hear_.Value(), 1,
-                                                  &many, nullptr);
+  void call_javascript(const Napi::Env &env, Event *events, size_t count) {
+    std::copy_n(reinterpret_cast<uint32_t *>(events), count * 4, event_data_);
+    napi_value argument = Napi::Number::New(env, static_cast<double>(count));
+    // Use the C API: if the worker thread is being terminated, the C++ wrapper cannot create an
+    // exception and aborts the process.
+    const napi_status status =
+        napi_make_callback(env, context_, env.Global(), on_events_.Value(), 1, &argument, nullptr);
     napi_value error = nullptr;
     if (status != napi_ok && napi_get_and_clear_last_exception(env, &error) == napi_ok)
       napi_fatal_exception(env, error);
-    for (size_t i = 0; i < count; i++) events[i].kind = numbers_[i * 4];
+    for (size_t i = 0; i < count; i++) events[i].kind = event_data_[i * 4];
   }
 
-  rsl::Watched *watched_ = nullptr;
-  bool in_turn_ = false;
+  rsl::EndpointWatcher *watcher_ = nullptr;
+  bool dispatching_ = false;
   bool closing_ = false;
   Napi::AsyncContext context_;
-  Napi::FunctionReference hear_;
+  Napi::FunctionReference on_events_;
   Napi::ObjectReference events_;
-  uint32_t *numbers_ = nullptr;
+  uint32_t *event_data_ = nullptr;
 };
 
-Napi::Object open(Napi::Env env, Napi::Object exports) {
+Napi::Object init(Napi::Env env, Napi::Object exports) {
   exports.Set("Network", Network::define(env));
   exports.Set("probe", Napi::Function::New<probe>(env));
   return exports;
@@ -272,4 +272,4 @@ Napi::Object open(Napi::Env env, Napi::Object exports) {
 
 }  // namespace
 
-NODE_API_MODULE(rsl_transport_rdma, open)
+NODE_API_MODULE(rsl_transport_rdma, init)

@@ -1,3 +1,4 @@
+// Connection management and completion handling for an open endpoint.
 #include "endpoint.h"
 
 #include <arpa/inet.h>
@@ -10,35 +11,35 @@ namespace {
 
 constexpr int resolve_ms = 2000;
 constexpr size_t events_max = 1024;
-constexpr uint32_t place_mask = 0xffff;
-/** A receiver without a slot is asked again after 0.64 ms; unless set, after 655 ms. */
+constexpr uint32_t index_mask = 0xffff;
+/** Retry 0.64 ms after a receiver-not-ready error. The default is 655 ms. */
 constexpr uint8_t receiver_not_ready_timer = 12;
 
-/** By the token, not by address: events of a lane that is gone find nobody. */
+/** Stores the token instead of a pointer, so that late events for a closed lane match nothing. */
 void *context_of(const Lane &lane) { return reinterpret_cast<void *>(uintptr_t{lane.token}); }
 
-rdma_conn_param parameters_with(const std::vector<uint8_t> &greeting, uint8_t retries) {
+rdma_conn_param make_parameters(const std::vector<uint8_t> &private_data, uint8_t retries) {
   rdma_conn_param parameters = {};
-  parameters.private_data = greeting.data();
-  parameters.private_data_len = static_cast<uint8_t>(greeting.size());
+  parameters.private_data = private_data.data();
+  parameters.private_data_len = static_cast<uint8_t>(private_data.size());
   parameters.retry_count = retries;
-  // For ever: credits see to it that there is a slot.
+  // 7 means retry forever. Credits guarantee that a slot becomes available.
   parameters.rnr_retry_count = 7;
   return parameters;
 }
 
 }  // namespace
 
-uint32_t Endpoint::dial(const sockaddr_storage &to, std::vector<uint8_t> greeting) {
-  if (gone_) throw Fault("failed", "the device was removed");
-  Lane *lane = free_lane();
-  if (lane == nullptr) throw Fault("full", "all lanes are in use (lanesMax)");
-  if (verbs_.rdma_create_id(manager_.get(), &lane->id, context_of(*lane), RDMA_PS_TCP) != 0)
+uint32_t Endpoint::dial(const sockaddr_storage &to, std::vector<uint8_t> private_data) {
+  if (device_removed_) throw Error("failed", "the device was removed");
+  Lane *lane = find_free_lane();
+  if (lane == nullptr) throw Error("full", "all lanes are in use (lanesMax)");
+  if (verbs_.rdma_create_id(cm_channel_.get(), &lane->id, context_of(*lane), RDMA_PS_TCP) != 0)
     fail("rdma_create_id");
   sockaddr_storage from = settings_.listen, target = to;
   reinterpret_cast<sockaddr_in *>(&from)->sin_port = 0;
-  lane->dialed = true;
-  lane->greeting = std::move(greeting);
+  lane->is_outbound = true;
+  lane->private_data = std::move(private_data);
   if (verbs_.rdma_resolve_addr(lane->id, reinterpret_cast<sockaddr *>(&from),
                                reinterpret_cast<sockaddr *>(&target), resolve_ms) != 0) {
     const int error = errno;
@@ -49,15 +50,15 @@ uint32_t Endpoint::dial(const sockaddr_storage &to, std::vector<uint8_t> greetin
   return lane->token;
 }
 
-void Endpoint::accept(uint32_t token, const std::vector<uint8_t> &answer) {
+void Endpoint::accept(uint32_t token, const std::vector<uint8_t> &private_data) {
   Lane *lane = lane_of(token);
   if (lane == nullptr) return;
-  rdma_conn_param parameters = parameters_with(answer, settings_.retries);
+  rdma_conn_param parameters = make_parameters(private_data, settings_.retries);
   uint8_t timeout = settings_.ack_timeout;
-  // Older kernels do not know it, and keep theirs.
+  // Older kernels reject this option and use their default.
   verbs_.rdma_set_option(lane->id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &timeout, 1);
   const bool opened = lane->open(verbs_, domain_.get(), completions_.get());
-  if (!opened || verbs_.rdma_accept(lane->id, &parameters) != 0) broke(*lane, kBroken, errno);
+  if (!opened || verbs_.rdma_accept(lane->id, &parameters) != 0) fail_lane(*lane, kBroken, errno);
 }
 
 void Endpoint::start(uint32_t token, uint32_t credits, uint32_t slot_bytes) {
@@ -67,28 +68,28 @@ void Endpoint::start(uint32_t token, uint32_t credits, uint32_t slot_bytes) {
 size_t Endpoint::send(uint32_t token, const uint8_t *bytes, size_t length) {
   Lane *lane = lane_of(token);
   const int64_t taken = lane == nullptr ? 0 : lane->send(bytes, length);
-  if (taken < 0) broke(*lane, kBroken, errno);
+  if (taken < 0) fail_lane(*lane, kBroken, errno);
   return taken < 0 ? 0 : static_cast<size_t>(taken);
 }
 
 void Endpoint::end(uint32_t token) {
   Lane *lane = lane_of(token);
-  if (lane != nullptr && !lane->end()) broke(*lane, kBroken, errno);
+  if (lane != nullptr && !lane->end()) fail_lane(*lane, kBroken, errno);
 }
 
 void Endpoint::release(uint32_t token, uint32_t offset) {
   Lane *lane = lane_of(token);
   if (lane == nullptr) return;
-  if (!lane->release(slot_at(offset)) || !lane->give_back()) broke(*lane, kBroken, errno);
+  if (!lane->release(slot_at(offset)) || !lane->return_credits()) fail_lane(*lane, kBroken, errno);
 }
 
 void Endpoint::close(uint32_t token) {
   if (Lane *lane = lane_of(token)) close(*lane);
 }
 
-const std::vector<uint8_t> *Endpoint::greeting(uint32_t token) {
+const std::vector<uint8_t> *Endpoint::private_data(uint32_t token) {
   Lane *lane = lane_of(token);
-  return lane == nullptr ? nullptr : &lane->greeting;
+  return lane == nullptr ? nullptr : &lane->private_data;
 }
 
 std::string Endpoint::remote(uint32_t token) {
@@ -105,19 +106,19 @@ std::string Endpoint::remote(uint32_t token) {
   return host + ":" + std::to_string(ntohs(v4->sin_port));
 }
 
-void Endpoint::manager_ready() {
+void Endpoint::on_cm_readable() {
   rdma_cm_event *event = nullptr;
-  while (verbs_.rdma_get_cm_event(manager_.get(), &event) == 0) happened(event);
+  while (verbs_.rdma_get_cm_event(cm_channel_.get(), &event) == 0) on_cm_event(event);
 }
 
-void Endpoint::completions_ready() {
+void Endpoint::on_cq_readable() {
   ibv_cq *queue = nullptr;
   void *context = nullptr;
-  // There is one at most, for it is armed anew only after that: no call to see that there is none.
-  if (verbs_.ibv_get_cq_event(channel_.get(), &queue, &context) == 0)
+  // At most one event is pending, since the queue is rearmed only below. One read is enough.
+  if (verbs_.ibv_get_cq_event(cq_channel_.get(), &queue, &context) == 0)
     verbs_.ibv_ack_cq_events(completions_.get(), 1);
-  // Armed before it is polled: what comes in between raises the next event. While it spins there
-  // is no need of one.
+  // Arm before polling, so that a completion arriving in between raises an event. Busy polling
+  // needs no event.
   armed_ = settings_.spin.count() == 0 && ibv_req_notify_cq(completions_.get(), 0) == 0;
   counts.wake_ups += 1;
   poll();
@@ -125,22 +126,22 @@ void Endpoint::completions_ready() {
 
 void Endpoint::poll() {
   using clock = std::chrono::steady_clock;
-  ibv_wc done[32];
+  ibv_wc wc[32];
   has_more_ = true;
   while (events_.size() < events_max) {
-    const int count = ibv_poll_cq(completions_.get(), 32, done);
-    for (int i = 0; i < count; i++) completed(done[i]);
+    const int count = ibv_poll_cq(completions_.get(), 32, wc);
+    for (int i = 0; i < count; i++) on_completion(wc[i]);
     if (count > 0) {
-      if (settings_.spin.count() > 0) spins_until_ = clock::now() + settings_.spin;
+      if (settings_.spin.count() > 0) spin_until_ = clock::now() + settings_.spin;
       continue;
     }
     if (armed_) {
       has_more_ = false;
       return;
     }
-    // The next turn looks again; descriptors and timers have theirs in between.
-    if (settings_.spin.count() > 0 && clock::now() < spins_until_) return;
-    // Armed now, and then polled once more; or, if it cannot be armed, again in the next turn.
+    // Busy-poll once per event loop turn, so that other I/O and timers still run.
+    if (settings_.spin.count() > 0 && clock::now() < spin_until_) return;
+    // Arm and poll once more. If arming fails, poll again in the next turn.
     armed_ = ibv_req_notify_cq(completions_.get(), 0) == 0;
     if (!armed_) return;
   }
@@ -152,71 +153,72 @@ void Endpoint::deliver(const std::function<void(std::vector<Event> &)> &deliver)
   if (!events.empty()) deliver(events);
   for (const Event &event : events) {
     Lane *lane = event.kind == kMessage ? lane_of(event.lane) : nullptr;
-    if (lane != nullptr && !lane->release(slot_at(event.a))) broke(*lane, kBroken, errno);
+    if (lane != nullptr && !lane->release(slot_at(event.arg1))) fail_lane(*lane, kBroken, errno);
   }
   for (const Event &event : events) {
     Lane *lane = event.kind == kMessage ? lane_of(event.lane) : nullptr;
-    if (lane != nullptr && !lane->give_back()) broke(*lane, kBroken, errno);
+    if (lane != nullptr && !lane->return_credits()) fail_lane(*lane, kBroken, errno);
   }
   reap();
 }
 
-// The connection manager.
+// Connection manager events.
 
-void Endpoint::happened(rdma_cm_event *event) {
+void Endpoint::on_cm_event(rdma_cm_event *event) {
   const rdma_cm_event_type type = event->event;
   const int status = event->status;
   rdma_cm_id *id = event->id;
-  std::vector<uint8_t> greeting;
-  const bool has_greeting =
+  std::vector<uint8_t> private_data;
+  const bool has_data =
       type == RDMA_CM_EVENT_CONNECT_REQUEST || type == RDMA_CM_EVENT_ESTABLISHED;
-  if (has_greeting && event->param.conn.private_data != nullptr) {
+  if (has_data && event->param.conn.private_data != nullptr) {
     const auto *from = static_cast<const uint8_t *>(event->param.conn.private_data);
-    greeting.assign(from, from + event->param.conn.private_data_len);
+    private_data.assign(from, from + event->param.conn.private_data_len);
   }
-  // Before anything else: an id whose events are not acknowledged cannot be destroyed.
+  // Acknowledge first: destroying an id blocks while it has unacknowledged events.
   verbs_.rdma_ack_cm_event(event);
   if (type == RDMA_CM_EVENT_CONNECT_REQUEST) {
-    dialed(id, std::move(greeting));
+    on_connect_request(id, std::move(private_data));
     return;
   }
   if (type == RDMA_CM_EVENT_DEVICE_REMOVAL && id == listener_.get()) {
-    removed();
+    on_device_removed();
     return;
   }
   Lane *lane = lane_of(static_cast<uint32_t>(reinterpret_cast<uintptr_t>(id->context)));
-  if (lane != nullptr && lane->id == id) stepped(*lane, type, status, std::move(greeting));
+  if (lane != nullptr && lane->id == id)
+    on_lane_event(*lane, type, status, std::move(private_data));
 }
 
-/** Nobody can be reached, and nobody can dial, until another endpoint is opened. */
-void Endpoint::removed() {
-  gone_ = true;
-  // Not each has an event of its own: the system tells nobody of those who only asked.
+/** The endpoint is unusable from here on, and has to be replaced. */
+void Endpoint::on_device_removed() {
+  device_removed_ = true;
+  // Close every lane here, because the kernel sends no event for requests not yet accepted.
   for (Lane &lane : lanes_) {
-    if (lane.id != nullptr && !lane.over) broke(lane, kRemoved, 0);
+    if (lane.id != nullptr && !lane.closed) fail_lane(lane, kRemoved, 0);
   }
-  events_.push_back({kGone, 0, 0, 0});
+  events_.push_back({kDeviceRemoved, 0, 0, 0});
 }
 
-void Endpoint::dialed(rdma_cm_id *id, std::vector<uint8_t> greeting) {
-  Lane *lane = free_lane();
+void Endpoint::on_connect_request(rdma_cm_id *id, std::vector<uint8_t> private_data) {
+  Lane *lane = find_free_lane();
   if (lane == nullptr) {
-    counts.refused_for_room += 1;
+    counts.refused_no_free_lane += 1;
     verbs_.rdma_reject(id, nullptr, 0);
     verbs_.rdma_destroy_id(id);
     return;
   }
   lane->id = id;
   id->context = context_of(*lane);
-  lane->greeting = std::move(greeting);
-  events_.push_back({kAsked, lane->token, 0, 0});
+  lane->private_data = std::move(private_data);
+  events_.push_back({kConnectRequest, lane->token, 0, 0});
 }
 
-void Endpoint::stepped(Lane &lane, rdma_cm_event_type type, int status,
-                       std::vector<uint8_t> greeting) {
+void Endpoint::on_lane_event(Lane &lane, rdma_cm_event_type type, int status,
+                             std::vector<uint8_t> private_data) {
   switch (type) {
     case RDMA_CM_EVENT_ADDR_RESOLVED:
-      if (verbs_.rdma_resolve_route(lane.id, resolve_ms) != 0) broke(lane, kUnreachable, errno);
+      if (verbs_.rdma_resolve_route(lane.id, resolve_ms) != 0) fail_lane(lane, kUnreachable, errno);
       return;
     case RDMA_CM_EVENT_ROUTE_RESOLVED:
       return connect(lane);
@@ -224,73 +226,74 @@ void Endpoint::stepped(Lane &lane, rdma_cm_event_type type, int status,
       ibv_qp_attr attributes = {};
       attributes.min_rnr_timer = receiver_not_ready_timer;
       verbs_.ibv_modify_qp(lane.id->qp, &attributes, IBV_QP_MIN_RNR_TIMER);
-      if (!lane.dialed) return;
-      lane.greeting = std::move(greeting);
-      events_.push_back({kOpened, lane.token, 0, 0});
+      if (!lane.is_outbound) return;
+      lane.private_data = std::move(private_data);
+      events_.push_back({kEstablished, lane.token, 0, 0});
       return;
     }
     case RDMA_CM_EVENT_ADDR_ERROR:
     case RDMA_CM_EVENT_ROUTE_ERROR:
     case RDMA_CM_EVENT_CONNECT_ERROR:
     case RDMA_CM_EVENT_UNREACHABLE:
-      return broke(lane, kUnreachable, status);
+      return fail_lane(lane, kUnreachable, status);
     case RDMA_CM_EVENT_REJECTED:
-      return broke(lane, kRefused, status);
+      return fail_lane(lane, kRefused, status);
     case RDMA_CM_EVENT_DISCONNECTED:
-      // What came before it has a completion already, and counts.
+      // Messages sent before the disconnect are already in the completion queue. Deliver them.
       poll();
-      if (!lane.over) broke(lane, kDisconnected, status);
+      if (!lane.closed) fail_lane(lane, kDisconnected, status);
       return;
     case RDMA_CM_EVENT_DEVICE_REMOVAL:
-      return broke(lane, kRemoved, status);
+      return fail_lane(lane, kRemoved, status);
     default:
       return;
   }
 }
 
 void Endpoint::connect(Lane &lane) {
-  const bool here = lane.id->verbs == listener_->verbs;
-  rdma_conn_param parameters = parameters_with(lane.greeting, settings_.retries);
+  const bool is_our_device = lane.id->verbs == listener_->verbs;
+  rdma_conn_param parameters = make_parameters(lane.private_data, settings_.retries);
   uint8_t timeout = settings_.ack_timeout;
   verbs_.rdma_set_option(lane.id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &timeout, 1);
-  const bool opened = here && lane.open(verbs_, domain_.get(), completions_.get());
-  if (!opened || verbs_.rdma_connect(lane.id, &parameters) != 0) broke(lane, kUnreachable, errno);
+  const bool opened = is_our_device && lane.open(verbs_, domain_.get(), completions_.get());
+  if (!opened || verbs_.rdma_connect(lane.id, &parameters) != 0)
+    fail_lane(lane, kUnreachable, errno);
 }
 
 // Completions.
 
-void Endpoint::completed(const ibv_wc &done) {
-  Lane *lane = lane_of(static_cast<uint32_t>(done.wr_id >> 32));
+void Endpoint::on_completion(const ibv_wc &wc) {
+  Lane *lane = lane_of(static_cast<uint32_t>(wc.wr_id >> 32));
   if (lane == nullptr) return;
-  if (done.status != IBV_WC_SUCCESS) return broke(*lane, kBroken, done.status);
-  const uint32_t number = static_cast<uint32_t>(done.wr_id) & Lane::number_mask;
-  if ((done.wr_id & Lane::receive_mark) == 0) {
-    if (lane->sent(number)) events_.push_back({kFinished, lane->token, 0, 0});
-    if (!lane->give_back()) return broke(*lane, kBroken, errno);
+  if (wc.status != IBV_WC_SUCCESS) return fail_lane(*lane, kBroken, wc.status);
+  const uint32_t number = static_cast<uint32_t>(wc.wr_id) & Lane::number_mask;
+  if ((wc.wr_id & Lane::receive_flag) == 0) {
+    if (lane->on_send_complete(number)) events_.push_back({kFinished, lane->token, 0, 0});
+    if (!lane->return_credits()) return fail_lane(*lane, kBroken, errno);
   } else {
     counts.messages_in += 1;
-    switch (lane->received(number, done.byte_len)) {
-      case Received::violation:
-        return broke(*lane, kViolation, 0);
-      case Received::broken:
-        return broke(*lane, kBroken, errno);
-      case Received::data:
+    switch (lane->on_receive(number, wc.byte_len)) {
+      case ReceiveResult::violation:
+        return fail_lane(*lane, kViolation, 0);
+      case ReceiveResult::broken:
+        return fail_lane(*lane, kBroken, errno);
+      case ReceiveResult::data:
         events_.push_back({kMessage, lane->token, offset_of(*lane, number) + Header::bytes,
-                           done.byte_len - Header::bytes});
+                           wc.byte_len - Header::bytes});
         break;
-      case Received::end:
-        events_.push_back({kEnded, lane->token, 0, 0});
+      case ReceiveResult::end:
+        events_.push_back({kRemoteEnded, lane->token, 0, 0});
         break;
-      case Received::nothing:
+      case ReceiveResult::nothing:
         break;
     }
   }
-  if (lane->has_room_again()) events_.push_back({kRoom, lane->token, 0, 0});
+  if (lane->became_writable()) events_.push_back({kWritable, lane->token, 0, 0});
 }
 
 // Lanes.
 
-Lane *Endpoint::free_lane() {
+Lane *Endpoint::find_free_lane() {
   for (Lane &lane : lanes_) {
     if (lane.id == nullptr) return &lane;
   }
@@ -298,10 +301,10 @@ Lane *Endpoint::free_lane() {
 }
 
 Lane *Endpoint::lane_of(uint32_t token) {
-  const uint32_t place = token & place_mask;
-  if (place >= lanes_.size()) return nullptr;
-  Lane &lane = lanes_[place];
-  return lane.token == token && lane.id != nullptr && !lane.over ? &lane : nullptr;
+  const uint32_t index = token & index_mask;
+  if (index >= lanes_.size()) return nullptr;
+  Lane &lane = lanes_[index];
+  return lane.token == token && lane.id != nullptr && !lane.closed ? &lane : nullptr;
 }
 
 uint32_t Endpoint::offset_of(const Lane &lane, uint32_t slot) const {
@@ -309,34 +312,34 @@ uint32_t Endpoint::offset_of(const Lane &lane, uint32_t slot) const {
 }
 
 uint32_t Endpoint::slot_at(uint32_t offset) const {
-  const auto in_lane = static_cast<uint32_t>(offset % settings_.shape.lane_bytes());
-  return in_lane / settings_.shape.slot_bytes;
+  const auto in_lane = static_cast<uint32_t>(offset % settings_.layout.lane_bytes());
+  return in_lane / settings_.layout.slot_bytes;
 }
 
-void Endpoint::broke(Lane &lane, Why why, int status) {
-  events_.push_back({kClosed, lane.token, why, static_cast<uint32_t>(status)});
+void Endpoint::fail_lane(Lane &lane, CloseReason reason, int status) {
+  events_.push_back({kClosed, lane.token, reason, static_cast<uint32_t>(status)});
   close(lane);
 }
 
 void Endpoint::close(Lane &lane) {
-  // Without a queue pair it is a question without an answer, or a dial that is given up.
+  // Without a queue pair, this is either an unanswered connect request or an abandoned dial.
   if (lane.id->qp != nullptr) verbs_.rdma_disconnect(lane.id);
-  else if (!lane.dialed) verbs_.rdma_reject(lane.id, nullptr, 0);
-  lane.over = true;
-  over_ += 1;
+  else if (!lane.is_outbound) verbs_.rdma_reject(lane.id, nullptr, 0);
+  lane.closed = true;
+  closed_lanes_ += 1;
 }
 
-/** Gives back what lanes had that are over. */
+/** Frees the resources of closed lanes. */
 void Endpoint::reap() {
-  if (over_ == 0) return;
+  if (closed_lanes_ == 0) return;
   for (Lane &lane : lanes_) {
-    if (!lane.over) continue;
+    if (!lane.closed) continue;
     if (lane.id->qp != nullptr) verbs_.rdma_destroy_qp(lane.id);
     verbs_.rdma_destroy_id(lane.id);
-    lane.forget();
+    lane.reset();
   }
-  over_ = 0;
-  // Their completions would be in the way of the next ones: the queue has room for each lane once.
+  closed_lanes_ = 0;
+  // Drain their completions before the lanes are reused, or the completion queue could overrun.
   if (completions_ != nullptr) poll();
 }
 

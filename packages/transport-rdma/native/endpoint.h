@@ -1,10 +1,9 @@
-// All lanes of one transport on one device: the slab they are cut from, one completion queue, and
-// the connection manager. Gives what happened as a list of events; nothing here blocks, starts a
-// thread or knows JavaScript.
+// All lanes of one transport on one device, with their shared slab, completion queue and connection
+// manager. It produces a list of events. It never blocks, starts a thread or calls JavaScript.
 //
-// The device's own descriptor for asynchronous events is not read: librdmacm opens a device once
-// for a whole process, so its events are not one endpoint's. What they tell also comes as
-// completions with an error, as events of the connection manager, or as silence.
+// The device's asynchronous event descriptor is not read: librdmacm opens each device once per
+// process, so those events do not belong to one endpoint. The same failures also show up as error
+// completions, connection manager events or timeouts.
 #pragma once
 
 #include <netinet/in.h>
@@ -20,85 +19,92 @@
 
 namespace rsl {
 
-/** An event: the first of four numbers that JavaScript gets. */
+/** Must match `eventKinds` in src/native.ts. */
 enum EventKind : uint32_t {
-  kAsked = 1,  // somebody dials: lane
-  kOpened,     // our dial is accepted: lane
-  kMessage,    // lane, offset in the slab, bytes
-  kKept,       // what JavaScript makes of a message whose slot is not free yet
-  kRoom,       // a send that did not take all may go on: lane
-  kEnded,      // the other side sends no more: lane
-  kFinished,   // the other side has everything up to our end: lane
-  kClosed,     // lane, why, status of a completion or of an event
-  kGone,       // the device was removed, and every lane is closed: this endpoint serves no more
+  kConnectRequest = 1,  // a peer is dialing us
+  kEstablished,         // our dial was accepted
+  kMessage,             // arg1: offset in the slab, arg2: length
+  kRetained,            // JavaScript overwrites kMessage with this to keep the slot
+  kWritable,            // a partial send can continue
+  kRemoteEnded,         // the peer has ended its stream
+  kFinished,            // the peer has received everything up to our end of stream
+  kClosed,              // arg1: CloseReason, arg2: status code
+  kDeviceRemoved,       // all lanes are closed and the endpoint is unusable
 };
-enum Why : uint32_t { kRefused = 1, kUnreachable, kDisconnected, kBroken, kViolation, kRemoved };
+
+/** Must match `closeReasons` in src/native.ts. */
+enum CloseReason : uint32_t {
+  kRefused = 1,
+  kUnreachable,
+  kDisconnected,
+  kBroken,
+  kViolation,
+  kRemoved,
+};
 
 struct Event {
-  uint32_t kind, lane, a, b;
+  uint32_t kind, lane, arg1, arg2;
 };
 
 struct Settings {
   std::string library_folder;
   sockaddr_storage listen = {};
-  Shape shape = {};
+  Layout layout = {};
   uint32_t lanes_max = 0;
-  /** An unacknowledged send is repeated after 4.096 us * 2^n, and so often. */
+  /** An unacknowledged send is retried after 4.096 us * 2^ack_timeout, up to `retries` times. */
   uint8_t ack_timeout = 0;
   uint8_t retries = 0;
-  /** For so long after a completion the next one is looked for in every turn of the loop. */
+  /** How long to busy-poll after a completion. */
   std::chrono::microseconds spin{0};
 };
 
 template <typename T>
-using Held = std::unique_ptr<T, std::function<void(T *)>>;
+using Owned = std::unique_ptr<T, std::function<void(T *)>>;
 
 class Endpoint {
  public:
-  /** Listens. Throws Fault. */
+  /** Starts listening. Throws Error. */
   explicit Endpoint(const Settings &settings);
   ~Endpoint();
   Endpoint(const Endpoint &) = delete;
   Endpoint &operator=(const Endpoint &) = delete;
 
-  int manager_descriptor() const { return manager_->fd; }
-  int completion_descriptor() const { return channel_->fd; }
+  int cm_descriptor() const { return cm_channel_->fd; }
+  int cq_descriptor() const { return cq_channel_->fd; }
   uint16_t port() const { return ntohs(verbs_.rdma_get_src_port(listener_.get())); }
-  /** Where all slots are; it may be kept longer than the endpoint. */
+  /** The memory of all slots. It may outlive the endpoint. */
   std::shared_ptr<uint8_t> slab() const { return slab_; }
-  size_t slab_bytes() const { return settings_.shape.lane_bytes() * lanes_.size(); }
+  size_t slab_bytes() const { return settings_.layout.lane_bytes() * lanes_.size(); }
 
-  // What JavaScript asks for. A token that is nobody's any more is let pass.
+  // Called from JavaScript. Calls with the token of a closed lane are ignored.
 
-  /** Begins to connect; kOpened or kClosed follows. Throws Fault. */
-  uint32_t dial(const sockaddr_storage &to, std::vector<uint8_t> greeting);
-  /** Says yes to kAsked. */
-  void accept(uint32_t token, const std::vector<uint8_t> &answer);
-  /** What the other side takes; before that nothing is sent. */
+  /** Starts connecting; kEstablished or kClosed follows. Throws Error. */
+  uint32_t dial(const sockaddr_storage &to, std::vector<uint8_t> private_data);
+  /** Accepts a kConnectRequest. */
+  void accept(uint32_t token, const std::vector<uint8_t> &private_data);
+  /** Enables sending, given the number and size of the peer's receive slots. */
   void start(uint32_t token, uint32_t credits, uint32_t slot_bytes);
-  /** Gives how many bytes it took; after fewer than all, kRoom follows. */
+  /** Returns the number of bytes accepted. After a partial send, kWritable follows. */
   size_t send(uint32_t token, const uint8_t *bytes, size_t length);
-  /** Nothing follows from our side. */
+  /** Ends our side of the stream. */
   void end(uint32_t token);
-  /** The slot of a kept message is free. */
+  /** Frees the slot of a retained message. */
   void release(uint32_t token, uint32_t offset);
-  /** Ends it at once; nothing that still comes of it means anything. */
+  /** Closes the lane immediately. The caller must ignore its remaining events. */
   void close(uint32_t token);
-  const std::vector<uint8_t> *greeting(uint32_t token);
-  /** The address of the other side, as it is written, and its port. */
+  const std::vector<uint8_t> *private_data(uint32_t token);
+  /** Returns the peer's address as host:port. */
   std::string remote(uint32_t token);
 
-  // What the loop calls.
+  // Called from the event loop.
 
-  /** The descriptor of the connection manager is readable. */
-  void manager_ready();
-  /** The descriptor of completions is readable. */
-  void completions_ready();
-  /** Takes completions until there are none, or enough for one turn. */
+  void on_cm_readable();
+  void on_cq_readable();
+  /** Polls until the completion queue is empty or the batch of events is full. */
   void poll();
-  /** `deliver` or `poll` is to be called without waiting for a descriptor. */
-  bool has_work() const { return has_more_ || over_ > 0 || !events_.empty(); }
-  /** Hands all events on; then the slots of messages that were not marked as kept are free. */
+  /** Whether `poll` or `deliver` must run even if no descriptor becomes readable. */
+  bool has_work() const { return has_more_ || closed_lanes_ > 0 || !events_.empty(); }
+  /** Passes all events to the callback, then frees the slots of messages not marked kRetained. */
   void deliver(const std::function<void(std::vector<Event> &)> &deliver);
 
   Counts counts;
@@ -107,43 +113,44 @@ class Endpoint {
   void listen();
   void open_device();
   void reserve_slab();
-  [[noreturn]] void fail(const char *what) const;
+  [[noreturn]] void fail(const char *message) const;
 
-  void happened(rdma_cm_event *event);
-  void removed();
-  void dialed(rdma_cm_id *id, std::vector<uint8_t> greeting);
-  void stepped(Lane &lane, rdma_cm_event_type type, int status, std::vector<uint8_t> greeting);
+  void on_cm_event(rdma_cm_event *event);
+  void on_device_removed();
+  void on_connect_request(rdma_cm_id *id, std::vector<uint8_t> private_data);
+  void on_lane_event(Lane &lane, rdma_cm_event_type type, int status,
+                     std::vector<uint8_t> private_data);
   void connect(Lane &lane);
-  void completed(const ibv_wc &done);
+  void on_completion(const ibv_wc &wc);
 
-  Lane *free_lane();
+  Lane *find_free_lane();
   Lane *lane_of(uint32_t token);
   uint32_t offset_of(const Lane &lane, uint32_t slot) const;
   uint32_t slot_at(uint32_t offset) const;
-  /** It has ended by itself, and JavaScript is to hear of it. */
-  void broke(Lane &lane, Why why, int status);
+  /** Closes the lane and reports kClosed. */
+  void fail_lane(Lane &lane, CloseReason reason, int status);
   void close(Lane &lane);
   void reap();
 
   const Settings settings_;
   const Verbs verbs_;
-  // In the order in which they need each other: the last is given back first.
+  // Declared in dependency order, because members are destroyed in reverse.
   std::shared_ptr<uint8_t> slab_;
-  Held<rdma_event_channel> manager_;
-  Held<rdma_cm_id> listener_;
-  Held<ibv_pd> domain_;
-  Held<ibv_comp_channel> channel_;
-  Held<ibv_cq> completions_;
-  Held<ibv_mr> region_;
+  Owned<rdma_event_channel> cm_channel_;
+  Owned<rdma_cm_id> listener_;
+  Owned<ibv_pd> domain_;
+  Owned<ibv_comp_channel> cq_channel_;
+  Owned<ibv_cq> completions_;
+  Owned<ibv_mr> region_;
   std::vector<Lane> lanes_;
   std::vector<Event> events_;
-  /** The device was removed. */
-  bool gone_ = false;
-  uint32_t over_ = 0;
+  bool device_removed_ = false;
+  /** The number of lanes waiting for `reap`. */
+  uint32_t closed_lanes_ = 0;
   bool has_more_ = false;
   /** The next completion will make the descriptor readable. */
   bool armed_ = true;
-  std::chrono::steady_clock::time_point spins_until_;
+  std::chrono::steady_clock::time_point spin_until_;
 };
 
 }  // namespace rsl

@@ -1,6 +1,5 @@
-// What we use of libuv, which is part of Node: its functions take handles as memory of a size that
-// it tells, so its header, which packages of Node often lack, is not needed. The same in all of
-// libuv 1.
+// Declares the libuv functions that we use, because Node installations often lack uv.h. Handles are
+// treated as opaque memory of size uv_handle_size(). This ABI is stable across libuv 1.x.
 #pragma once
 
 #include <cstddef>
@@ -18,7 +17,7 @@ int uv_poll_start(uv_handle_s *handle, int events,
                   void (*ready)(uv_handle_s *handle, int status, int events));
 int uv_poll_stop(uv_handle_s *handle);
 int uv_idle_init(uv_loop_s *loop, uv_handle_s *handle);
-int uv_idle_start(uv_handle_s *handle, void (*turn)(uv_handle_s *handle));
+int uv_idle_start(uv_handle_s *handle, void (*callback)(uv_handle_s *handle));
 int uv_idle_stop(uv_handle_s *handle);
 }
 

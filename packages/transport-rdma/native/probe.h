@@ -1,4 +1,4 @@
-// What a machine has for RDMA, found by trying what an endpoint will need.
+// Checks whether this machine has everything that an endpoint needs.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ struct Port {
   std::string device;
   uint32_t number;
   bool is_infiniband;
-  /** As in ibv_port_state. */
+  /** An ibv_port_state value. */
   uint32_t state;
-  /** IP addresses that the device knows as its own; none on InfiniBand, where IP is elsewhere. */
+  /** The port's IP addresses. Empty on InfiniBand, where they belong to the IPoIB interface. */
   std::vector<std::string> addresses;
 };
 
-/** Every port. Throws Fault for the first thing that is missing for an endpoint like this one. */
+/** Lists all ports. Throws Error for the first prerequisite of `settings` that is missing. */
 std::vector<Port> probe(const Settings &settings);
 
 }  // namespace rsl

@@ -1,12 +1,12 @@
-// libibverbs and librdmacm, looked up when a transport opens: the addon loads everywhere, and says
-// what is missing where they are not. Verbs of the data path are inline in the headers.
+// Loads libibverbs and librdmacm when a transport opens, so that the addon itself loads anywhere
+// and can report a missing library. The data path verbs are inline functions in the headers.
 #pragma once
 
 #include <dlfcn.h>
 #include <infiniband/verbs.h>
 #include <rdma/rdma_cma.h>
 
-// Macros that would choose among functions; we name ours.
+// The headers define these as macros, but we need the exported functions.
 #undef ibv_reg_mr
 #undef ibv_query_port
 
@@ -15,9 +15,9 @@
 
 namespace rsl {
 
-/** What went wrong, for people, and which remedy fits. */
-struct Fault : std::runtime_error {
-  Fault(const char *code, const std::string &message) : std::runtime_error(message), code(code) {}
+/** JavaScript uses `code` to suggest a remedy. */
+struct Error : std::runtime_error {
+  Error(const char *code, const std::string &message) : std::runtime_error(message), code(code) {}
   const char *code;
 };
 
@@ -34,14 +34,14 @@ struct Fault : std::runtime_error {
   X(rdma_reject) X(rdma_disconnect) X(rdma_get_cm_event) X(rdma_ack_cm_event)                \
   X(rdma_set_option) X(rdma_get_src_port)
 
-/** Every function of the two libraries that we call, by its own name. */
+/** Pointers to the library functions that we call. */
 struct Verbs {
 #define RSL_MEMBER(name) decltype(&::name) name = nullptr;
   RSL_IBVERBS(RSL_MEMBER)
   RSL_RDMACM(RSL_MEMBER)
 #undef RSL_MEMBER
 
-  /** `folder` is where they are, if not where the loader looks; else empty. */
+  /** An empty `folder` means the loader's search path. */
   explicit Verbs(const std::string &folder) {
     void *ibverbs = load(folder, "libibverbs.so.1");
     void *rdmacm = load(folder, "librdmacm.so.1");
@@ -58,14 +58,14 @@ struct Verbs {
     const std::string path = folder.empty() ? name : folder + "/" + name;
     // Never closed: providers keep threads and state that outlive a transport.
     void *library = dlopen(path.c_str(), RTLD_NOW);
-    if (library == nullptr) throw Fault("no-library", std::string("no ") + name + ": " + dlerror());
+    if (library == nullptr) throw Error("no-library", "cannot load " + name + ": " + dlerror());
     return library;
   }
 
   template <typename Function>
   static void look_up(void *library, const char *name, Function &function) {
     function = reinterpret_cast<Function>(dlsym(library, name));
-    if (function == nullptr) throw Fault("no-library", std::string("no ") + name + " in it");
+    if (function == nullptr) throw Error("no-library", std::string("missing symbol ") + name);
   }
 };
 

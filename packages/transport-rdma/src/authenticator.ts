@@ -1,3 +1,4 @@
+/** Runs the RDMA handshake: exchanges buffer sizes, verifies the shared key, enables sealing. */
 import { FrameError } from '@rsl/core';
 import {
   verifyProof,
@@ -14,10 +15,9 @@ import type { RdmaSettings } from './options.ts';
 import type { RdmaSocket } from './rdma-socket.ts';
 import { Opener, authTagBytes, Sealer } from './seal.ts';
 
-/** What the addon puts before each message. */
+/** The size of the header that the addon prepends to each message. */
 const headerBytes = 4;
 
-/** How two processes come to know that they have the same key, and what each takes. */
 export class Authenticator {
   readonly #settings: RdmaSettings;
 
@@ -30,68 +30,68 @@ export class Authenticator {
     return createHello(lanes.credits, lanes.slotBytes, security);
   }
 
-  /** Somebody dials: answers, and lets nothing up before a proof. Throws FrameError. */
-  acceptInbound(wire: RdmaSocket, network: NativeNetwork, lane: number): void {
-    const theirs = this.#guarded(decodeHello(network.greeting(lane)));
-    const ours = this.createLocalHello();
-    const hellos = [theirs, ours] as const;
+  /** Accepts a connect request. No data is delivered until the peer's proof is verified. */
+  acceptInbound(socket: RdmaSocket, network: NativeNetwork, lane: number): void {
+    const remote = this.#checkSecurityMode(decodeHello(network.privateData(lane)));
+    const local = this.createLocalHello();
+    const hellos = [remote, local] as const;
     const { sharedKey, security } = this.#settings;
     if (security === 'none') {
-      network.accept(lane, ours.bytes);
-      this.#opened(wire, network, theirs);
+      network.accept(lane, local.bytes);
+      this.#startLane(socket, network, remote);
       return;
     }
-    network.accept(lane, Buffer.concat([ours.bytes, computeProof(sharedKey, 'answered', hellos)]));
-    wire.proofHandler = (proof) => {
+    network.accept(lane, Buffer.concat([local.bytes, computeProof(sharedKey, 'answered', hellos)]));
+    socket.proofHandler = (proof) => {
       verifyProof(proof, computeProof(sharedKey, 'dialed', hellos));
-      this.#sealed(wire, 'answered', hellos);
-      this.#opened(wire, network, theirs);
+      this.#enableSealing(socket, 'answered', hellos);
+      this.#startLane(socket, network, remote);
     };
   }
 
-  /** Our dial was accepted: by whom, and then our own proof. Throws FrameError. */
-  completeOutbound(wire: RdmaSocket, network: NativeNetwork, ours: RdmaHello): void {
-    const { lane } = wire;
+  /** Verifies the reply to our connect request and sends our proof. Throws FrameError. */
+  completeOutbound(socket: RdmaSocket, network: NativeNetwork, local: RdmaHello): void {
+    const { lane } = socket;
     if (lane === undefined) return;
-    const answer = network.greeting(lane);
-    const theirs = this.#guarded(decodeHello(answer));
-    const hellos = [ours, theirs] as const;
+    const reply = network.privateData(lane);
+    const remote = this.#checkSecurityMode(decodeHello(reply));
+    const hellos = [local, remote] as const;
     const { sharedKey, security } = this.#settings;
     if (security !== 'none') {
-      const proof = answer.subarray(helloBytes, helloBytes + proofBytes);
+      const proof = reply.subarray(helloBytes, helloBytes + proofBytes);
       verifyProof(proof, computeProof(sharedKey, 'answered', hellos));
-      wire.write(computeProof(sharedKey, 'dialed', hellos));
+      socket.write(computeProof(sharedKey, 'dialed', hellos));
     }
-    this.#opened(wire, network, theirs);
-    this.#sealed(wire, 'dialed', hellos);
+    this.#startLane(socket, network, remote);
+    this.#enableSealing(socket, 'dialed', hellos);
   }
 
-  #opened(wire: RdmaSocket, network: NativeNetwork, { credits, slotBytes }: RdmaHello): void {
-    if (wire.lane !== undefined) network.start(wire.lane, credits, slotBytes);
-    wire.markOpen();
+  #startLane(socket: RdmaSocket, network: NativeNetwork, { credits, slotBytes }: RdmaHello): void {
+    if (socket.lane !== undefined) network.start(socket.lane, credits, slotBytes);
+    socket.markOpen();
   }
 
-  #guarded(theirs: RdmaHello): RdmaHello {
+  #checkSecurityMode(remote: RdmaHello): RdmaHello {
     const { security } = this.#settings;
-    if (theirs.security === security) return theirs;
+    if (remote.security === security) return remote;
     throw new FrameError(
-      `handshake: the other side is '${theirs.security}' and this one '${security}' ` +
-        '(sharedKey, seal): all members need the same',
+      `handshake: the peer's security mode is '${remote.security}' but ours is '${security}'; ` +
+        'use the same sharedKey and seal options on all members',
     );
   }
 
-  #sealed(
-    wire: RdmaSocket,
+  #enableSealing(
+    socket: RdmaSocket,
     side: 'dialed' | 'answered',
     hellos: readonly [RdmaHello, RdmaHello],
   ): void {
     const { sharedKey, security } = this.#settings;
     if (security !== 'sealed') return;
-    const other = side === 'dialed' ? 'answered' : 'dialed';
+    const otherSide = side === 'dialed' ? 'answered' : 'dialed';
     const slotBytes = Math.min(hellos[0].slotBytes, hellos[1].slotBytes);
-    wire.seal = {
+    socket.seal = {
       sealer: new Sealer(deriveSealKey(sharedKey, side, hellos)),
-      opener: new Opener(deriveSealKey(sharedKey, other, hellos)),
+      opener: new Opener(deriveSealKey(sharedKey, otherSide, hellos)),
       plaintextBytesMax: slotBytes - headerBytes - authTagBytes,
     };
   }

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// `rsl-transport-rdma-build`: builds the native addon on this machine.
+/** `rsl-transport-rdma-build`: compiles the native addon for this machine. */
 import { runBuildCommand } from '@rsl/addon/build';
 
 runBuildCommand('@rsl/transport-rdma', import.meta.url);

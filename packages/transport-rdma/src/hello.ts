@@ -1,61 +1,60 @@
+/**
+ * The hello that each side sends as private data while connecting. It is 28 bytes, little-endian:
+ * 'RSLR', version u8, security mode u8, credits u16, slotBytes u32, and a 16-byte nonce.
+ *
+ * With a shared key, each side proves that it has the key with an HMAC over both hellos. The
+ * listener appends its proof to its hello; the dialer sends its proof as its first message.
+ */
 import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 import { FrameError } from '@rsl/core';
 
-/**
- * What two processes say while their queue pairs are connected: 28 bytes from either,
- * little-endian: 'RSLR', version u8, flags u8, credits u16, slotBytes u32, and 16 random bytes.
- * With a shared key the answer carries a proof of it, over what both have said, and the first
- * message of who dialed is another one. No byte goes up before it.
- */
 export interface RdmaHello {
-  /** Messages that its sender has slots for, and their size. */
+  /** The number and size of the sender's receive slots. */
   readonly credits: number;
   readonly slotBytes: number;
   readonly security: SecurityMode;
   readonly bytes: Uint8Array;
 }
 
-/** What both sides have to agree on. */
+/** Both sides must use the same mode. */
 export type SecurityMode = 'none' | 'authenticated' | 'sealed';
 
 const magic = Buffer.from('RSLR');
 const version = 1;
 export const helloBytes = 28;
 export const proofBytes = 32;
-const securities: readonly SecurityMode[] = ['none', 'authenticated', 'sealed'];
+const securityModes: readonly SecurityMode[] = ['none', 'authenticated', 'sealed'];
 
 export function createHello(credits: number, slotBytes: number, security: SecurityMode): RdmaHello {
   const bytes = Buffer.concat([magic, Buffer.alloc(8), randomBytes(16)]);
   bytes[4] = version;
-  bytes[5] = securities.indexOf(security);
+  bytes[5] = securityModes.indexOf(security);
   bytes.writeUInt16LE(credits, 6);
   bytes.writeUInt32LE(slotBytes, 8);
   return { credits, slotBytes, security, bytes };
 }
 
-/**
- * Throws FrameError. What follows the hello is not looked at: it always arrives with more bytes.
- */
-export function decodeHello(from: Buffer): RdmaHello {
-  if (from.length < helloBytes || from.compare(magic, 0, 4, 0, 4) !== 0) {
-    throw new FrameError('handshake: not of an RSL transport');
+/** Throws FrameError. Ignores trailing bytes, because private data arrives padded. */
+export function decodeHello(data: Buffer): RdmaHello {
+  if (data.length < helloBytes || data.compare(magic, 0, 4, 0, 4) !== 0) {
+    throw new FrameError('handshake: the peer is not an RSL transport');
   }
-  if (from[4] !== version) {
-    throw new FrameError(`handshake: version ${from[4]} of the other side, ${version} of ours`);
+  if (data[4] !== version) {
+    throw new FrameError(`handshake: unsupported version ${data[4]}, expected ${version}`);
   }
-  const security = securities[from[5] ?? 0];
-  const credits = from.readUInt16LE(6);
-  const slotBytes = from.readUInt32LE(8);
+  const security = securityModes[data[5] ?? 0];
+  const credits = data.readUInt16LE(6);
+  const slotBytes = data.readUInt32LE(8);
   if (security === undefined || credits === 0 || slotBytes < slotBytesMin) {
-    throw new FrameError('handshake: out of range');
+    throw new FrameError('handshake: invalid security mode, credits or slotBytes');
   }
-  return { credits, slotBytes, security, bytes: Uint8Array.from(from.subarray(0, helloBytes)) };
+  return { credits, slotBytes, security, bytes: Uint8Array.from(data.subarray(0, helloBytes)) };
 }
 
-/** A proof is one message, and a message is one slot. */
+/** A proof must fit in a single slot. */
 export const slotBytesMin = 256;
 
-/** One side's proof that it has the key; `dialed` and `answered` are both hellos, in that order. */
+/** `side` is 'dialed' for the dialer and 'answered' for the listener. It is an HMAC input. */
 export function computeProof(
   key: string,
   side: 'dialed' | 'answered',
@@ -67,13 +66,13 @@ export function computeProof(
 }
 
 /** Throws FrameError. */
-export function verifyProof(given: Uint8Array, expected: Buffer): void {
-  if (given.length !== proofBytes || !timingSafeEqual(given, expected)) {
-    throw new FrameError('handshake: the other side has another key (sharedKey)');
+export function verifyProof(proof: Uint8Array, expected: Buffer): void {
+  if (proof.length !== proofBytes || !timingSafeEqual(proof, expected)) {
+    throw new FrameError('handshake: the peer has a different sharedKey');
   }
 }
 
-/** The key of what one side sends, of this connection alone. */
+/** Derives the encryption key for the messages that `side` sends on this connection. */
 export function deriveSealKey(
   key: string,
   side: 'dialed' | 'answered',

@@ -1,5 +1,5 @@
 /**
- * Frames between replicas over RDMA.
+ * RDMA transport (InfiniBand or RoCE) for traffic between replicas.
  *
  * @module @rsl/transport-rdma
  */
@@ -19,26 +19,24 @@ export {
   type RdmaProbeResult,
 } from './probe.ts';
 
-/** Between replicas. */
+/** The transport between replicas, opened from {@link rdma}. */
 export interface RdmaTransport extends Transport {
-  /** What happened since it was opened, by name; see the README. */
+  /** Returns cumulative event counters. The package README lists their names. */
   counters(): Readonly<Record<string, number>>;
 }
 
 /**
- * Frames between replicas over queue pairs of one RDMA device (InfiniBand, RoCE). Listens when it
- * is opened. Throws RSL_INVALID_OPTION at once; opening rejects with RSL_DEVICE_UNAVAILABLE, which
- * says what is missing, or RSL_LISTEN_FAILED.
+ * Creates a transport between replicas over the queue pairs of one RDMA device. Throws
+ * RSL_INVALID_OPTION. Opening it starts listening, or rejects with RSL_LISTEN_FAILED or with
+ * RSL_DEVICE_UNAVAILABLE, whose message names the missing prerequisite.
  */
 export function rdma(options: RdmaOptions): Port<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);
   return {
     open: async (context) => {
       const addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
-      return PeerTransport.open(
-        { ...settings, backend: new RdmaBackend(addon, settings) },
-        context,
-      );
+      const backend = new RdmaBackend(addon, settings);
+      return PeerTransport.open({ ...settings, backend }, context);
     },
     remote: { module: import.meta.url, name: 'rdma', options: settings.rawOptions },
   };

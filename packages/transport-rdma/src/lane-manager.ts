@@ -1,3 +1,4 @@
+/** Owns the native endpoint on one device and dispatches its events to each lane's socket. */
 import { DeviceUnavailableError, ListenError } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
@@ -12,24 +13,22 @@ import type { RdmaSettings } from './options.ts';
 import { probeWithAddon } from './probe.ts';
 import type { RdmaSocket } from './rdma-socket.ts';
 
-/** Who hears of what is no wire's. */
+/** Receives the events that do not belong to an existing socket. */
 export interface LaneManagerOwner {
-  /** Somebody dials. */
   onConnectRequest(lane: number): void;
-  /** The device was removed, and let go; every wire is over. */
+  /** All sockets are closed and the device has been released. */
   onDeviceRemoved(): void;
 }
 
-/** The network of one transport on one device, and the wire on each of its lanes. */
 export class LaneManager {
   readonly network: NativeNetwork;
   readonly #owner: LaneManagerOwner;
-  readonly #wires = new Map<number, RdmaSocket>();
-  #whenEmpty: (() => void) | undefined;
-  /** Once it is closed. */
-  #lastCounts: Readonly<Record<string, number>> | undefined;
+  readonly #sockets = new Map<number, RdmaSocket>();
+  #onEmpty: (() => void) | undefined;
+  /** Set once the native endpoint is closed. */
+  #finalCounters: Readonly<Record<string, number>> | undefined;
 
-  /** RSL_LISTEN_FAILED; RSL_DEVICE_UNAVAILABLE. */
+  /** Throws RSL_LISTEN_FAILED or RSL_DEVICE_UNAVAILABLE. */
   constructor(
     addon: RdmaAddon,
     { host, port }: HostPort,
@@ -37,102 +36,102 @@ export class LaneManager {
     owner: LaneManagerOwner,
   ) {
     this.#owner = owner;
-    const wanted = { ...lanes, host, port, libraryFolder };
+    const options = { ...lanes, host, port, libraryFolder };
     try {
-      this.network = new addon.Network(wanted, (count) => this.#heard(count));
+      this.network = new addon.Network(options, (count) => this.#dispatchEvents(count));
     } catch (error) {
-      throw openingError(addon, wanted, error);
+      throw diagnoseOpenError(addon, options, error);
     }
   }
 
-  /** A wire on a lane, until either is over. */
-  register(wire: RdmaSocket, lane: number): void {
-    wire.lane = lane;
-    this.#wires.set(lane, wire);
-    wire.once('close', () => {
-      this.#wires.delete(lane);
-      if (this.#wires.size === 0) this.#whenEmpty?.();
+  /** Routes the lane's events to the socket until the socket closes. */
+  register(socket: RdmaSocket, lane: number): void {
+    socket.lane = lane;
+    this.#sockets.set(lane, socket);
+    socket.once('close', () => {
+      this.#sockets.delete(lane);
+      if (this.#sockets.size === 0) this.#onEmpty?.();
     });
   }
 
-  /** Begins to connect. Throws if there is no lane, or no device any more. */
-  dial(wire: RdmaSocket, { host, port }: HostPort, greeting: Uint8Array): void {
-    if (this.#lastCounts !== undefined) throw new Error('there is no RDMA device');
-    this.register(wire, this.network.dial(host, port, greeting));
+  /** Starts connecting. Throws if no lane is free or the device was removed. */
+  dial(socket: RdmaSocket, { host, port }: HostPort, privateData: Uint8Array): void {
+    if (this.#finalCounters !== undefined) throw new Error('there is no RDMA device');
+    this.register(socket, this.network.dial(host, port, privateData));
   }
 
-  /** Lets the device go when the last lane is over. */
+  /** Waits for all sockets to close, then releases the device. */
   async close(): Promise<void> {
-    if (this.#wires.size > 0) {
+    if (this.#sockets.size > 0) {
       await new Promise<void>((resolve) => {
-        this.#whenEmpty = resolve;
+        this.#onEmpty = resolve;
       });
     }
-    // Never while the network tells something: it would end only after that, and its address be in
-    // use for whoever waits for this.
+    // Inside an event callback the addon defers its close, so the address would still be in use
+    // when this promise resolves.
     await new Promise((resolve) => setImmediate(resolve));
-    this.#letGo();
+    this.#releaseDevice();
   }
 
-  /** What happened on all lanes, by name. */
   counters(): Readonly<Record<string, number>> {
-    return this.#lastCounts ?? this.network.counts();
+    return this.#finalCounters ?? this.network.counts();
   }
 
-  #letGo(): void {
-    if (this.#lastCounts !== undefined) return;
-    this.#lastCounts = this.network.counts();
+  #releaseDevice(): void {
+    if (this.#finalCounters !== undefined) return;
+    this.#finalCounters = this.network.counts();
     this.network.close();
   }
 
-  /** Everything that happened since the loop last turned. */
-  #heard(count: number): void {
+  #dispatchEvents(count: number): void {
     const { events } = this.network;
-    const thrown: unknown[] = [];
-    for (let at = 0; at < count * 4; at += 4) {
+    const errors: unknown[] = [];
+    for (let offset = 0; offset < count * 4; offset += 4) {
       try {
-        this.#happened(events, at);
+        this.#dispatchEvent(events, offset);
       } catch (error) {
-        thrown.push(error);
+        errors.push(error);
       }
     }
-    // One receiver's fault is not another lane's.
-    if (thrown.length > 0) throw thrown[0];
+    // Rethrow only now, so that an exception on one lane does not drop other lanes' events.
+    if (errors.length > 0) throw errors[0];
   }
 
-  #happened(events: Uint32Array, at: number): void {
-    const [kind = 0, lane = 0, first = 0, second = 0] = events.subarray(at, at + 4);
+  #dispatchEvent(events: Uint32Array, offset: number): void {
+    const [kind = 0, lane = 0, arg1 = 0, arg2 = 0] = events.subarray(offset, offset + 4);
     if (kind === eventKinds.connectRequest) {
       this.#owner.onConnectRequest(lane);
       return;
     }
     if (kind === eventKinds.deviceRemoved) {
-      this.#letGo();
+      this.#releaseDevice();
       this.#owner.onDeviceRemoved();
       return;
     }
-    const wire = this.#wires.get(lane);
-    if (wire === undefined) return;
+    const socket = this.#sockets.get(lane);
+    if (socket === undefined) return;
     if (kind === eventKinds.message) {
-      const message = new Uint8Array(this.network.slab, first, second);
-      if (wire.onMessage(message) === 'retained') events[at] = eventKinds.retained;
-    } else if (kind === eventKinds.writable) wire.onWritable();
-    else if (kind === eventKinds.established) wire.onEstablished();
-    else if (kind === eventKinds.remoteEnded) wire.onRemoteEnd();
-    else if (kind === eventKinds.finished) wire.onFinish();
-    else wire.onClose(first === closeReasonDisconnected ? undefined : closedError(first, second));
+      const message = new Uint8Array(this.network.slab, arg1, arg2);
+      if (socket.onMessage(message) === 'retained') events[offset] = eventKinds.retained;
+    } else if (kind === eventKinds.writable) socket.onWritable();
+    else if (kind === eventKinds.established) socket.onEstablished();
+    else if (kind === eventKinds.remoteEnded) socket.onRemoteEnd();
+    else if (kind === eventKinds.finished) socket.onFinish();
+    else
+      socket.onClose(arg1 === closeReasonDisconnected ? undefined : createCloseError(arg1, arg2));
   }
 }
 
-function closedError(why: number, status: number): Error {
-  return new Error(`${closeReasons[why] ?? 'unknown'} (status ${status})`);
+function createCloseError(reason: number, status: number): Error {
+  return new Error(`${closeReasons[reason] ?? 'unknown'} (status ${status})`);
 }
 
-/** What a probe finds says why, unless the address is in use. */
-function openingError(addon: RdmaAddon, wanted: NativeNetworkOptions, error: unknown): Error {
-  const address = formatAddress(wanted);
+/** Runs a probe to diagnose the failure, unless the address is simply in use. */
+function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, error: unknown): Error {
+  const address = formatAddress(options);
   const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';
-  const found = isInUse ? undefined : probeWithAddon(addon, wanted);
-  if (found === undefined || found.ok) return new ListenError(address, error);
-  return new DeviceUnavailableError(`no RDMA on ${address}: ${found.message}`, { cause: error });
+  const probe = isInUse ? undefined : probeWithAddon(addon, options);
+  if (probe === undefined || probe.ok) return new ListenError(address, error);
+  const message = `RDMA is unavailable on ${address}: ${probe.message}`;
+  return new DeviceUnavailableError(message, { cause: error });
 }

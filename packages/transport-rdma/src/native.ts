@@ -1,32 +1,34 @@
-/** What the addon gives: an endpoint of queue pairs on one device. See native/binding.cc. */
+/** The interface of the native addon, implemented in native/binding.cc. */
+
+/** A listening endpoint on one device. Each lane is one queue pair. */
 export interface NativeNetwork {
-  /** Four numbers for each event; `hear` is told how many there are. See `happenings`. */
+  /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
-  /** Where messages are while they are told of, or kept. */
+  /** The message slots. A message is valid during its event or, if retained, until `release`. */
   readonly slab: ArrayBuffer;
   readonly port: number;
-  /** Gives the lane that is dialed. Throws an Error with a code. */
-  dial(host: string, port: number, greeting: Uint8Array): number;
-  accept(lane: number, answer: Uint8Array): void;
-  /** What the other side takes; before that nothing is sent. */
+  /** Starts connecting and returns the lane. Throws an Error with a `code`. */
+  dial(host: string, port: number, privateData: Uint8Array): number;
+  accept(lane: number, privateData: Uint8Array): void;
+  /** Enables sending, given the number and size of the peer's receive slots. */
   start(lane: number, credits: number, slotBytes: number): void;
-  /** How many bytes from there on were taken; after fewer than all, `room` follows. */
-  send(lane: number, bytes: Uint8Array, from: number): number;
+  /** Returns how many bytes were accepted. After a partial send, a `writable` event follows. */
+  send(lane: number, bytes: Uint8Array, offset: number): number;
   end(lane: number): void;
   release(lane: number, offset: number): void;
   closeLane(lane: number): void;
-  /** What the other side said when it dialed or accepted. */
-  greeting(lane: number): Buffer;
-  /** The address of the other side, with its port. */
+  /** The private data of the peer's connect request or accept. */
+  privateData(lane: number): Buffer;
+  /** The peer's address, as `host:port`. */
   remote(lane: number): string;
   counts(): Readonly<Record<string, number>>;
   close(): void;
 }
 
 export interface NativeNetworkOptions {
-  /** Where libibverbs and librdmacm are; empty: where the loader looks. */
+  /** The directory of libibverbs and librdmacm, or empty to use the loader's search path. */
   readonly libraryFolder: string;
-  /** Empty for `probe` if it is not to listen. */
+  /** May be empty for `probe`, which then skips the address check. */
   readonly host: string;
   readonly port: number;
   readonly slotBytes: number;
@@ -37,7 +39,7 @@ export interface NativeNetworkOptions {
   readonly spinMicroseconds: number;
 }
 
-/** One port of a device, as its library has it: `state` is one of ibv_port_state. */
+/** One port of a device. `state` is an `ibv_port_state` value. */
 export interface DevicePort {
   readonly name: string;
   readonly port: number;
@@ -49,13 +51,13 @@ export interface DevicePort {
 export interface RdmaAddon {
   readonly Network: new (
     options: NativeNetworkOptions,
-    hear: (events: number) => void,
+    onEvents: (count: number) => void,
   ) => NativeNetwork;
-  /** Every port. Throws an Error whose code says what such a network would lack. */
+  /** Lists all ports. Throws an Error whose `code` names the missing prerequisite. */
   readonly probe: (options: NativeNetworkOptions) => readonly DevicePort[];
 }
 
-/** The first number of an event; EventKind in native/endpoint.h. */
+/** Must match `EventKind` in native/endpoint.h. */
 export const eventKinds = {
   connectRequest: 1,
   established: 2,
@@ -68,14 +70,14 @@ export const eventKinds = {
   deviceRemoved: 9,
 } as const;
 
-/** Why a lane is closed; Why in native/endpoint.h. */
+/** Indexed by `CloseReason` in native/endpoint.h. */
 export const closeReasons = [
   'unknown',
-  'refused: nobody listens there, or it has no room',
-  'cannot be reached',
-  'closed by the other side',
+  'connection refused: no listener or no free lane',
+  'host unreachable',
+  'closed by the peer',
   'the connection is broken',
-  'what came is no message',
+  'received a malformed message',
   'the device was removed',
 ] as const;
 export const closeReasonDisconnected = 3;

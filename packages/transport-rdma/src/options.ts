@@ -1,3 +1,4 @@
+/** Options for the RDMA transport, and their validation. */
 import { isIP } from 'node:net';
 import { InvalidOptionError } from '@rsl/core';
 import {
@@ -11,58 +12,54 @@ import {
 import { type SecurityMode, slotBytesMin } from './hello.ts';
 import type { NativeNetworkOptions } from './native.ts';
 
-/** How to open a transport over RDMA. Survives structured cloning. */
+/** Options for {@link rdma}. They are plain data, so they can be passed to a worker thread. */
 export interface RdmaOptions {
-  /**
-   * An IP address of an RDMA device, `10.9.0.1:7001` or `[fd00::1]:7001`; port 0 takes a free one.
-   */
+  /** An RDMA device's IP address: `10.9.0.1:7001` or `[fd00::1]:7001`. Port 0 picks a free port. */
   readonly listen: string;
-  /**
-   * What all members know and nobody else: at least 16 bytes, for example `openssl rand -hex 32`.
-   */
+  /** A secret of at least 16 bytes shared by all members, such as from `openssl rand -hex 32`. */
   readonly sharedKey?: string;
-  /** Connect without a key: anybody on the fabric may then be a member. */
+  /** Allows running without `sharedKey`. Any host on the fabric can then act as a member. */
   readonly allowUnauthenticated?: boolean;
-  /**
-   * Encrypt and authenticate every message; costs some microseconds for each. All members alike.
-   */
+  /** Encrypts and authenticates every message, at a few µs each. Must match on all members. */
   readonly seal?: boolean;
-  /** Messages of one lane that may be under way, and their size. */
+  /** Maximum messages in flight per lane. Defaults to 32. */
   readonly credits?: number;
+  /** The size of one message. Larger frames span several messages. Defaults to 4096. */
   readonly slotBytes?: number;
-  /** Lanes at a time, two for each peer: their memory is locked from the start. */
+  /** Maximum open lanes; each peer uses two. Their memory is locked up front. Defaults to 24. */
   readonly lanesMax?: number;
-  /** 4.096 µs · 2^n until the device repeats what was not acknowledged. */
+  /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. Defaults to 14. */
   readonly ackTimeout?: number;
-  /** How often it repeats it before the connection is broken. */
+  /** Retransmissions before the connection fails. Defaults to 4. */
   readonly retries?: number;
   /**
-   * For so long after a message the next one is looked for in every turn of the loop, before it
-   * sleeps: no wake-up then, and a whole processor.
+   * How long to busy-poll after each message, once per event loop turn. This avoids wake-up latency
+   * but occupies a whole core. Defaults to 0.
    */
   readonly spinMicroseconds?: number;
-  /** The folder of libibverbs.so.1 and librdmacm.so.1, if the loader does not find them. */
+  /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
   readonly libraryFolder?: string;
-  /** Connections that others dialed, all groups; a peer has two. */
+  /** Maximum inbound connections, across all groups; each process uses two. Defaults to 256. */
   readonly connectionsMax?: number;
-  /** Connections that others dialed and that have not finished their handshake. */
+  /** Maximum inbound connections that have not completed their handshake. Defaults to 8. */
   readonly handshakesMax?: number;
-  /** From the start of a dial, or of an accepted connection, to the end of its handshake. */
+  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** A connection that was silent for so long is asked for a sign of life. */
+  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
-  /** A connection that was silent for so long is closed. */
+  /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** How long the holder of an id has to answer when somebody else comes with the same id. */
+  /** Time a peer has to answer a ping when a new connection claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
-  /** The first wait before dialing again; it doubles up to the largest. */
+  /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
+  /** The maximum reconnect delay. Defaults to 5000. */
   readonly reconnectDelayMsMax?: number;
 }
 
 const ranges = {
   ...peeringRanges,
-  // Each holds a lane, and there are few.
+  // Each pending handshake occupies one of the few lanes.
   handshakesMax: { ...peeringRanges.handshakesMax, default: 8 },
   credits: { default: 32, min: 8, max: 4_096 },
   slotBytes: { default: 4_096, min: slotBytesMin, max: 65_536 },
@@ -71,10 +68,10 @@ const ranges = {
   retries: { default: 4, min: 1, max: 7 },
   spinMicroseconds: { default: 0, min: 0, max: 1_000_000 },
 } as const;
-const others = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
+const otherNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
 const keyBytesMin = 16;
 
-/** The options, checked and complete. */
+/** Validated options, with defaults applied. */
 export interface RdmaSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
@@ -85,55 +82,55 @@ export interface RdmaSettings {
   readonly rawOptions: RdmaOptions;
 }
 
-/** Throws RSL_INVALID_OPTION; the message says what to write instead. */
+/** Throws RSL_INVALID_OPTION. */
 export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
-    throw new InvalidOptionError('listen', "give { listen: '10.9.0.1:7001', sharedKey: '…' }");
+    throw new InvalidOptionError('listen', "expected { listen: '10.9.0.1:7001', sharedKey: '…' }");
   }
-  const lanes = parseNumericOptions(ranges, options, others);
+  const lanes = parseNumericOptions(ranges, options, otherNames);
   validatePeeringSettings(lanes);
   const { sharedKey = '', libraryFolder = '' } = options;
   return {
-    listen: listenAddress(options.listen),
+    listen: parseListenAddress(options.listen),
     settings: lanes,
     lanes,
-    security: securityOf(options),
+    security: parseSecurityMode(options),
     sharedKey,
     libraryFolder,
     rawOptions: { ...options },
   };
 }
 
-/** Those of an endpoint; without `listen` it has no host. Throws RSL_INVALID_OPTION. */
+/** Parses the options for a probe, where `listen` is optional. Throws RSL_INVALID_OPTION. */
 export function parseNetworkOptions(options: Partial<RdmaOptions>): NativeNetworkOptions {
   const { listen, libraryFolder = '' } = options;
-  const address = listen === undefined ? { host: '', port: 0 } : listenAddress(listen);
-  return { ...parseNumericOptions(ranges, options, others), ...address, libraryFolder };
+  const address = listen === undefined ? { host: '', port: 0 } : parseListenAddress(listen);
+  return { ...parseNumericOptions(ranges, options, otherNames), ...address, libraryFolder };
 }
 
-function listenAddress(listen: string): HostPort {
+function parseListenAddress(listen: string): HostPort {
   const address = typeof listen === 'string' ? parseAddress(listen) : undefined;
   const isWildcard = address?.host === '0.0.0.0' || address?.host === '::';
   if (address !== undefined && isIP(address.host) !== 0 && !isWildcard) return address;
   throw new InvalidOptionError(
     'listen',
     'must be the IP address of an RDMA device and a port, such as 10.9.0.1:7001 ' +
-      `(rdma link; ip address), not ${JSON.stringify(listen)}`,
+      `(see 'rdma link' and 'ip address'), got ${JSON.stringify(listen)}`,
   );
 }
 
-function securityOf({ sharedKey, allowUnauthenticated, seal }: RdmaOptions): SecurityMode {
+function parseSecurityMode({ sharedKey, allowUnauthenticated, seal }: RdmaOptions): SecurityMode {
   if (sharedKey === undefined) {
-    if (seal === true) throw new InvalidOptionError('seal', 'needs a sharedKey');
+    if (seal === true) throw new InvalidOptionError('seal', 'requires a sharedKey');
     if (allowUnauthenticated === true) return 'none';
     throw new InvalidOptionError(
       'sharedKey',
-      'is missing: with RDMA anybody on the fabric could be a member. Give all members the same ' +
-        'key, or, on a fabric that nobody else reaches, write allowUnauthenticated: true',
+      'is required, or any host on the fabric could act as a member. Give all members the same ' +
+        'key or, on an isolated fabric, set allowUnauthenticated: true',
     );
   }
   if (typeof sharedKey !== 'string' || Buffer.byteLength(sharedKey) < keyBytesMin) {
-    throw new InvalidOptionError('sharedKey', `must be a text of at least ${keyBytesMin} bytes`);
+    throw new InvalidOptionError('sharedKey', `must be a string of at least ${keyBytesMin} bytes`);
   }
   return seal === true ? 'sealed' : 'authenticated';
 }

@@ -1,13 +1,15 @@
 #!/usr/bin/env node
-// `rsl-transport-rdma-probe`: whether this machine can carry frames over RDMA. With an address, as
-// in `listen`, also whether it is one of a device. Prints JSON; exit code 1 if something lacks.
+/**
+ * `rsl-transport-rdma-probe [ip:port]`: checks whether this machine, and optionally an address, can
+ * use RDMA. Prints JSON. Exits with 1 if a prerequisite is missing, or 2 on any other error.
+ */
 import { probeRdma } from './probe.ts';
 
 const [listen] = process.argv.slice(2);
 try {
-  const found = probeRdma(listen === undefined ? {} : { listen });
-  console.log(JSON.stringify(found, undefined, 2));
-  if (!found.ok) process.exitCode = 1;
+  const result = probeRdma(listen === undefined ? {} : { listen });
+  console.log(JSON.stringify(result, undefined, 2));
+  if (!result.ok) process.exitCode = 1;
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 2;

@@ -1,3 +1,4 @@
+/** Checks whether this machine meets the prerequisites of the RDMA transport. */
 import { loadAddon } from '@rsl/addon';
 import { DeviceUnavailableError } from '@rsl/core';
 import type { RdmaAddon, DevicePort, NativeNetworkOptions } from './native.ts';
@@ -5,17 +6,17 @@ import { parseNetworkOptions, type RdmaOptions } from './options.ts';
 
 /** One port of an RDMA device. */
 export interface RdmaDevice {
-  /** As `ibv_devices` has it: `mlx5_0`. */
+  /** The name listed by `ibv_devices`, such as `mlx5_0`. */
   readonly name: string;
-  /** 1, 2, … */
+  /** The port number, starting at 1. */
   readonly port: number;
   readonly linkLayer: 'ethernet' | 'infiniband';
   readonly state: 'down' | 'initializing' | 'armed' | 'active' | 'unknown';
-  /** Where one can listen. Empty on InfiniBand: there it is the address of its IP interface. */
+  /** IP addresses to listen on. Empty on InfiniBand: use the IPoIB interface's address there. */
   readonly addresses: readonly string[];
 }
 
-/** The first thing that is missing. */
+/** Identifies the first missing prerequisite. */
 export type RdmaProbeErrorCode =
   | 'unsupported-platform'
   | 'no-addon'
@@ -27,28 +28,29 @@ export type RdmaProbeErrorCode =
   | 'wrong-address'
   | 'locked-memory';
 
-/** Whether a transport would open; `message` says what is missing, and what to do. */
+/** The result of {@link probeRdma}. On failure, `message` describes the problem and the fix. */
 export type RdmaProbeResult =
   | { readonly ok: true; readonly devices: readonly RdmaDevice[] }
   | { readonly ok: false; readonly code: RdmaProbeErrorCode; readonly message: string };
 
 const remedies = {
-  'no-library': 'install it: apt-get install libibverbs1 librdmacm1 ibverbs-providers',
-  'no-kernel-module': 'load them: modprobe -a ib_uverbs rdma_ucm',
+  'no-library': 'install the libraries: apt-get install libibverbs1 librdmacm1 ibverbs-providers',
+  'no-kernel-module': 'load the kernel modules: modprobe -a ib_uverbs rdma_ucm',
   'no-device':
-    'put one in, load the module of its driver, or make one in software: ' +
+    'install a device, load its driver, or create a software device: ' +
     'rdma link add rxe0 type rxe netdev eth0',
-  'no-permission': 'let this user read and write /dev/infiniband/*',
+  'no-permission': 'allow this user to read and write /dev/infiniband/*',
   'no-active-port':
-    'connect a cable and set the interface up (ip link set eth0 up; ibv_devinfo); on InfiniBand ' +
-    'a subnet manager has to run',
-  'wrong-address': 'listen on the IP address of one (rdma link; ip address)',
+    'connect a cable and bring the interface up (ip link set eth0 up; ibv_devinfo); InfiniBand ' +
+    'also needs a running subnet manager',
+  'wrong-address': "listen on an RDMA device's IP address (see 'rdma link' and 'ip address')",
   'locked-memory':
-    'raise the limit (ulimit -l; LimitMEMLOCK= of systemd), or lower lanesMax, credits or ' +
+    'raise the limit (ulimit -l, or LimitMEMLOCK= in systemd), or lower lanesMax, credits or ' +
     'slotBytes',
 } as const;
 
-const states: readonly RdmaDevice['state'][] = [
+/** Indexed by `ibv_port_state`. */
+const portStates: readonly RdmaDevice['state'][] = [
   'unknown',
   'down',
   'initializing',
@@ -58,13 +60,13 @@ const states: readonly RdmaDevice['state'][] = [
 ];
 
 /**
- * Finds out whether this machine has what `rdma` needs, by trying it: libraries, kernel modules,
- * a device with an active port, permissions, and as much locked memory as these options take.
- * With `listen` also whether that address is one of a device. Never throws for what is missing, on
- * any platform; RSL_INVALID_OPTION for an option that is wrong.
+ * Checks the prerequisites of {@link rdma} by trying them: libraries, kernel modules, a device with
+ * an active port, permissions, and enough locked memory for these options. With `listen`, it also
+ * checks that the address belongs to a device. A missing prerequisite is returned, not thrown, on
+ * every platform. Throws RSL_INVALID_OPTION for an invalid option.
  */
 export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
-  const wanted = parseNetworkOptions(options);
+  const networkOptions = parseNetworkOptions(options);
   let addon: RdmaAddon;
   try {
     addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
@@ -73,22 +75,25 @@ export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
     const code = process.platform === 'linux' ? 'no-addon' : 'unsupported-platform';
     return { ok: false, code, message: error.message };
   }
-  return probeWithAddon(addon, wanted);
+  return probeWithAddon(addon, networkOptions);
 }
 
-export function probeWithAddon(addon: RdmaAddon, wanted: NativeNetworkOptions): RdmaProbeResult {
+export function probeWithAddon(
+  addon: RdmaAddon,
+  networkOptions: NativeNetworkOptions,
+): RdmaProbeResult {
   try {
-    return { ok: true, devices: addon.probe(wanted).map(deviceOf) };
+    return { ok: true, devices: addon.probe(networkOptions).map(toDevice) };
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-    if (!(error instanceof Error) || !isFault(code)) throw error;
+    if (!(error instanceof Error) || !hasRemedy(code)) throw error;
     return { ok: false, code, message: `${error.message}; ${remedies[code]}` };
   }
 }
 
-const deviceOf = ({ state, ...port }: DevicePort): RdmaDevice => ({
+const toDevice = ({ state, ...port }: DevicePort): RdmaDevice => ({
   ...port,
-  state: states[state] ?? 'unknown',
+  state: portStates[state] ?? 'unknown',
 });
 
-const isFault = (code: string): code is keyof typeof remedies => Object.hasOwn(remedies, code);
+const hasRemedy = (code: string): code is keyof typeof remedies => Object.hasOwn(remedies, code);

@@ -1,3 +1,4 @@
+/** Carries links between processes over the queue pairs of one RDMA device. */
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
 import {
@@ -19,18 +20,17 @@ import type { RdmaSettings } from './options.ts';
 import { RdmaListener, type RdmaDeps } from './rdma-listener.ts';
 import { RdmaSocket } from './rdma-socket.ts';
 
-/** Links between processes whose lanes are queue pairs of one device. */
 export class RdmaBackend implements TransportBackend {
   readonly name = 'rdma';
-  readonly #parts: RdmaDeps;
+  readonly #deps: RdmaDeps;
   #listener: RdmaListener | undefined;
 
   constructor(addon: RdmaAddon, settings: RdmaSettings) {
-    this.#parts = { addon, settings, authenticator: new Authenticator(settings) };
+    this.#deps = { addon, settings, authenticator: new Authenticator(settings) };
   }
 
-  createListener(around: TransportContext, greeter: HandshakeHandler<Handshake>): PeerListener {
-    this.#listener = new RdmaListener(this.#parts, around, greeter);
+  createListener(context: TransportContext, handler: HandshakeHandler<Handshake>): PeerListener {
+    this.#listener = new RdmaListener(this.#deps, context, handler);
     return this.#listener;
   }
 
@@ -40,42 +40,42 @@ export class RdmaBackend implements TransportBackend {
 
   dial(
     address: HostPort,
-    speech: ConnectionProtocol<Handshake>,
-    around: ConnectionContext,
-    owner: ConnectionOwner<Connection>,
-    connected: (connection: Connection) => void,
+    protocol: ConnectionProtocol<Handshake>,
+    context: ConnectionContext,
+    owner: ConnectionOwner,
+    onConnect: (connection: Connection) => void,
   ): Connection {
-    if (this.#listener === undefined) throw new Error('dialed before there was a listener');
+    if (this.#listener === undefined) throw new Error('dial called before createListener');
     const { lanes } = this.#listener;
-    const { authenticator } = this.#parts;
-    const wire = new RdmaSocket(lanes.network, address.host);
-    const connection = new Connection(wire, formatAddress(address), speech, around, owner);
-    wire.reader = connection;
-    whenResolved(address.host, (error, host) => {
-      if (wire.isClosed) return;
+    const { authenticator } = this.#deps;
+    const socket = new RdmaSocket(lanes.network, address.host);
+    const connection = new Connection(socket, formatAddress(address), protocol, context, owner);
+    socket.reader = connection;
+    resolveHost(address.host, (error, host) => {
+      if (socket.isClosed) return;
       if (error !== null) {
-        wire.fail(error);
+        socket.fail(error);
         return;
       }
       const hello = authenticator.createLocalHello();
-      wire.acceptHandler = () => {
-        authenticator.completeOutbound(wire, lanes.network, hello);
-        connected(connection);
+      socket.acceptHandler = () => {
+        authenticator.completeOutbound(socket, lanes.network, hello);
+        onConnect(connection);
       };
       try {
-        lanes.dial(wire, { host, port: address.port }, hello.bytes);
+        lanes.dial(socket, { host, port: address.port }, hello.bytes);
       } catch (failure) {
-        const why = failure instanceof Error ? failure : new Error(String(failure));
-        // Never within the call: whoever dials does not know of this connection yet.
-        process.nextTick(() => wire.fail(why));
+        const cause = failure instanceof Error ? failure : new Error(String(failure));
+        // Fail asynchronously: the caller has not stored this connection yet.
+        process.nextTick(() => socket.fail(cause));
       }
     });
     return connection;
   }
 }
 
-/** A name is looked up anew each time, so that whoever has it may move. */
-function whenResolved(host: string, then: (error: Error | null, host: string) => void): void {
-  if (isIP(host) !== 0) then(null, host);
-  else lookup(host, (error, found) => then(error, found));
+/** Resolves the host name on every call, so that a replica can move to another machine. */
+function resolveHost(host: string, callback: (error: Error | null, host: string) => void): void {
+  if (isIP(host) !== 0) callback(null, host);
+  else lookup(host, callback);
 }

@@ -1,3 +1,7 @@
+/**
+ * Listens on the RDMA device that owns an address. If the device is removed, the listener releases
+ * it and retries with backoff until a device owns the address again.
+ */
 import { FrameError } from '@rsl/core';
 import {
   Backoff,
@@ -15,40 +19,35 @@ import type { RdmaAddon } from './native.ts';
 import type { RdmaSettings } from './options.ts';
 import { RdmaSocket } from './rdma-socket.ts';
 
-/** What both who dials and who listens need. */
 export interface RdmaDeps {
   readonly addon: RdmaAddon;
   readonly settings: RdmaSettings;
   readonly authenticator: Authenticator;
 }
 
-/**
- * Listens on the device that has the address. When that was removed, all its lanes are over and it
- * is let go; then the address is tried, after growing waits, until a device has it again.
- */
 export class RdmaListener implements PeerListener {
-  readonly #parts: RdmaDeps;
-  readonly #around: TransportContext;
-  readonly #lobby: PendingHandshakes<Handshake>;
+  readonly #deps: RdmaDeps;
+  readonly #context: TransportContext;
+  readonly #pending: PendingHandshakes<Handshake>;
   readonly #backoff: Backoff;
-  /** Those of a device that was removed stay until there are others: nobody can be dialed. */
+  /** After a device removal this stays in place, failing every dial, until it is replaced. */
   #lanes: LaneManager | undefined;
-  /** The port is what was taken first: peers know it. */
+  /** Includes the port bound first, which must be reused because peers know it. */
   #address: HostPort | undefined;
-  #triesAgainMs = Infinity;
-  #countsBefore: Readonly<Record<string, number>> = {};
+  #retryAtMs = Infinity;
+  #pastCounters: Readonly<Record<string, number>> = {};
   #isClosed = false;
 
-  constructor(parts: RdmaDeps, around: TransportContext, greeter: HandshakeHandler<Handshake>) {
-    this.#parts = parts;
-    this.#around = around;
-    this.#lobby = new PendingHandshakes(around, greeter);
-    const { reconnectDelayMsMin, reconnectDelayMsMax } = around.settings;
-    this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, around.random);
+  constructor(deps: RdmaDeps, context: TransportContext, handler: HandshakeHandler<Handshake>) {
+    this.#deps = deps;
+    this.#context = context;
+    this.#pending = new PendingHandshakes(context, handler);
+    const { reconnectDelayMsMin, reconnectDelayMsMax } = context.settings;
+    this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, context.random);
   }
 
   get lanes(): LaneManager {
-    if (this.#lanes === undefined) throw new Error('dialed before it listened');
+    if (this.#lanes === undefined) throw new Error('dial called before listen');
     return this.#lanes;
   }
 
@@ -60,62 +59,57 @@ export class RdmaListener implements PeerListener {
   }
 
   tick(): void {
-    this.#lobby.tick();
-    if (this.#around.time.nowMs >= this.#triesAgainMs && !this.#isClosed) this.#listenAgain();
+    this.#pending.tick();
+    if (this.#context.time.nowMs >= this.#retryAtMs && !this.#isClosed) this.#listenAgain();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#lobby.close();
+    this.#pending.close();
     await this.#lanes?.close();
   }
 
-  /** What all devices and their lanes have counted; nothing before it listens. */
+  /** Totals over the current device and all removed ones. */
   counters(): Readonly<Record<string, number>> {
-    return sumOf(this.#countsBefore, this.#lanes?.counters() ?? {});
+    return addCounters(this.#pastCounters, this.#lanes?.counters() ?? {});
   }
 
   #open(address: HostPort): LaneManager {
-    const { addon, settings } = this.#parts;
+    const { addon, settings } = this.#deps;
     return new LaneManager(addon, address, settings, {
-      onConnectRequest: (lane) => this.#asked(lane),
-      onDeviceRemoved: () => this.#gone(),
+      onConnectRequest: (lane) => this.#onConnectRequest(lane),
+      onDeviceRemoved: () => this.#onDeviceRemoved(),
     });
   }
 
-  #gone(): void {
-    const { counters, log, time } = this.#around;
+  #onDeviceRemoved(): void {
+    const { counters, log, time } = this.#context;
     counters.increment('deviceRemovals');
-    log.rateLimited(
-      'warn',
-      'device',
-      { address: this.#listensOn },
-      'the RDMA device was removed; listening again once there is one',
-    );
-    this.#triesAgainMs = time.nowMs + this.#backoff.nextDelayMs();
+    const message = 'RDMA device removed; waiting for it to return';
+    log.rateLimited('warn', 'device', { address: this.#addressText }, message);
+    this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
   }
 
   #listenAgain(): void {
-    const { counters, log, time } = this.#around;
+    const { counters, log, time } = this.#context;
     if (this.#address === undefined) return;
     try {
       const lanes = this.#open(this.#address);
-      this.#countsBefore = this.counters();
+      this.#pastCounters = this.counters();
       this.#lanes = lanes;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      log.rateLimited('warn', 'no device', { why }, 'there is no RDMA device yet; trying again');
-      this.#triesAgainMs = time.nowMs + this.#backoff.nextDelayMs();
+      const reason = error instanceof Error ? error.message : String(error);
+      log.rateLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
+      this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
       return;
     }
-    this.#triesAgainMs = Infinity;
+    this.#retryAtMs = Infinity;
     this.#backoff.reset();
     counters.increment('deviceReturns');
-    log.info({ address: this.#listensOn }, 'listening on an RDMA device again');
+    log.info({ address: this.#addressText }, 'listening on an RDMA device again');
   }
 
-  /** Somebody dials us. */
-  #asked(lane: number): void {
+  #onConnectRequest(lane: number): void {
     const { lanes } = this;
     const { network } = lanes;
     if (this.#isClosed) {
@@ -123,28 +117,27 @@ export class RdmaListener implements PeerListener {
       return;
     }
     const remote = network.remote(lane);
-    const wire = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
-    lanes.register(wire, lane);
-    const connection = this.#lobby.admit(wire, remote);
+    const socket = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
+    lanes.register(socket, lane);
+    const connection = this.#pending.admit(socket, remote);
     if (connection === undefined) return;
-    wire.reader = connection;
+    socket.reader = connection;
     try {
-      this.#parts.authenticator.acceptInbound(wire, network, lane);
+      this.#deps.authenticator.acceptInbound(socket, network, lane);
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
       connection.reportViolation(error);
     }
   }
 
-  get #listensOn(): string {
+  get #addressText(): string {
     return this.#address === undefined ? '' : formatAddress(this.#address);
   }
 }
 
-function sumOf(
-  one: Readonly<Record<string, number>>,
-  other: Readonly<Record<string, number>>,
-): Readonly<Record<string, number>> {
-  const names = Object.keys({ ...one, ...other });
-  return Object.fromEntries(names.map((name) => [name, (one[name] ?? 0) + (other[name] ?? 0)]));
+type CounterValues = Readonly<Record<string, number>>;
+
+function addCounters(a: CounterValues, b: CounterValues): CounterValues {
+  const names = Object.keys({ ...a, ...b });
+  return Object.fromEntries(names.map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)]));
 }

@@ -1,57 +1,57 @@
+/**
+ * Presents one queue pair as a socket. Writes wait for credits from the peer. While the socket is
+ * paused, received messages keep their slots, which withholds credits and applies backpressure.
+ */
 import { EventEmitter } from 'node:events';
 import { FrameError } from '@rsl/core';
 import type { SocketLike } from '@rsl/peering';
 import type { NativeNetwork } from './native.ts';
 import type { Opener, Sealer } from './seal.ts';
 
-/** What is to be sent, and who waits for that. */
-interface Piece {
+interface PendingWrite {
   readonly bytes: Uint8Array;
-  readonly taken: (() => void) | undefined;
+  readonly callback: (() => void) | undefined;
 }
 
-/** Whoever reads a wire; a connection is one. */
+/** Consumes a socket's data. Implemented by `Connection`. */
 export interface SocketReader {
   /** The bytes are valid only during the call. */
   receive(bytes: Uint8Array): void;
-  /** What came is not of a peer: the reader ends the wire. */
+  /** The peer violated the protocol. The reader must close the socket. */
   reportViolation(error: FrameError): void;
 }
 
-/** Encrypts both ways. */
 export interface SealState {
   readonly sealer: Sealer;
   readonly opener: Opener;
-  /** The most that one message holds of what is sealed. */
+  /** The most plaintext that fits in one message. */
   readonly plaintextBytesMax: number;
 }
 
-/**
- * One lane of a network, as a connection wants it: what is written waits for credits of the other
- * side, and what comes holds its slot, and so a credit, while nobody reads.
- */
 export class RdmaSocket extends EventEmitter implements SocketLike {
   readonly remoteAddress: string;
+  /** Assigned when dialing starts or a connect request arrives. */
+  lane: number | undefined;
   reader: SocketReader | undefined;
-  /** Our dial was accepted. Throws FrameError if it was not by a peer. */
+  /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
   acceptHandler: () => void = () => {};
-  /** Takes the next message, before its reader: the proof of a key. Throws FrameError. */
+  /** If set, receives the next message (the key proof) instead of the reader. Throws FrameError. */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   seal: SealState | undefined;
   readonly #network: NativeNetwork;
-  #lane: number | undefined;
   #isOpen = false;
-  #over = false;
-  #pieces: Piece[] = [];
-  /** Of the first piece: what is sent already; and what was sealed of it and not taken. */
-  #from = 0;
-  #sealed: { readonly onMessage: Uint8Array; readonly bytes: number } | undefined;
+  #closed = false;
+  #writes: PendingWrite[] = [];
+  /** How many bytes of the first pending write have been sent. */
+  #offset = 0;
+  /** A sealed message that the addon has not accepted yet, and its plaintext length. */
+  #pendingSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
   #corked = 0;
   #ending = false;
-  readonly #ends = new Set<'ours' | 'theirs'>();
+  readonly #endedSides = new Set<'local' | 'remote'>();
   #paused = false;
-  /** Messages that came while nobody read, by their place in the slab; the end is undefined. */
-  #kept: (Uint8Array | undefined)[] = [];
+  /** Views of the slots received while paused. `undefined` marks the end of the stream. */
+  #retained: (Uint8Array | undefined)[] = [];
   writableLength = 0;
 
   constructor(network: NativeNetwork, remoteAddress: string) {
@@ -60,28 +60,19 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.remoteAddress = remoteAddress;
   }
 
-  get lane(): number | undefined {
-    return this.#lane;
-  }
-
-  /** It has a lane: being dialed, or asking. */
-  set lane(lane: number) {
-    this.#lane = lane;
-  }
-
   get isClosed(): boolean {
-    return this.#over;
+    return this.#closed;
   }
 
-  /** The other side is known: what was written leaves. */
+  /** Starts sending, once the handshake is complete. */
   markOpen(): void {
     this.#isOpen = true;
     this.#send();
   }
 
-  write(bytes: Uint8Array, taken?: () => void): void {
-    if (this.#over || this.#ending) return;
-    this.#pieces.push({ bytes, taken });
+  write(bytes: Uint8Array, callback?: () => void): void {
+    if (this.#closed || this.#ending) return;
+    this.#writes.push({ bytes, callback });
     this.writableLength += bytes.length;
     if (this.#corked === 0) this.#send();
   }
@@ -102,8 +93,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   resume(): void {
     if (!this.#paused) return;
     this.#paused = false;
-    // Never within the call: whoever resumes is in the middle of something.
-    process.nextTick(() => this.#readKept());
+    // Deliver asynchronously, to avoid reentering the caller.
+    process.nextTick(() => this.#readRetained());
   }
 
   end(): void {
@@ -112,34 +103,32 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   }
 
   destroy(): void {
-    if (this.#over) return;
-    if (this.#lane !== undefined) this.#network.closeLane(this.#lane);
+    if (this.#closed) return;
+    if (this.lane !== undefined) this.#network.closeLane(this.lane);
     this.#close();
   }
 
-  /** Ends it for a reason that its connection is told. */
   fail(error: Error): void {
-    if (this.#over) return;
+    if (this.#closed) return;
     this.emit('error', error);
     this.destroy();
   }
 
-  // What its lane tells.
+  // Events from the lane.
 
   onEstablished(): void {
-    this.#guarded(() => this.acceptHandler());
+    this.#catchViolation(() => this.acceptHandler());
   }
 
-  /** There is room again for what did not leave. */
   onWritable(): void {
     this.#send();
   }
 
-  /** 'kept' if the slot is not free yet. */
+  /** Returns 'retained' if the message's slot is still in use. */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
-    if (this.#over) return 'done';
-    if (this.#paused || this.#kept.length > 0) {
-      this.#kept.push(bytes);
+    if (this.#closed) return 'done';
+    if (this.#paused || this.#retained.length > 0) {
+      this.#retained.push(bytes);
       return 'retained';
     }
     this.#read(bytes);
@@ -147,40 +136,39 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   }
 
   onRemoteEnd(): void {
-    if (this.#paused || this.#kept.length > 0) this.#kept.push(undefined);
-    else this.#noteEnd('theirs');
+    if (this.#paused || this.#retained.length > 0) this.#retained.push(undefined);
+    else this.#markEnded('remote');
   }
 
-  /** The other side has all that we had to say. */
+  /** The peer has received everything up to our end of stream. */
   onFinish(): void {
-    this.#noteEnd('ours');
+    this.#markEnded('local');
   }
 
-  /** The lane is gone. */
   onClose(error: Error | undefined): void {
-    if (this.#over) return;
+    if (this.#closed) return;
     if (error !== undefined) this.emit('error', error);
     this.#close();
   }
 
-  #noteEnd(whose: 'ours' | 'theirs'): void {
-    if (this.#over) return;
-    this.#ends.add(whose);
-    if (whose === 'theirs') this.emit('end');
-    if (this.#ends.size === 2) this.destroy();
+  #markEnded(side: 'local' | 'remote'): void {
+    if (this.#closed) return;
+    this.#endedSides.add(side);
+    if (side === 'remote') this.emit('end');
+    if (this.#endedSides.size === 2) this.destroy();
   }
 
   #close(): void {
-    if (this.#over) return;
-    this.#over = true;
-    this.#pieces = [];
-    this.#kept = [];
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#writes = [];
+    this.#retained = [];
     this.writableLength = 0;
     process.nextTick(() => this.emit('close'));
   }
 
   #read(bytes: Uint8Array): void {
-    this.#guarded(() => {
+    this.#catchViolation(() => {
       const { proofHandler, seal } = this;
       this.proofHandler = undefined;
       if (proofHandler !== undefined) proofHandler(bytes);
@@ -188,58 +176,58 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     });
   }
 
-  #guarded(act: () => void): void {
+  #catchViolation(action: () => void): void {
     try {
-      act();
+      action();
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
       this.reader?.reportViolation(error);
     }
   }
 
-  #readKept(): void {
-    while (!this.#paused && !this.#over && this.#kept.length > 0) {
-      const bytes = this.#kept[0];
-      if (bytes === undefined) this.#noteEnd('theirs');
+  #readRetained(): void {
+    while (!this.#paused && !this.#closed && this.#retained.length > 0) {
+      const bytes = this.#retained[0];
+      if (bytes === undefined) this.#markEnded('remote');
       else this.#read(bytes);
-      // After it was read: what comes meanwhile waits behind it.
-      this.#kept.shift();
-      if (bytes !== undefined && !this.#over && this.#lane !== undefined) {
-        this.#network.release(this.#lane, bytes.byteOffset);
+      // Shift only after reading, so that messages arriving meanwhile queue up after this one.
+      this.#retained.shift();
+      if (bytes !== undefined && !this.#closed && this.lane !== undefined) {
+        this.#network.release(this.lane, bytes.byteOffset);
       }
     }
   }
 
   #send(): void {
-    const lane = this.#lane;
-    if (lane === undefined || !this.#isOpen || this.#over) return;
-    for (let first = this.#pieces[0]; first !== undefined; first = this.#pieces[0]) {
-      const taken = this.#sendSome(lane, first.bytes);
-      this.#from += taken;
-      this.writableLength -= taken;
-      if (this.#from < first.bytes.length) {
-        if (taken === 0 || this.seal === undefined) return;
+    const { lane } = this;
+    if (lane === undefined || !this.#isOpen || this.#closed) return;
+    for (let first = this.#writes[0]; first !== undefined; first = this.#writes[0]) {
+      const sentBytes = this.#sendSome(lane, first.bytes);
+      this.#offset += sentBytes;
+      this.writableLength -= sentBytes;
+      if (this.#offset < first.bytes.length) {
+        if (sentBytes === 0 || this.seal === undefined) return;
         continue;
       }
-      this.#pieces.shift();
-      this.#from = 0;
-      // Never within `write`: the one who writes is not done with it.
-      if (first.taken !== undefined) process.nextTick(first.taken);
+      this.#writes.shift();
+      this.#offset = 0;
+      // Like `net.Socket`, never call back from inside `write`.
+      if (first.callback !== undefined) process.nextTick(first.callback);
     }
     if (!this.#ending) return;
     this.#isOpen = false;
     this.#network.end(lane);
   }
 
-  /** How many bytes of the piece have left. */
+  /** Sends from the current offset and returns the number of bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
     const { seal } = this;
-    if (seal === undefined) return this.#network.send(lane, bytes, this.#from);
-    // Sealed once, whenever it leaves: its number is its place among all messages.
-    const part = bytes.subarray(this.#from, this.#from + seal.plaintextBytesMax);
-    const sealed = this.#sealed ?? { onMessage: seal.sealer.seal(part), bytes: part.length };
-    const isTaken = this.#network.send(lane, sealed.onMessage, 0) > 0;
-    this.#sealed = isTaken ? undefined : sealed;
-    return isTaken ? sealed.bytes : 0;
+    if (seal === undefined) return this.#network.send(lane, bytes, this.#offset);
+    // Seal each message only once, even if the send is retried: sealing advances the nonce.
+    const part = bytes.subarray(this.#offset, this.#offset + seal.plaintextBytesMax);
+    const sealed = this.#pendingSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
+    const isSent = this.#network.send(lane, sealed.message, 0) > 0;
+    this.#pendingSealed = isSent ? undefined : sealed;
+    return isSent ? sealed.bytes : 0;
   }
 }

@@ -1,12 +1,12 @@
+/** Sealing: AES-256-GCM encryption and authentication of each message on a connection. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { FrameError } from '@rsl/core';
 
 const algorithm = 'aes-256-gcm';
 const nonceBytes = 12;
-/** What sealing adds to each message. */
 export const authTagBytes = 16;
 
-/** Counts the messages of one direction: the number is the nonce, so none passes twice. */
+/** The nonce is a message counter, one per direction, so it never repeats under a key. */
 class Nonce {
   readonly #bytes = Buffer.alloc(nonceBytes);
   #count = 0n;
@@ -18,7 +18,6 @@ class Nonce {
   }
 }
 
-/** Encrypts what one side sends, message by message. */
 export class Sealer {
   readonly #key: Buffer;
   readonly #nonce = new Nonce();
@@ -33,7 +32,7 @@ export class Sealer {
   }
 }
 
-/** Decrypts what the other side sends: changed, repeated, missing or reordered is an error. */
+/** Decrypts messages. Rejects any that were modified, replayed or reordered, or follow a gap. */
 export class Opener {
   readonly #key: Buffer;
   readonly #nonce = new Nonce();
@@ -45,14 +44,14 @@ export class Opener {
   /** Throws FrameError. */
   open(sealed: Uint8Array): Uint8Array {
     const end = sealed.length - authTagBytes;
-    if (end <= 0) throw new FrameError('a sealed message is too short');
+    if (end <= 0) throw new FrameError(`sealed message is too short (${sealed.length} bytes)`);
     const decipher = createDecipheriv(algorithm, this.#key, this.#nonce.next());
     decipher.setAuthTag(sealed.subarray(end));
     try {
-      const opened = Buffer.concat([decipher.update(sealed.subarray(0, end)), decipher.final()]);
-      return new Uint8Array(opened.buffer, opened.byteOffset, opened.length);
+      const plain = Buffer.concat([decipher.update(sealed.subarray(0, end)), decipher.final()]);
+      return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
     } catch {
-      throw new FrameError('a sealed message was changed, repeated or lost on its way');
+      throw new FrameError('sealed message failed authentication: modified, replayed or reordered');
     }
   }
 }

@@ -1,3 +1,4 @@
+/** The `spinMicroseconds` option, which trades CPU time for fewer event loop wake-ups. */
 import type { Endpoint } from '@rsl/core/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { type RdmaTransport, rdma } from '../src/index.ts';
@@ -11,8 +12,8 @@ afterEach(async () => {
 
 const rounds = 500;
 
-/** Two replicas that return each frame; gives how often each loop was woken for a message. */
-async function wakeUpsPerMessage(spinMicroseconds: number): Promise<number> {
+/** Bounces a frame between two peers. Returns the number of wake-ups per received message. */
+async function measureWakeUps(spinMicroseconds: number): Promise<number> {
   const sharedKey = 'known to all members';
   const options = {
     listen: '127.0.0.1:0',
@@ -23,54 +24,54 @@ async function wakeUpsPerMessage(spinMicroseconds: number): Promise<number> {
   let frames = 0;
   const endpoints: Endpoint[] = [];
   const transports: RdmaTransport[] = [];
-  let isDone = (): void => {};
+  let markDone = (): void => {};
   const done = new Promise<void>((resolve) => {
-    isDone = resolve;
+    markDone = resolve;
   });
   for (const id of [1, 2]) {
     const transport = await rdma(options).open(createPortContext({ seed: id }));
     opened.push(transport);
     transports.push(transport);
-    const local = { group: 'stage', id, store: `${id}`.repeat(16), instance: id };
-    const returned = (to: number): void => {
+    const local = { group: 'test', id, store: `${id}`.repeat(16), instance: id };
+    const sendNext = (to: number): void => {
       frames += 1;
       if (frames < rounds) endpoints[id - 1]?.send(to, 'votes', [new Uint8Array(64)]);
-      else isDone();
+      else markDone();
     };
     endpoints.push(
       transport.open(local, {
-        frame: ({ id: from }) => returned(from),
-        peer: (peer, up) => void (up && id === 1 && returned(peer.id)),
+        frame: ({ id: from }) => sendNext(from),
+        peer: (peer, up) => void (up && id === 1 && sendNext(peer.id)),
         drain: () => {},
       }),
     );
   }
-  const [one, two] = transports;
-  endpoints[0]?.setPeers([{ id: 2, addresses: { rdma: two?.address ?? '' } }]);
+  const [transport1, transport2] = transports;
+  endpoints[0]?.setPeers([{ id: 2, addresses: { rdma: transport2?.address ?? '' } }]);
   await done;
-  const count = (name: string): number =>
-    (one?.counters()[name] ?? 0) + (two?.counters()[name] ?? 0);
-  return count('wakeUps') / count('messagesIn');
+  const total = (name: string): number =>
+    (transport1?.counters()[name] ?? 0) + (transport2?.counters()[name] ?? 0);
+  return total('wakeUps') / total('messagesIn');
 }
 
-test('while it spins no message has to wake the loop, and timers go on', async () => {
-  expect(await wakeUpsPerMessage(0)).toBeGreaterThan(0.9);
+test('busy polling avoids wake-ups without starving timers', async () => {
+  expect(await measureWakeUps(0)).toBeGreaterThan(0.9);
   let ticks = 0;
   const timer = setInterval(() => void (ticks += 1), 1);
-  // Longer than a busy machine makes the other side wait.
-  expect(await wakeUpsPerMessage(1_000_000)).toBeLessThan(0.1);
+  // The spin must outlast any delay of the other side on a busy machine.
+  expect(await measureWakeUps(1_000_000)).toBeLessThan(0.1);
   expect(ticks).toBeGreaterThan(0);
   clearInterval(timer);
 });
 
-test('when nothing comes for so long it sleeps', async () => {
-  await wakeUpsPerMessage(1_000);
-  const turns = (): number => performance.nodeTiming.uvMetricsInfo.loopCount;
-  const turnsWithin = async (ms: number): Promise<number> => {
-    const before = turns();
+test('stops polling once no message has arrived for the spin time', async () => {
+  await measureWakeUps(1_000);
+  const loopCount = (): number => performance.nodeTiming.uvMetricsInfo.loopCount;
+  const countTurns = async (ms: number): Promise<number> => {
+    const before = loopCount();
     await new Promise((resolve) => setTimeout(resolve, ms));
-    return turns() - before;
+    return loopCount() - before;
   };
-  // Only timers turn it: each transport has one of 25 ms.
-  await expect.poll(() => turnsWithin(100)).toBeLessThan(50);
+  // Only timers wake the loop: each transport ticks every 25 ms.
+  await expect.poll(() => countTurns(100)).toBeLessThan(50);
 });

@@ -1,3 +1,4 @@
+/** Removing and restoring the device under a running transport, with the fake verbs. */
 import { beforeEach, expect, test } from 'vitest';
 import type { RdmaOptions } from '../src/index.ts';
 import { type FakeDevice, loadFakeDevice, buildFakeVerbs } from './fake-verbs.ts';
@@ -15,76 +16,79 @@ beforeEach(() => {
   const libraryFolder = buildFakeVerbs();
   options = { listen: '127.0.0.1:0', sharedKey, libraryFolder, reconnectDelayMsMin: 5 };
   return async () => {
-    await Promise.all(opened.splice(0).map((member) => member.close()));
+    await Promise.all(opened.splice(0).map((peer) => peer.close()));
     device.restore();
   };
 });
 
-async function talkers(): Promise<readonly [SequencedPeer, SequencedPeer]> {
-  const one = await SequencedPeer.open(1, options);
-  const two = await SequencedPeer.open(2, options);
-  opened.push(one.peer, two.peer);
-  one.peer.addPeer(2, two.peer.transport.address);
-  two.peer.addPeer(1, one.peer.transport.address);
-  await until('both are up', () => one.isConnectedTo(2) && two.isConnectedTo(1));
-  return [one, two];
+async function openConnectedPair(): Promise<readonly [SequencedPeer, SequencedPeer]> {
+  const peer1 = await SequencedPeer.open(1, options);
+  const peer2 = await SequencedPeer.open(2, options);
+  opened.push(peer1.peer, peer2.peer);
+  peer1.peer.addPeer(2, peer2.peer.transport.address);
+  peer2.peer.addPeer(1, peer1.peer.transport.address);
+  await until('both peers are up', () => peer1.isConnectedTo(2) && peer2.isConnectedTo(1));
+  return [peer1, peer2];
 }
 
-test('peers of a device that was removed go down once, and are back with it', async () => {
-  const [one, two] = await talkers();
+test('peers go down once when the device is removed, and come up when it returns', async () => {
+  const [peer1, peer2] = await openConnectedPair();
   for (const round of [1, 2, 3]) {
-    one.send(2, 200);
-    two.send(1, 200);
+    peer1.send(2, 200);
+    peer2.send(1, 200);
     device.remove();
-    await until('both are down', () => !one.isConnectedTo(2) && !two.isConnectedTo(1));
-    expect(one.peer.lastDownReason(2)).toMatch(/the device was removed/);
-    await until('it is looked for', () => one.peer.hasLogged('there is no RDMA device yet'));
+    await until('both peers are down', () => !peer1.isConnectedTo(2) && !peer2.isConnectedTo(1));
+    expect(peer1.peer.lastDownReason(2)).toMatch(/the device was removed/);
+    await until('a retry has failed', () => peer1.peer.hasLogged('there is no RDMA device yet'));
     device.restore();
-    await until('both are up again', () => one.isConnectedTo(2) && two.isConnectedTo(1));
-    one.send(2, 200);
-    two.send(1, 200);
-    await until('frames go on', () => one.hasReceivedLastFrom(two) && two.hasReceivedLastFrom(one));
-    for (const talker of [one, two]) {
-      const { peer } = talker;
-      expect(peer.upEvents.length, 'up once for each time').toBe(round + 1);
-      expect(peer.downEvents.length, 'down once for each time').toBe(round);
-      talker.assertReceivedInOrder();
+    await until('both peers are up again', () => peer1.isConnectedTo(2) && peer2.isConnectedTo(1));
+    peer1.send(2, 200);
+    peer2.send(1, 200);
+    await until(
+      'the last frames have arrived',
+      () => peer1.hasReceivedLastFrom(peer2) && peer2.hasReceivedLastFrom(peer1),
+    );
+    for (const side of [peer1, peer2]) {
+      const { peer } = side;
+      expect(peer.upEvents.length, 'one up event per connection').toBe(round + 1);
+      expect(peer.downEvents.length, 'one down event per removal').toBe(round);
+      side.assertReceivedInOrder();
       expect(peer.counter('deviceRemovals')).toBe(round);
       expect(peer.counter('deviceReturns')).toBe(round);
     }
   }
 });
 
-test('what was counted stays counted when the device has changed', async () => {
-  const [one, two] = await talkers();
-  const before = one.peer.counter('messagesOut');
+test('counters survive the removal and return of the device', async () => {
+  const [peer1, peer2] = await openConnectedPair();
+  const before = peer1.peer.counter('messagesOut');
   device.remove();
-  await until('both are down', () => !one.isConnectedTo(2) && !two.isConnectedTo(1));
-  expect(one.peer.counter('messagesOut')).toBeGreaterThanOrEqual(before);
+  await until('both peers are down', () => !peer1.isConnectedTo(2) && !peer2.isConnectedTo(1));
+  expect(peer1.peer.counter('messagesOut')).toBeGreaterThanOrEqual(before);
   device.restore();
-  await until('both are up again', () => one.isConnectedTo(2) && two.isConnectedTo(1));
-  expect(one.peer.counter('messagesOut')).toBeGreaterThan(before);
+  await until('both peers are up again', () => peer1.isConnectedTo(2) && peer2.isConnectedTo(1));
+  expect(peer1.peer.counter('messagesOut')).toBeGreaterThan(before);
 });
 
-test('whoever dials while there is none comes up when there is one', async () => {
-  const one = await TestPeer.open(1, options);
-  const two = await TestPeer.open(2, options);
-  opened.push(one, two);
+test('a peer that is added while the device is missing comes up when it returns', async () => {
+  const peer1 = await TestPeer.open(1, options);
+  const peer2 = await TestPeer.open(2, options);
+  opened.push(peer1, peer2);
   device.remove();
-  await until('it is known', () => one.counter('deviceRemovals') === 1);
-  one.addPeer(2, two.transport.address);
-  await until('a dial has failed', () => one.hasLogged('could not connect'));
-  expect(one.logLines.map(({ fields }) => fields['why'])).toContain('there is no RDMA device');
+  await until('the removal is detected', () => peer1.counter('deviceRemovals') === 1);
+  peer1.addPeer(2, peer2.transport.address);
+  await until('a dial has failed', () => peer1.hasLogged('could not connect'));
+  expect(peer1.logLines.map(({ fields }) => fields['reason'])).toContain('there is no RDMA device');
   device.restore();
-  await until('both are up', () => one.up.has(2) && two.up.has(1));
+  await until('both peers are up', () => peer1.up.has(2) && peer2.up.has(1));
 });
 
-test('it may be removed while a transport closes, or closed while there is none', async () => {
-  const [one, two] = await talkers();
-  one.send(2, 200);
-  const closing = one.peer.close();
+test('a transport can be closed during or after the removal of its device', async () => {
+  const [peer1, peer2] = await openConnectedPair();
+  peer1.send(2, 200);
+  const closing = peer1.peer.close();
   device.remove();
   await closing;
-  await until('the other one is down', () => !two.isConnectedTo(1));
-  await two.peer.close();
+  await until('peer 1 is down', () => !peer2.isConnectedTo(1));
+  await peer2.peer.close();
 });

@@ -1,3 +1,4 @@
+/** `probeRdma` and its command line program, with the fake verbs. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -12,7 +13,7 @@ beforeEach(() => void (libraryFolder = buildFakeVerbs()));
 
 const command = fileURLToPath(new URL('../src/probe-command.ts', import.meta.url));
 
-test('a machine that has everything tells its devices', () => {
+test('lists the devices if all prerequisites are met', () => {
   expect(probeRdma({ libraryFolder, listen: '127.0.0.1:7001' })).toEqual({
     ok: true,
     devices: [
@@ -21,61 +22,61 @@ test('a machine that has everything tells its devices', () => {
   });
 });
 
-test('what is missing is told apart, with what to do; an opening says the same', async () => {
-  for (const [lacking, code, remedy] of [
+test('reports each missing prerequisite with its fix, as opening a transport does', async () => {
+  for (const [missingPart, code, remedy] of [
     ['uverbs', 'no-kernel-module', /modprobe -a ib_uverbs rdma_ucm/],
     ['rdma_ucm', 'no-kernel-module', /modprobe -a ib_uverbs rdma_ucm/],
     ['device', 'no-device', /rdma link add/],
     ['permission', 'no-permission', /read and write \/dev\/infiniband/],
     ['memory', 'locked-memory', /^7766016 bytes .*ulimit -l/],
   ] as const) {
-    vi.stubEnv('RSL_FAKE_VERBS', lacking);
-    const found = probeRdma({ libraryFolder });
-    expect(found).toEqual({ ok: false, code, message: expect.stringMatching(remedy) });
+    vi.stubEnv('RSL_FAKE_VERBS', missingPart);
+    const result = probeRdma({ libraryFolder });
+    expect(result).toEqual({ ok: false, code, message: expect.stringMatching(remedy) });
     const options = { libraryFolder, listen: '127.0.0.1:0', sharedKey: 'known to all members' };
-    await expect(rdma(options).open(createPortContext()), lacking).rejects.toMatchObject({
+    await expect(rdma(options).open(createPortContext()), missingPart).rejects.toMatchObject({
       code: 'RSL_DEVICE_UNAVAILABLE',
-      message: `no RDMA on 127.0.0.1:0: ${found.ok ? '' : found.message}`,
+      message: `RDMA is unavailable on 127.0.0.1:0: ${result.ok ? '' : result.message}`,
     });
   }
 });
 
-test('a port that is down is a reason of its own', () => {
+test('reports that no port is active', () => {
   vi.stubEnv('RSL_FAKE_VERBS', 'cable');
   expect(probeRdma({ libraryFolder })).toMatchObject({ ok: false, code: 'no-active-port' });
 });
 
-test('so are an address of no device, and libraries that are not there', () => {
-  const elsewhere = probeRdma({ libraryFolder, listen: '10.9.0.1:7001' });
-  expect(elsewhere).toMatchObject({ ok: false, code: 'wrong-address' });
-  const without = probeRdma({ libraryFolder: '/nowhere' });
-  expect(without).toMatchObject({ ok: false, code: 'no-library' });
+test('reports an address that belongs to no device, and missing libraries', () => {
+  const wrongAddress = probeRdma({ libraryFolder, listen: '10.9.0.1:7001' });
+  expect(wrongAddress).toMatchObject({ ok: false, code: 'wrong-address' });
+  const withoutLibraries = probeRdma({ libraryFolder: '/nowhere' });
+  expect(withoutLibraries).toMatchObject({ ok: false, code: 'no-library' });
 });
 
-/** What the command says on a machine of another kind. */
-function printedOn(about: 'arch' | 'platform', value: string): unknown {
-  const pretend = `Object.defineProperty(process, '${about}', { value: '${value}' })`;
-  const first = ['--import', `data:text/javascript,${encodeURIComponent(pretend)}`];
-  const { stdout } = spawnSync(process.execPath, [...process.execArgv, ...first, command], {
+/** Returns the output of the command with `process.arch` or `process.platform` overridden. */
+function runCommandWith(property: 'arch' | 'platform', value: string): unknown {
+  const override = `Object.defineProperty(process, '${property}', { value: '${value}' })`;
+  const preload = ['--import', `data:text/javascript,${encodeURIComponent(override)}`];
+  const { stdout } = spawnSync(process.execPath, [...process.execArgv, ...preload, command], {
     encoding: 'utf8',
   });
   return JSON.parse(stdout);
 }
 
-test('where there is no addon it says so, and how to get one', () => {
+test('reports a missing addon and how to build it, or an unsupported platform', () => {
   const message = expect.stringContaining('has no native addon for linux-mips; build it with');
-  expect(printedOn('arch', 'mips')).toEqual({ ok: false, code: 'no-addon', message });
-  const elsewhere = { ok: false, code: 'unsupported-platform' };
-  expect(printedOn('platform', 'darwin')).toMatchObject(elsewhere);
+  expect(runCommandWith('arch', 'mips')).toEqual({ ok: false, code: 'no-addon', message });
+  const unsupported = { ok: false, code: 'unsupported-platform' };
+  expect(runCommandWith('platform', 'darwin')).toMatchObject(unsupported);
 });
 
-test('the command prints what was found; its exit code says whether all is there', () => {
+test('the command prints its result, and reports success or failure in its exit code', () => {
   const env = { ...process.env, LD_LIBRARY_PATH: libraryFolder };
-  const run = [...process.execArgv, command];
-  const found = spawnSync(process.execPath, run, { env, encoding: 'utf8' });
-  expect(JSON.parse(found.stdout)).toMatchObject({ ok: true, devices: [{ name: 'fake0' }] });
-  expect(found.status).toBe(0);
-  const missing = spawnSync(process.execPath, run, { env: { ...env, RSL_FAKE_VERBS: 'device' } });
+  const args = [...process.execArgv, command];
+  const result = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+  expect(JSON.parse(result.stdout)).toMatchObject({ ok: true, devices: [{ name: 'fake0' }] });
+  expect(result.status).toBe(0);
+  const missing = spawnSync(process.execPath, args, { env: { ...env, RSL_FAKE_VERBS: 'device' } });
   expect(missing.status).toBe(1);
-  expect(spawnSync(process.execPath, [...run, 'db1:7001']).status).toBe(2);
+  expect(spawnSync(process.execPath, [...args, 'db1:7001']).status).toBe(2);
 });

@@ -1,33 +1,35 @@
+/** A client that uses the addon directly, to send arbitrary bytes to a transport. */
 import { loadAddon } from '@rsl/addon';
 import { parseAddress } from '@rsl/peering';
 import { type RdmaAddon, eventKinds, type NativeNetwork } from '../src/native.ts';
 import { parseNetworkOptions } from '../src/options.ts';
 import { until } from './until.ts';
 
-/** Somebody who can use the device, and says whatever a test wants. */
 export class RawClient {
   readonly #network: NativeNetwork;
   #lane = 0;
   #isOpen = false;
-  #isOver = false;
+  #isClosed = false;
 
   constructor(host: string, libraryFolder = '') {
     const { Network } = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
     const options = parseNetworkOptions({ lanesMax: 2, libraryFolder });
     this.#network = new Network({ ...options, host }, (count) => {
-      for (let at = 0; at < count * 4; at += 4) this.#happened(this.#network.events[at]);
+      for (let offset = 0; offset < count * 4; offset += 4) {
+        this.#onEvent(this.#network.events[offset]);
+      }
     });
   }
 
-  /** Gives the answer to a greeting; nothing if there was none. */
-  async dial(address: string, greeting: Uint8Array): Promise<Buffer | undefined> {
+  /** Returns the private data of the reply, or undefined if the connection was rejected. */
+  async dial(address: string, hello: Uint8Array): Promise<Buffer | undefined> {
     const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
-    this.#isOpen = this.#isOver = false;
-    this.#lane = this.#network.dial(host, port, greeting);
-    await until('an answer, or none', () => this.#isOpen || this.#isOver);
-    if (this.#isOver) return undefined;
+    this.#isOpen = this.#isClosed = false;
+    this.#lane = this.#network.dial(host, port, hello);
+    await until('the connection is accepted or rejected', () => this.#isOpen || this.#isClosed);
+    if (this.#isClosed) return undefined;
     this.#network.start(this.#lane, 8, 4_096);
-    return this.#network.greeting(this.#lane);
+    return this.#network.privateData(this.#lane);
   }
 
   send(bytes: Uint8Array): void {
@@ -39,15 +41,15 @@ export class RawClient {
   }
 
   async waitForDisconnect(): Promise<void> {
-    await until('a stranger is sent away', () => this.#isOver);
+    await until('the raw client is disconnected', () => this.#isClosed);
   }
 
   close(): void {
     this.#network.close();
   }
 
-  #happened(kind: number | undefined): void {
+  #onEvent(kind: number | undefined): void {
     if (kind === eventKinds.established) this.#isOpen = true;
-    if (kind === eventKinds.closed) this.#isOver = true;
+    if (kind === eventKinds.closed) this.#isClosed = true;
   }
 }

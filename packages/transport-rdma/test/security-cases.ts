@@ -1,3 +1,4 @@
+/** Authentication tests that run on both the fake verbs and a real device. */
 import assert from 'node:assert/strict';
 import type { RdmaOptions } from '../src/index.ts';
 import { createHello, computeProof, decodeHello } from '../src/hello.ts';
@@ -5,7 +6,7 @@ import { TestPeer, sharedKey } from './test-peer.ts';
 import { RawClient } from './raw-client.ts';
 import { until } from './until.ts';
 
-/** Where a case is played: an address of a device, real or not. */
+/** The device that a case runs on. `libraryFolder` selects the fake verbs. */
 export interface DeviceTarget {
   readonly host: string;
   readonly libraryFolder?: string;
@@ -13,87 +14,97 @@ export interface DeviceTarget {
 
 interface SecurityCase {
   readonly name: string;
-  run(place: DeviceTarget): Promise<void>;
+  run(target: DeviceTarget): Promise<void>;
 }
 
-const others: readonly [who: string, options: Partial<RdmaOptions>, told: RegExp][] = [
-  ['another key', { sharedKey: 'known to somebody else' }, /another key/],
-  ['no key', { allowUnauthenticated: true }, /'(none|authenticated)'/],
-  ['the key, but no seal', { sharedKey, seal: true }, /'(sealed|authenticated)'/],
-];
+const mismatches: readonly [name: string, options: Partial<RdmaOptions>, expectedError: RegExp][] =
+  [
+    ['a different key', { sharedKey: 'known only to an intruder' }, /different sharedKey/],
+    ['no key', { allowUnauthenticated: true }, /'(none|authenticated)'/],
+    ['a different seal option', { sharedKey, seal: true }, /'(sealed|authenticated)'/],
+  ];
 
-/** Who must not come in, while others do: over any device. */
+/** Each case also checks that a legitimate peer can still connect. */
 export const securityCases: readonly SecurityCase[] = [
-  ...others.map(([who, options, told]) => ({
-    name: `whoever has ${who} never comes up, and both are told why`,
-    run: (place: DeviceTarget) => keepsOut(place, options, told),
+  ...mismatches.map(([name, options, expectedError]) => ({
+    name: `rejects a peer with ${name} and logs the reason`,
+    run: (target: DeviceTarget) => rejectsMismatchedPeer(target, options, expectedError),
   })),
-  { name: 'a greeting of something else is refused', run: refusesOtherGreetings },
-  { name: 'a proof is worth nothing a second time', run: refusesOldProofs },
+  { name: 'rejects a hello from another protocol', run: rejectsForeignHello },
+  { name: 'rejects a replayed proof', run: rejectsReplayedProof },
 ];
 
-async function keepsOut(
-  place: DeviceTarget,
+async function rejectsMismatchedPeer(
+  target: DeviceTarget,
   options: Partial<RdmaOptions>,
-  told: RegExp,
+  expectedError: RegExp,
 ): Promise<void> {
-  const one = await member(1, place, { sharedKey });
-  const two = await member(2, place, options);
-  two.addPeer(1, one.transport.address);
+  const peer1 = await openPeer(1, target, { sharedKey });
+  const peer2 = await openPeer(2, target, options);
+  peer2.addPeer(1, peer1.transport.address);
   const refusals = (): number =>
-    one.counter('invalid.handshake') + two.counter('invalid.handshake');
-  await until('either side has refused the other', () => refusals() >= 3);
-  const errors = [...one.logLines, ...two.logLines].map(({ fields }) => String(fields['error']));
-  assert.ok(errors.some((error) => told.test(error)));
-  await letsOthersIn(one, place);
-  assert.deepEqual([...two.up], []);
-  await Promise.all([one.close(), two.close()]);
+    peer1.counter('invalid.handshake') + peer2.counter('invalid.handshake');
+  await until('three handshakes have failed', () => refusals() >= 3);
+  const errors = [...peer1.logLines, ...peer2.logLines].map(({ fields }) =>
+    String(fields['error']),
+  );
+  assert.ok(errors.some((error) => expectedError.test(error)));
+  await assertAcceptsValidPeer(peer1, target);
+  assert.deepEqual([...peer2.up], []);
+  await Promise.all([peer1.close(), peer2.close()]);
 }
 
-async function refusesOtherGreetings(place: DeviceTarget): Promise<void> {
-  const one = await member(1, place, { sharedKey });
-  const stranger = new RawClient(place.host, place.libraryFolder);
-  assert.equal(await stranger.dial(one.transport.address, Buffer.from('GET / HTTP')), undefined);
-  assert.equal(one.counter('invalid.handshake'), 1);
-  stranger.close();
-  await letsOthersIn(one, place);
-  await one.close();
+async function rejectsForeignHello(target: DeviceTarget): Promise<void> {
+  const peer1 = await openPeer(1, target, { sharedKey });
+  const rawClient = new RawClient(target.host, target.libraryFolder);
+  assert.equal(await rawClient.dial(peer1.transport.address, Buffer.from('GET / HTTP')), undefined);
+  assert.equal(peer1.counter('invalid.handshake'), 1);
+  rawClient.close();
+  await assertAcceptsValidPeer(peer1, target);
+  await peer1.close();
 }
 
-async function refusesOldProofs(place: DeviceTarget): Promise<void> {
-  const one = await member(1, place, { sharedKey });
-  const stranger = new RawClient(place.host, place.libraryFolder);
+async function rejectsReplayedProof(target: DeviceTarget): Promise<void> {
+  const peer1 = await openPeer(1, target, { sharedKey });
+  const rawClient = new RawClient(target.host, target.libraryFolder);
   const hello = createHello(32, 4_096, 'authenticated');
-  const answered = async (): Promise<Buffer> => {
-    const answer = await stranger.dial(one.transport.address, hello.bytes);
-    assert.ok(answer !== undefined, 'a greeting is answered');
-    return answer;
+  const sendHello = async (): Promise<Buffer> => {
+    const reply = await rawClient.dial(peer1.transport.address, hello.bytes);
+    assert.ok(reply !== undefined, 'the hello is answered');
+    return reply;
   };
-  const proof = computeProof(sharedKey, 'dialed', [hello, decodeHello(await answered())]);
-  stranger.send(proof);
-  await until('it is looked at', () => one.counter('messagesIn') === 1);
-  assert.equal(one.counter('invalid.handshake'), 0, 'it was right');
-  stranger.disconnect();
-  // Whoever has listened on the fabric has both the greeting and the proof.
-  await answered();
-  stranger.send(proof);
-  await stranger.waitForDisconnect();
-  assert.match(one.logLines.map(({ fields }) => String(fields['error'])).join(), /another key/);
-  stranger.close();
-  await letsOthersIn(one, place);
-  await one.close();
+  const proof = computeProof(sharedKey, 'dialed', [hello, decodeHello(await sendHello())]);
+  rawClient.send(proof);
+  await until('the proof is received', () => peer1.counter('messagesIn') === 1);
+  assert.equal(peer1.counter('invalid.handshake'), 0, 'the proof is valid the first time');
+  rawClient.disconnect();
+  // An eavesdropper on the fabric has both the hello and the proof.
+  await sendHello();
+  rawClient.send(proof);
+  await rawClient.waitForDisconnect();
+  assert.match(
+    peer1.logLines.map(({ fields }) => String(fields['error'])).join(),
+    /different sharedKey/,
+  );
+  rawClient.close();
+  await assertAcceptsValidPeer(peer1, target);
+  await peer1.close();
 }
 
-async function letsOthersIn(one: TestPeer, place: DeviceTarget): Promise<void> {
-  const three = await member(3, place, { sharedKey });
-  three.addPeer(1, one.transport.address);
-  await until('a member is up', () => one.up.has(3));
-  assert.deepEqual(one.upEvents, [3]);
-  await three.close();
+async function assertAcceptsValidPeer(peer1: TestPeer, target: DeviceTarget): Promise<void> {
+  const peer3 = await openPeer(3, target, { sharedKey });
+  peer3.addPeer(1, peer1.transport.address);
+  await until('the legitimate peer is up', () => peer1.up.has(3));
+  assert.deepEqual(peer1.upEvents, [3]);
+  await peer3.close();
 }
 
-function member(id: number, place: DeviceTarget, options: Partial<RdmaOptions>): Promise<TestPeer> {
-  const { host, libraryFolder } = place;
+function openPeer(
+  id: number,
+  target: DeviceTarget,
+  options: Partial<RdmaOptions>,
+): Promise<TestPeer> {
+  const { host, libraryFolder } = target;
   const libraries = libraryFolder === undefined ? {} : { libraryFolder };
   return TestPeer.open(id, { listen: `${host}:0`, ...libraries, ...options });
 }

@@ -1,3 +1,4 @@
+/** A transport endpoint without a replica, which records the events that it receives. */
 import { defaultLimits, type Limits } from '@rsl/core';
 import type { Endpoint, PeerAddress } from '@rsl/core/protocol';
 import { type RdmaOptions, type RdmaTransport, rdma } from '../src/index.ts';
@@ -6,31 +7,30 @@ import { until } from './until.ts';
 
 export const sharedKey = 'known to all members';
 
-/** One replica's side of a transport, with nothing above it but a memory of what it was told. */
 export class TestPeer {
   readonly id: number;
   readonly transport: RdmaTransport;
   readonly logLines: LogLine[];
-  /** Who came up and went down, each time; and who is up. */
+  /** The peer ID of each up event and each down event, and the peers that are currently up. */
   readonly upEvents: number[] = [];
   readonly downEvents: number[] = [];
   readonly up = new Set<number>();
-  /** Frames and bytes that came, of all peers. */
+  /** Totals received from all peers. */
   frames = 0;
   bytes = 0;
-  /** What else is done with each; its bytes are valid only during the call. */
+  /** Called for each frame, whose bytes are valid only during the call. */
   onFrame: (frame: Uint8Array) => void = () => {};
   readonly #endpoint: Endpoint;
   readonly #peers = new Map<number, PeerAddress>();
   readonly #drained = new Set<number>();
 
-  private constructor(id: number, transport: RdmaTransport, lines: LogLine[]) {
+  private constructor(id: number, transport: RdmaTransport, logLines: LogLine[]) {
     this.id = id;
     this.transport = transport;
-    this.logLines = lines;
+    this.logLines = logLines;
     const store = id.toString(16).padStart(16, '0');
     this.#endpoint = transport.open(
-      { group: 'stage', id, store, instance: process.pid },
+      { group: 'test', id, store, instance: process.pid },
       {
         frame: (_, frame) => {
           this.frames += 1;
@@ -51,10 +51,14 @@ export class TestPeer {
     options: RdmaOptions,
     limits: Partial<Limits> = {},
   ): Promise<TestPeer> {
-    const lines: LogLine[] = [];
+    const logLines: LogLine[] = [];
     const port = rdma({ reconnectDelayMsMax: 50, ...options });
-    const around = createPortContext({ lines, seed: id, limits: { ...defaultLimits, ...limits } });
-    return new TestPeer(id, await port.open(around), lines);
+    const context = createPortContext({
+      lines: logLines,
+      seed: id,
+      limits: { ...defaultLimits, ...limits },
+    });
+    return new TestPeer(id, await port.open(context), logLines);
   }
 
   addPeer(id: number, address: string): void {
@@ -62,12 +66,11 @@ export class TestPeer {
     this.#endpoint.setPeers([...this.#peers.values()]);
   }
 
-  /** False if it has to wait: `hasRoom` tells for how long. */
+  /** Sends a frame of zeros. If this returns false, retry once `hasDrained` is true. */
   send(to: number, bytes: number): boolean {
     return this.sendFrame(to, new Uint8Array(bytes));
   }
 
-  /** The same with a frame of one's own. */
   sendFrame(to: number, frame: Uint8Array): boolean {
     this.#drained.delete(to);
     return this.#endpoint.send(to, 'bulk', [frame]);
@@ -77,32 +80,32 @@ export class TestPeer {
     return this.#drained.has(to);
   }
 
-  /** So many frames, as fast as they are taken; the last one has left. */
+  /** Sends frames as fast as backpressure allows, and waits until all have been written. */
   async flood(to: number, frames: number, bytes: number): Promise<void> {
     const before = this.counter('framesOut');
     for (let sent = 0; sent < frames; ) {
       if (this.send(to, bytes)) sent += 1;
-      else await until(`there is room for ${to}`, () => this.hasDrained(to));
+      else await until(`the queue to ${to} has drained`, () => this.hasDrained(to));
     }
-    await until('all have left', () => this.counter('framesOut') - before >= frames);
+    await until('all frames are written', () => this.counter('framesOut') - before >= frames);
   }
 
   counter(name: string): number {
     return this.transport.counters()[name] ?? 0;
   }
 
-  /** Whether its log has a message that begins like this. */
-  hasLogged(message: string): boolean {
-    return this.logLines.some((line) => line.message.startsWith(message));
+  /** True if any log message starts with `prefix`. */
+  hasLogged(prefix: string): boolean {
+    return this.logLines.some((line) => line.message.startsWith(prefix));
   }
 
-  /** Why a peer went down last, as the log says it. */
+  /** The reason that was logged when `peer` last went down. */
   lastDownReason(peer: number): string {
     const line = this.logLines.findLast(
       ({ message, fields }) => message === 'peer is down' && fields['peer'] === peer,
     );
-    const why = line?.fields['why'];
-    return typeof why === 'string' ? why : 'it did not go down';
+    const reason = line?.fields['reason'];
+    return typeof reason === 'string' ? reason : 'the peer never went down';
   }
 
   close(): Promise<void> {

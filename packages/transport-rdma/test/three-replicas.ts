@@ -1,3 +1,4 @@
+/** A group of three replicas in this process, and a failover scenario for it. */
 import assert from 'node:assert/strict';
 import { lanes, type Port, type ProcessContext, type Replica, startReplica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
@@ -9,30 +10,30 @@ import { until } from './until.ts';
 const ids = [1, 2, 3] as const;
 const timeoutMs = 60_000;
 
-/** What carries a replica's frames; `both`: votes over RDMA, commands over TCP. */
+/** With `both`, the votes lane uses RDMA and the bulk lane uses TCP. */
 export type TransportChoice = 'tcp' | 'both' | 'rdma';
 
-interface Seat {
+interface ReplicaNode {
   readonly disk: MemoryDisk;
   machine: DigestMachine;
-  /** All commands since it started, in their order. */
+  /** The commands executed since the replica last started, in order. */
   executed: string[];
   replica: Replica | undefined;
 }
 
-/** Three whole replicas of one group; each has its port on the device, and keeps its log. */
+/** Each replica has a fixed port, and an in-memory log that survives restarts. */
 export class ThreeReplicas {
   readonly #options: Omit<RdmaOptions, 'listen'>;
   readonly #host: string;
   readonly #firstPort: number;
-  readonly #seats = new Map<number, Seat>();
+  readonly #nodes = new Map<number, ReplicaNode>();
 
   constructor(host: string, firstPort: number, options: Omit<RdmaOptions, 'listen'>) {
     this.#host = host;
     this.#firstPort = firstPort;
     this.#options = options;
     for (const id of ids) {
-      this.#seats.set(id, {
+      this.#nodes.set(id, {
         disk: new MemoryDisk(),
         machine: new DigestMachine(),
         executed: [],
@@ -50,37 +51,37 @@ export class ThreeReplicas {
     return { rdma: `${this.#host}:${port}`, tcp: `${this.#host}:${port + ids.length}` };
   }
 
-  #transport(id: number, carriers: TransportChoice): Port<Transport, ProcessContext> {
+  #createTransport(id: number, choice: TransportChoice): Port<Transport, ProcessContext> {
     const addresses = this.#addressesOf(id);
     const reconnectDelayMsMax = 200;
     const votes = rdma({ ...this.#options, listen: addresses.rdma, reconnectDelayMsMax });
     const bulk = tcp({ listen: addresses.tcp, reconnectDelayMsMax, allowPlaintext: true });
-    if (carriers === 'both') return lanes({ votes, bulk });
-    return carriers === 'tcp' ? bulk : votes;
+    if (choice === 'both') return lanes({ votes, bulk });
+    return choice === 'tcp' ? bulk : votes;
   }
 
-  async start(id: number, carriers: TransportChoice = 'rdma'): Promise<Replica> {
-    const seat = this.#at(id);
+  async start(id: number, choice: TransportChoice = 'rdma'): Promise<Replica> {
+    const node = this.#node(id);
     const executed: string[] = [];
-    seat.executed = executed;
-    seat.machine = new DigestMachine(({ commands }) => void executed.push(...commands));
-    seat.replica = await startReplica({
+    node.executed = executed;
+    node.machine = new DigestMachine(({ commands }) => void executed.push(...commands));
+    node.replica = await startReplica({
       group: 'three',
       self: id,
-      stateMachine: seat.machine,
-      log: memoryLog({ disk: seat.disk }),
-      transport: this.#transport(id, carriers),
+      stateMachine: node.machine,
+      log: memoryLog({ disk: node.disk }),
+      transport: this.#createTransport(id, choice),
       peers: this.#members.filter((member) => member.id !== id),
     });
-    return seat.replica;
+    return node.replica;
   }
 
-  async bootstrap(carriers?: TransportChoice): Promise<void> {
-    await Promise.all(ids.map((id) => this.start(id, carriers)));
+  async bootstrap(choice?: TransportChoice): Promise<void> {
+    await Promise.all(ids.map((id) => this.start(id, choice)));
     await this.#running[0]?.bootstrap(this.#members);
   }
 
-  /** Every replica that runs proposes so many commands at once. */
+  /** Proposes this many commands concurrently on every running replica. */
   async proposeOnAll(commands: number): Promise<void> {
     const command = Buffer.from('a command');
     const proposed = this.#running.flatMap((replica) =>
@@ -90,44 +91,44 @@ export class ThreeReplicas {
   }
 
   async stop(id: number): Promise<void> {
-    const seat = this.#at(id);
-    await seat.replica?.close();
-    seat.replica = undefined;
+    const node = this.#node(id);
+    await node.replica?.close();
+    node.replica = undefined;
   }
 
   replica(id: number): Replica {
-    const { replica } = this.#at(id);
-    assert.ok(replica !== undefined, `replica ${id} runs`);
+    const { replica } = this.#node(id);
+    assert.ok(replica !== undefined, `replica ${id} is running`);
     return replica;
   }
 
-  /** A replica has executed what another one has by now. */
+  /** Waits until replica `id` has executed as many commands as `other` had at this call. */
   async waitForCatchUp(id: number, other: number): Promise<void> {
     const { length } = this.executedBy(other);
     await until(`replica ${id} has caught up`, () => this.executedBy(id).length >= length);
   }
 
-  /** What a replica has executed since it started; its log begins with the first command. */
+  /** The log is never compacted, so a restarted replica executes it from the first command. */
   executedBy(id: number): readonly string[] {
-    return this.#at(id).executed;
+    return this.#node(id).executed;
   }
 
   async waitForLeader(): Promise<number> {
     let leader: number | undefined;
-    await until('a leader', () => {
-      leader = ids.find((id) => this.#at(id).replica?.status().state === 'leader');
+    await until('there is a leader', () => {
+      leader = ids.find((id) => this.#node(id).replica?.status().state === 'leader');
       return leader !== undefined;
     });
     return leader ?? 0;
   }
 
-  /** All that run have executed the same, and as many slots. */
+  /** Waits until all running replicas have the same state digest. */
   async waitForConvergence(): Promise<void> {
     const digests = (): readonly number[] =>
       ids
-        .filter((id) => this.#at(id).replica !== undefined)
-        .map((id) => this.#at(id).machine.digest);
-    await until('all are equal', () => new Set(digests()).size === 1);
+        .filter((id) => this.#node(id).replica !== undefined)
+        .map((id) => this.#node(id).machine.digest);
+    await until('all digests are equal', () => new Set(digests()).size === 1);
   }
 
   async close(): Promise<void> {
@@ -135,36 +136,36 @@ export class ThreeReplicas {
   }
 
   get #running(): readonly Replica[] {
-    return ids.flatMap((id) => this.#at(id).replica ?? []);
+    return ids.flatMap((id) => this.#node(id).replica ?? []);
   }
 
-  #at(id: number): Seat {
-    const seat = this.#seats.get(id);
-    assert.ok(seat !== undefined);
-    return seat;
+  #node(id: number): ReplicaNode {
+    const node = this.#nodes.get(id);
+    assert.ok(node !== undefined);
+    return node;
   }
 }
 
-/** They elect, serve, lose their leader, go on, and take it back. */
+/** Bootstraps the group, stops its leader, and restarts it, with commands in each phase. */
 export async function runFailoverScenario(
   replicas: ThreeReplicas,
-  say: (step: string) => void = () => {},
+  onStep: (step: string) => void = () => {},
 ): Promise<void> {
   try {
     await replicas.bootstrap();
-    say('formed a group');
+    onStep('bootstrapped');
     await replicas.proposeOnAll(50);
-    say('served');
+    onStep('executed commands');
     await replicas.waitForConvergence();
-    const first = await replicas.waitForLeader();
-    await replicas.stop(first);
-    say(`replica ${first}, which led, has gone`);
+    const oldLeader = await replicas.waitForLeader();
+    await replicas.stop(oldLeader);
+    onStep(`stopped the leader, replica ${oldLeader}`);
     await replicas.proposeOnAll(50);
-    say(`replica ${await replicas.waitForLeader()} leads, and serves`);
-    await replicas.start(first);
+    onStep(`executed commands under the new leader, replica ${await replicas.waitForLeader()}`);
+    await replicas.start(oldLeader);
     await replicas.proposeOnAll(10);
     await replicas.waitForConvergence();
-    say(`replica ${first} is back, and has caught up`);
+    onStep(`replica ${oldLeader} restarted and caught up`);
   } finally {
     await replicas.close();
   }

@@ -1,11 +1,17 @@
-/** Waiting, for tests that also run in a virtual machine, where there is no vitest. */
+/** Waits for a condition without vitest, which is not available in the virtual machine. */
 import pWaitFor from 'p-wait-for';
 
 /** Only detects a hang, so it is long enough for an emulated CPU on a busy host. */
 const milliseconds = 120_000;
 
-export const until = (what: string, holds: () => boolean | Promise<boolean>): Promise<void> =>
-  pWaitFor(holds, {
+export const until = (
+  description: string,
+  condition: () => boolean | Promise<boolean>,
+): Promise<void> =>
+  pWaitFor(condition, {
     interval: 2,
-    timeout: { milliseconds, message: `waited ${milliseconds} ms for: ${what}` },
+    timeout: {
+      milliseconds,
+      message: `timed out after ${milliseconds} ms waiting until ${description}`,
+    },
   });

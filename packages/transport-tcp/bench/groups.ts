@@ -1,10 +1,10 @@
 /**
- * Many groups on one link, over loopback from one process to another: how long they take to be up,
- * what they cost while nobody says anything, and how many small frames arrive in a second.
+ * Benchmarks many groups sharing one loopback link between two processes: the time until all are
+ * connected, idle CPU usage, and small frames delivered per second.
  *
  *   node --conditions=@rsl/source --import ../../tools/repo/build/run-sources.mjs bench/groups.ts
  *
- * Prints one line of JSON. Arguments: groups (1000), bytes of a frame (64), seconds (3).
+ * Prints one line of JSON. Arguments (defaults): groups (1000), frame bytes (64), seconds (3).
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -28,37 +28,37 @@ const context: ProcessContext = {
   logger: silentLogger,
 };
 
-const child = process.argv[2] === 'child';
+const isChild = process.argv[2] === 'child';
 const [groupsText = '1000', bytesText = '64', secondsText = '3'] = process.argv.slice(
-  child ? 3 : 2,
+  isChild ? 3 : 2,
 );
 const groups = Number(groupsText);
 const frameBytes = Number(bytesText);
 const seconds = Number(secondsText);
 const names = Array.from({ length: groups }, (_, i) => `group ${i}`);
-const localOf = (id: number, group: string) => ({
+const identityOf = (id: number, group: string) => ({
   group,
   id,
   store: id.toString(16).padStart(16, '0'),
   instance: id,
 });
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** What this process uses of a core while time passes. */
-async function cpuShareOver(ms: number): Promise<number> {
+/** Returns the fraction of one core that this process uses during the next `ms`. */
+async function measureCpuShare(ms: number): Promise<number> {
   const before = process.cpuUsage();
   const startedMs = performance.now();
-  await pause(ms);
+  await sleep(ms);
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1_000 / (performance.now() - startedMs);
 }
 
-/** Counts what arrives. */
+/** The child process: counts frames, and reports once all that were sent have arrived. */
 async function receive(): Promise<void> {
   const transport = await tcp('127.0.0.1:0').open(context);
   let frames = 0;
   for (const name of names) {
-    transport.open(localOf(2, name), {
+    transport.open(identityOf(2, name), {
       frame: () => {
         frames += 1;
       },
@@ -67,20 +67,20 @@ async function receive(): Promise<void> {
     });
   }
   process.on('message', (sent: number) => {
-    const whenAll = (): void => {
+    const reportWhenDone = (): void => {
       if (frames < sent) {
-        setImmediate(whenAll);
+        setImmediate(reportWhenDone);
         return;
       }
       process.send?.({ frames });
       void transport.close().then(() => process.disconnect());
     };
-    whenAll();
+    reportWhenDone();
   });
   process.send?.(transport.address);
 }
 
-/** All are up, then nothing is said for a while, then each sends what its queue takes. */
+/** Connects all groups, measures an idle period, then sends as fast as the queues allow. */
 async function send(): Promise<void> {
   const transport = await tcp('127.0.0.1:0').open(context);
   const receiver = fork(fileURLToPath(import.meta.url), ['child', ...process.argv.slice(2)], {
@@ -88,11 +88,11 @@ async function send(): Promise<void> {
   });
   const [address] = (await once(receiver, 'message')) as [string];
   const parts = [new Uint8Array(frameBytes).fill(7)];
-  let up = 0;
+  let upCount = 0;
   let sending = false;
   let sent = 0;
   const pump = (endpoint: Endpoint): void => {
-    // A hundred at a time, as a leader's turn would.
+    // Send 100 frames per event loop turn, like a busy leader.
     for (let i = 0; sending && i < 100; i++) {
       if (!endpoint.send(2, 'votes', parts)) return;
       sent += 1;
@@ -101,27 +101,27 @@ async function send(): Promise<void> {
   };
   const startedMs = performance.now();
   const endpoints = names.map((name) => {
-    const endpoint = transport.open(localOf(1, name), {
+    const endpoint = transport.open(identityOf(1, name), {
       frame: () => {},
-      peer: () => void (up += 1),
+      peer: () => void (upCount += 1),
       drain: () => pump(endpoint),
     });
     endpoint.setPeers([{ id: 2, addresses: { tcp: address } }]);
     return endpoint;
   });
-  while (up < groups) await pause(1);
+  while (upCount < groups) await sleep(1);
   const upAfterMs = performance.now() - startedMs;
-  await pause(500);
-  const idleCpu = await cpuShareOver(seconds * 1_000);
+  await sleep(500);
+  const idleCpu = await measureCpuShare(seconds * 1_000);
 
-  const busyMs = performance.now();
+  const busyStartMs = performance.now();
   sending = true;
   for (const endpoint of endpoints) pump(endpoint);
-  const busyCpu = await cpuShareOver(seconds * 1_000);
+  const busyCpu = await measureCpuShare(seconds * 1_000);
   sending = false;
   receiver.send(sent);
   const [{ frames }] = (await once(receiver, 'message')) as [{ frames: number }];
-  const overMs = performance.now() - busyMs;
+  const elapsedMs = performance.now() - busyStartMs;
   const counters = transport.counters();
   console.log(
     JSON.stringify({
@@ -131,7 +131,7 @@ async function send(): Promise<void> {
       idleCpuPercent: Number((idleCpu * 100).toFixed(2)),
       sent,
       arrived: frames,
-      framesPerSecond: Math.round((frames / overMs) * 1_000),
+      framesPerSecond: Math.round((frames / elapsedMs) * 1_000),
       busyCpuPercent: Math.round(busyCpu * 100),
       writes: counters['writes'],
       links: counters['links'],
@@ -141,4 +141,4 @@ async function send(): Promise<void> {
   await transport.close();
 }
 
-await (child ? receive() : send());
+await (isChild ? receive() : send());

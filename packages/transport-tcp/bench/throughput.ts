@@ -1,10 +1,10 @@
 /**
- * Small frames over loopback from one process to another: how many arrive in a second.
+ * Measures small frames delivered per second between two processes over loopback.
  *
  *   node --conditions=@rsl/source --import ../../tools/repo/build/run-sources.mjs \
  *     bench/throughput.ts
  *
- * Prints one line of JSON. Arguments: bytes of a frame (64), seconds (3), who dials (sender).
+ * Prints one line of JSON. Arguments (defaults): frame bytes (64), seconds (3), dialer (sender).
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,13 +29,13 @@ const context: PortContext = {
   logger: silentLogger,
 };
 
-const child = process.argv[2] === 'child';
+const isChild = process.argv[2] === 'child';
 const [bytesText = '64', secondsText = '3', dialer = 'sender', senderAddress = ''] =
-  process.argv.slice(child ? 3 : 2);
+  process.argv.slice(isChild ? 3 : 2);
 const frameBytes = Number(bytesText);
 const seconds = Number(secondsText);
 
-/** Counts what arrives, from the first frame to the last. */
+/** The child process: counts frames from the first one until the sender disconnects. */
 async function receive(): Promise<void> {
   const transport = await tcp('127.0.0.1:0').open(context);
   let frames = 0;
@@ -59,7 +59,7 @@ async function receive(): Promise<void> {
   process.send?.(transport.address);
 }
 
-/** As many frames as the queue takes; goes on at each drain. */
+/** Fills the send queue, and refills it on every drain. */
 async function send(): Promise<void> {
   const transport = await tcp('127.0.0.1:0').open(context);
   const args = ['child', bytesText, secondsText, dialer, transport.address];
@@ -81,7 +81,7 @@ async function send(): Promise<void> {
   });
   const [address] = (await once(receiver, 'message')) as [string];
   if (dialer === 'sender') endpoint.setPeers([{ id: 2, addresses: { tcp: address } }]);
-  const [{ frames, ms, cpuMs }] = (await once(receiver, 'message')) as [Received];
+  const [{ frames, ms, cpuMs }] = (await once(receiver, 'message')) as [ReceiverReport];
   const cpu = process.cpuUsage();
   console.log(
     JSON.stringify({
@@ -98,10 +98,10 @@ async function send(): Promise<void> {
   await transport.close();
 }
 
-interface Received {
+interface ReceiverReport {
   readonly frames: number;
   readonly ms: number;
   readonly cpuMs: number;
 }
 
-await (child ? receive() : send());
+await (isChild ? receive() : send());

@@ -1,14 +1,15 @@
+/** Address helpers, redeclared here so that the published types do not import @rsl/peering. */
 import * as peering from '@rsl/peering';
 
-/** Where something listens. */
+/** A host name or IP address, and a port. */
 export interface HostPort {
   readonly host: string;
   readonly port: number;
 }
 
-/** `db1:7001`, `127.0.0.1:7001` or `[::1]:7001`; undefined if it is none of these. */
+/** Parses `db1:7001`, `127.0.0.1:7001` or `[::1]:7001`. Returns undefined for anything else. */
 export const parseAddress: (text: string) => HostPort | undefined = peering.parseAddress;
-/** The same, from its parts. */
+/** Formats an address as `host:port`, with brackets around an IPv6 host. */
 export const formatAddress: (address: HostPort) => string = peering.formatAddress;
-/** True only where no other machine can reach it; a name other than `localhost` may be anything. */
+/** Whether `host` is a loopback IP address or `localhost`. Other names are not resolved. */
 export const isLoopback: (host: string) => boolean = peering.isLoopback;

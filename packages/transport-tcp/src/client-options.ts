@@ -1,3 +1,4 @@
+/** Options for both ends of a client connection, and their validation. */
 import {
   type ClientTransportLimits,
   type Clock,
@@ -8,44 +9,43 @@ import {
 import {
   envelopeBytes,
   type HostPort,
-  validateNotGreater,
   parseNumericOptions,
+  validateNotGreater,
 } from '@rsl/peering';
 import { parseListenAddress } from './options.ts';
 
-/** What both sides of a connection between a client and a replica may bound. */
+/** Options shared by {@link tcpListener} and {@link tcpConnector}. */
 export interface TcpClientOptions {
-  /** From the start of a dial, or of an accepted connection, to the end of its handshake. */
+  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** A connection that was silent for so long is asked for a sign of life. */
+  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
-  /** A connection that was silent for so long is closed. */
+  /** A connection is closed after this much silence. Defaults to 5000. */
   readonly deadAfterMs?: number;
-  /** One frame, either way; the other side may take less. */
+  /** Maximum frame size; the lower of both ends applies. Defaults to the replica's, or 8 MiB. */
   readonly frameBytesMax?: number;
-  /** Queued on one connection for the other side. */
+  /** Maximum bytes queued per connection. Defaults to the replica's limit, or 16 MiB. */
   readonly sendQueueBytesMax?: number;
 }
 
-/** How to listen for clients. */
+/** Options for {@link tcpListener}. */
 export interface TcpListenerOptions extends TcpClientOptions {
-  /** Listen beyond loopback although frames are neither encrypted nor authenticated. */
+  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Connections at a time, those included that have not finished their handshake. */
+  /** Maximum open connections, including those still in their handshake. Defaults to 1024. */
   readonly connectionsMax?: number;
 }
 
-/** How to dial replicas. */
+/** Options for {@link tcpConnector}. */
 export interface TcpConnectorOptions extends TcpClientOptions {
-  /** The machine's unless given. */
+  /** Defaults to the system clock. */
   readonly clock?: Clock;
-  /** Silent unless given. */
+  /** Defaults to a logger that discards everything. */
   readonly logger?: Logger;
 }
 
 const GiB = 1024 ** 3;
 
-/** Every number of a client's side: what it is unless given, and its range. */
 const connectorRanges = {
   handshakeTimeoutMs: { default: 5_000, min: 50, max: 600_000 },
   pingIntervalMs: { default: 1_000, min: 25, max: 600_000 },
@@ -59,10 +59,10 @@ const listenerRanges = {
   ...connectorRanges,
 } as const;
 
-/** The options of a client's side, checked and complete. */
+/** Validated connector options, with defaults applied. */
 export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: number };
 
-/** Those of a replica's side. What bounds frames is known only when it is opened. */
+/** Validated listener options. The size defaults depend on the replica's limits. */
 export interface ListenerSettings {
   readonly listen: HostPort;
   resolve(limits: ClientTransportLimits): ResolvedListenerSettings;
@@ -75,39 +75,38 @@ export function parseListenerOptions(
   address: string,
   options: TcpListenerOptions,
 ): ListenerSettings {
-  const { allowPlaintext } = options;
-  const wanted = allowPlaintext === undefined ? {} : { allowPlaintext };
+  const { allowPlaintext = false } = options;
   const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
-    // A replica's own queue may be as long as a frame without its envelope.
+    // The replica's queue limit may be too small for a maximum-size frame plus its envelope.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
     const ranges = {
       ...listenerRanges,
       frameBytesMax: { ...listenerRanges.frameBytesMax, default: frameBytesMax },
       sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, default: sendQueueBytesMax },
     };
-    return agreeing(parseNumericOptions(ranges, options, ['allowPlaintext']));
+    return validateSettings(parseNumericOptions(ranges, options, ['allowPlaintext']));
   };
-  // What is wrong whatever the replica's limits are is said at once.
+  // Fail early on options that are invalid regardless of the replica's limits.
   resolve({ frameBytesMax: 1, sendQueueBytesMax: 1 });
-  const listen = parseListenAddress({ listen: address, ...wanted }, 'tcpListener');
+  const listen = parseListenAddress({ listen: address, allowPlaintext }, 'tcpListener');
   return { listen, resolve };
 }
 
 /** Throws RSL_INVALID_OPTION. */
 export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSettings {
-  return agreeing(parseNumericOptions(connectorRanges, options, ['clock', 'logger']));
+  return validateSettings(parseNumericOptions(connectorRanges, options, ['clock', 'logger']));
 }
 
-function agreeing<Numbers extends ConnectorSettings>(numbers: Numbers): Numbers {
+function validateSettings<Numbers extends ConnectorSettings>(numbers: Numbers): Numbers {
   const settings: ConnectorSettings = numbers;
   validateNotGreater(settings, 'pingIntervalMs', 'deadAfterMs');
   const { frameBytesMax, sendQueueBytesMax } = settings;
   if (sendQueueBytesMax < frameBytesMax + envelopeBytes) {
     throw new InvalidOptionError(
       'sendQueueBytesMax',
-      `must hold one frame: at least frameBytesMax and ${envelopeBytes} bytes, ` +
-        `${frameBytesMax + envelopeBytes}, not ${sendQueueBytesMax}`,
+      `must be at least ${frameBytesMax + envelopeBytes} to hold one frame ` +
+        `(frameBytesMax + ${envelopeBytes}), got ${sendQueueBytesMax}`,
     );
   }
   return numbers;

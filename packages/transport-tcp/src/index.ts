@@ -1,5 +1,5 @@
 /**
- * Frames over TCP, between replicas and between clients and replicas.
+ * TCP transport for traffic between replicas, and between clients and replicas.
  *
  * @module @rsl/transport-tcp
  */
@@ -22,7 +22,6 @@ import * as connector from './tcp-client-connector.ts';
 import * as listener from './tcp-client-listener.ts';
 import { tcpBackend } from './tcp-backend.ts';
 
-/** `host:port` as text, the same way for whoever listens beside the replicas. */
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export type {
   TcpClientOptions,
@@ -31,25 +30,25 @@ export type {
 } from './client-options.ts';
 export type { TcpOptions } from './options.ts';
 
-/** What happened since something was opened, by name; see the README. */
+/** Provides cumulative event counters. The package README lists their names. */
 export interface CounterSource {
-  /** All of them, at this moment. */
+  /** Returns the current value of every counter. */
   counters(): Readonly<Record<string, number>>;
 }
 
-/** Between replicas. */
+/** The transport between replicas, opened from {@link tcp}. */
 export interface TcpTransport extends Transport, CounterSource {}
-/** Where clients reach a replica. */
+/** The replica's end of client connections, opened from {@link tcpListener}. */
 export interface TcpClientListener extends ClientListener, CounterSource {
-  /** Of a frame that it takes, and of what it queues for one client. */
+  /** The limits on frame size and on each client's send queue. */
   readonly limits: ClientTransportLimits;
 }
-/** How a client reaches replicas. */
+/** The client's end of its connections, returned by {@link tcpConnector}. */
 export interface TcpClientConnector extends ClientConnector, CounterSource {}
 
 /**
- * Frames between replicas over TCP. Listens when it is opened; `tcp('127.0.0.1:7001')`, or an
- * object with options. Throws RSL_INVALID_OPTION at once; opening rejects with RSL_LISTEN_FAILED.
+ * Creates a TCP transport between replicas from an address, such as `127.0.0.1:7001`, or options.
+ * Throws RSL_INVALID_OPTION. Opening it starts listening, or rejects with RSL_LISTEN_FAILED.
  */
 export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessContext> {
   const settings = parseTcpOptions(listen);
@@ -60,8 +59,8 @@ export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessCont
 }
 
 /**
- * Where clients reach a replica over TCP. Listens when it is opened; takes connections in once
- * `serve` is called. Throws RSL_INVALID_OPTION at once; opening rejects with RSL_LISTEN_FAILED.
+ * Creates a TCP listener for clients. Throws RSL_INVALID_OPTION. Opening it binds the address, or
+ * rejects with RSL_LISTEN_FAILED. Connections are refused until `serve` is called.
  */
 export function tcpListener(
   address: string,
@@ -72,8 +71,8 @@ export function tcpListener(
 }
 
 /**
- * How a client reaches replicas over TCP. Names are resolved at every connect. Throws
- * RSL_INVALID_OPTION.
+ * Creates a connector with which a client reaches replicas over TCP. Host names are resolved on
+ * every connect. Throws RSL_INVALID_OPTION.
  */
 export function tcpConnector(options: TcpConnectorOptions = {}): TcpClientConnector {
   return new connector.TcpClientConnector(options);

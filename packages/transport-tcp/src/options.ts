@@ -1,3 +1,4 @@
+/** Options for the TCP transport between replicas, and their validation. */
 import { InvalidOptionError } from '@rsl/core';
 import {
   formatAddress,
@@ -10,41 +11,42 @@ import {
   peeringRanges,
 } from '@rsl/peering';
 
-/** How to open a TCP transport. Survives structured cloning. */
+/** Options for {@link tcp}. They are plain data, so they can be passed to a worker thread. */
 export interface TcpOptions {
-  /** `127.0.0.1:7001`, `[::1]:7001` or `db1.example:7001`; port 0 takes a free one. */
+  /** `127.0.0.1:7001`, `[::1]:7001` or `db1.example:7001`. Port 0 picks a free port. */
   readonly listen: string;
-  /** Listen beyond loopback although frames are neither encrypted nor authenticated. */
+  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Connections that others dialed, all groups; a peer has two. */
+  /** Maximum inbound connections, across all groups; each process uses two. Defaults to 256. */
   readonly connectionsMax?: number;
-  /** Connections that others dialed and that have not finished their handshake. */
+  /** Maximum inbound connections that have not completed their handshake. Defaults to 64. */
   readonly handshakesMax?: number;
-  /** From the start of a dial, or of an accepted connection, to the end of its handshake. */
+  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** A connection that was silent for so long is asked for a sign of life. */
+  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
-  /** A connection that was silent for so long is closed. */
+  /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** How long the holder of an id has to answer when somebody else comes with the same id. */
+  /** Time a peer has to answer a ping when a new connection claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
-  /** The first wait before dialing again; it doubles up to the largest. */
+  /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
+  /** The maximum reconnect delay. Defaults to 5000. */
   readonly reconnectDelayMsMax?: number;
 }
 
-/** The options, checked and complete. */
+/** Validated options, with defaults applied. */
 export interface TcpSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
   readonly rawOptions: TcpOptions;
 }
 
-/** Throws RSL_INVALID_OPTION; the message says what to write instead. */
-export function parseTcpOptions(given: string | TcpOptions): TcpSettings {
-  const options: TcpOptions = typeof given === 'string' ? { listen: given } : given;
+/** Throws RSL_INVALID_OPTION. */
+export function parseTcpOptions(input: string | TcpOptions): TcpSettings {
+  const options: TcpOptions = typeof input === 'string' ? { listen: input } : input;
   if (typeof options !== 'object' || options === null) {
-    throw new InvalidOptionError('listen', "give an address such as '127.0.0.1:7001'");
+    throw new InvalidOptionError('listen', "expected an address such as '127.0.0.1:7001'");
   }
   const settings = parseNumericOptions(peeringRanges, options, ['listen', 'allowPlaintext']);
   const listen = parseListenAddress(options, 'tcp');
@@ -52,31 +54,31 @@ export function parseTcpOptions(given: string | TcpOptions): TcpSettings {
   return { settings, listen, rawOptions: { ...options } };
 }
 
-/** Parsed; beyond loopback only if that is asked for. `opener` is the function to write. */
+/** Requires loopback unless `allowPlaintext` is set. `caller` is named in the error message. */
 export function parseListenAddress(
   { listen, allowPlaintext }: TcpOptions,
-  opener: string,
+  caller: string,
 ): HostPort {
   const address = typeof listen === 'string' ? parseAddress(listen) : undefined;
   if (address === undefined) {
     throw new InvalidOptionError(
       'listen',
-      `must be host:port or [IPv6]:port with a port of 0 … 65535, not ${JSON.stringify(listen)}`,
+      `must be host:port or [IPv6]:port with a port from 0 to 65535, got ${JSON.stringify(listen)}`,
     );
   }
   if (!isLoopback(address.host) && allowPlaintext !== true) {
     throw new InvalidOptionError(
       'listen',
-      `${formatAddress(address)} can be reached from other machines, and frames travel without ` +
-        'encryption or proof of identity. On a network that you trust whole, say so with ' +
-        `${plaintextCall(opener, formatAddress(address))}; otherwise listen on ` +
-        'loopback and put a tunnel (WireGuard, TLS proxy) in front',
+      `${formatAddress(address)} can be reached from other machines, but traffic is neither ` +
+        'encrypted nor authenticated. If the network is trusted, use ' +
+        `${formatPlaintextCall(caller, formatAddress(address))}; otherwise listen on ` +
+        'loopback behind a tunnel (WireGuard or a TLS proxy)',
     );
   }
   return address;
 }
 
-const plaintextCall = (opener: string, address: string): string =>
-  opener === 'tcp'
+const formatPlaintextCall = (caller: string, address: string): string =>
+  caller === 'tcp'
     ? `tcp({ listen: '${address}', allowPlaintext: true })`
-    : `${opener}('${address}', { allowPlaintext: true })`;
+    : `${caller}('${address}', { allowPlaintext: true })`;

@@ -1,3 +1,4 @@
+/** Either end of a TCP connection between a client and a replica. */
 import {
   type ClientConnection,
   type ClientConnectionEvents,
@@ -7,59 +8,54 @@ import {
 import type { Connection, ConnectionOwner, ConnectionContext, SendQueue } from '@rsl/peering';
 import type { ClientHello } from './client-handshake.ts';
 
-/** Whoever keeps the connections of one listener or connector. */
+/** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
   readonly context: ConnectionContext;
   readonly limits: ClientTransportLimits;
-  /** The other side has answered a dial. */
+  /** An outbound connection has completed its handshake. */
   onClientConnected(client: TcpClientConnection): void;
-  /** Once, whoever ended it. */
+  /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
 
-type Wire = Connection<ClientHello>;
-
-/** A connection between a client and a replica, seen from either side. */
-export class TcpClientConnection implements ClientConnection, ConnectionOwner<Wire, ClientHello> {
+export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
-  readonly #keeper: ClientConnectionOwner;
-  #on: ClientConnectionEvents | undefined;
-  #wire: Wire | undefined;
+  readonly #owner: ClientConnectionOwner;
+  #events: ClientConnectionEvents | undefined;
+  #connection: Connection<ClientHello> | undefined;
   #queue: SendQueue | undefined;
   #phase: 'dialing' | 'open' | 'closed' = 'dialing';
   #frameBytesMax: number;
 
-  constructor(remote: string, keeper: ClientConnectionOwner) {
+  constructor(remote: string, owner: ClientConnectionOwner) {
     this.remote = remote;
-    this.#keeper = keeper;
-    this.#frameBytesMax = keeper.limits.frameBytesMax;
+    this.#owner = owner;
+    this.#frameBytesMax = owner.limits.frameBytesMax;
   }
 
-  /** Whoever hears of it from now on. */
-  setEventHandlers(on: ClientConnectionEvents): void {
-    this.#on = on;
+  setEventHandlers(events: ClientConnectionEvents): void {
+    this.#events = events;
   }
 
-  /** A dial has begun on this. */
-  markDialing(wire: Wire): void {
-    this.#wire = wire;
+  markDialing(connection: Connection<ClientHello>): void {
+    this.#connection = connection;
   }
 
-  /** Both sides have said hello. */
-  markOpen(wire: Wire, { frameBytesMax }: ClientHello): void {
-    this.#wire = wire;
+  /** Called once both sides have sent their hello. */
+  markOpen(connection: Connection<ClientHello>, { frameBytesMax }: ClientHello): void {
+    this.#connection = connection;
     this.#phase = 'open';
     this.#frameBytesMax = Math.min(frameBytesMax, this.#frameBytesMax);
-    wire.owner = this;
-    this.#queue = wire.createQueue(0, () => this.#on?.drain());
-    wire.startFrames(frameBytesMax);
+    connection.owner = this;
+    this.#queue = connection.createQueue(0, () => this.#events?.drain());
+    connection.startFrames(frameBytesMax);
   }
 
   send(parts: readonly Uint8Array[]): boolean {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     if (bytes === 0 || bytes > this.#frameBytesMax) {
-      throw new RangeError(`a frame of ${bytes} bytes; 1 … ${this.#frameBytesMax} are possible`);
+      throw new RangeError(`frame size must be 1 to ${this.#frameBytesMax} bytes, got ${bytes}`);
     }
     return this.#phase === 'open' && this.#queue?.send(parts) === true;
   }
@@ -69,65 +65,66 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Wi
   }
 
   pause(): void {
-    if (this.#phase === 'open') this.#wire?.pause();
+    if (this.#phase === 'open') this.#connection?.pause();
   }
 
   resume(): void {
-    if (this.#phase === 'open') this.#wire?.resume();
+    if (this.#phase === 'open') this.#connection?.resume();
   }
 
   close(): void {
-    const stood = this.#phase === 'open';
-    if (!this.#end()) return;
-    if (stood) this.#wire?.closeGracefully();
-    else this.#wire?.close();
+    const wasOpen = this.#phase === 'open';
+    if (!this.#markClosed()) return;
+    if (wasOpen) this.#connection?.closeGracefully();
+    else this.#connection?.close();
   }
 
-  /** Our own reason to end it at once, told as `closed`. */
+  /** Closes immediately and reports `error` through the `closed` event. */
   fail(error: Error): void {
-    if (!this.#end()) return;
-    this.#wire?.close();
-    this.#on?.closed(error);
+    if (!this.#markClosed()) return;
+    this.#connection?.close();
+    this.#events?.closed(error);
   }
 
   tick(): void {
-    this.#wire?.tick();
+    this.#connection?.tick();
   }
 
-  // What the connection says to its owner.
+  // ConnectionOwner.
 
-  onHandshake(wire: Wire, hello: ClientHello): void {
-    this.markOpen(wire, hello);
-    this.#keeper.onClientConnected(this);
+  onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
+    this.markOpen(connection, hello);
+    this.#owner.onClientConnected(this);
   }
 
   onFrame(frame: Uint8Array): void {
     try {
-      this.#on?.frame(frame);
+      this.#events?.frame(frame);
     } catch (error) {
-      // Counted and logged like any other bytes that are no frame.
+      // The underlying connection counts and logs this as a protocol violation.
       if (error instanceof FrameError) throw error;
-      const why = error instanceof Error ? error : new Error(String(error));
+      const cause = error instanceof Error ? error : new Error(String(error));
       const { remote } = this;
-      const fields = { remote, error: String(why.stack ?? why.message) };
-      const what = 'closed a connection: whoever was given its frame threw';
-      this.#keeper.context.log.rateLimited('warn', `${remote} frame`, fields, what);
-      this.fail(why);
+      const fields = { remote, error: String(cause.stack ?? cause.message) };
+      const message = 'closed a connection because its frame handler threw';
+      this.#owner.context.log.rateLimited('warn', `${remote} frame`, fields, message);
+      this.fail(cause);
     }
   }
 
   onAlive(): void {}
 
-  onClose(_: Wire, why: string, error?: Error): void {
-    const stood = this.#phase === 'open';
-    if (!this.#end()) return;
-    this.#on?.closed(error ?? (stood ? undefined : new Error(`${this.remote}: ${why}`)));
+  onClose(_: Connection<ClientHello>, reason: string, error?: Error): void {
+    const wasOpen = this.#phase === 'open';
+    if (!this.#markClosed()) return;
+    this.#events?.closed(error ?? (wasOpen ? undefined : new Error(`${this.remote}: ${reason}`)));
   }
 
-  #end(): boolean {
+  /** Returns false if the connection was already closed. */
+  #markClosed(): boolean {
     if (this.#phase === 'closed') return false;
     this.#phase = 'closed';
-    this.#keeper.onClientClosed(this);
+    this.#owner.onClientClosed(this);
     return true;
   }
 }

@@ -1,3 +1,4 @@
+/** Connects a client to replicas over TCP. It runs a timer only while it has open sockets. */
 import {
   type ClientConnection,
   type ClientConnectionEvents,
@@ -17,9 +18,9 @@ import {
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { ClientHelloReader, encodeClientHello } from './client-handshake.ts';
 import { parseConnectorOptions, type TcpConnectorOptions } from './client-options.ts';
-import { dial } from './dial.ts';
+import { dial } from './tcp-backend.ts';
 
-const machineClock: Clock = {
+const systemClock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   everyMs(periodMs, tick) {
@@ -29,70 +30,65 @@ const machineClock: Clock = {
   defer: (run) => void setImmediate(run),
 };
 
-interface Dialed extends ClientConnectionEvents {
+interface DialEvents extends ClientConnectionEvents {
   open(): void;
 }
 
-/** Dials replicas over TCP. Holds a timer only while it has connections. */
 export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
   readonly context: ListenerContext;
   readonly limits: ClientTransportLimits;
   readonly #clock: Clock;
   readonly #clients = new Set<TcpClientConnection>();
-  /** Those that do not stand yet: who hears of it, and until when it may take. */
-  readonly #dialing = new Map<TcpClientConnection, { on: Dialed; deadlineMs: number }>();
+  /** Connections that have not completed their handshake. */
+  readonly #dialing = new Map<TcpClientConnection, { events: DialEvents; deadlineMs: number }>();
   #stopTicking: (() => void) | undefined;
 
   constructor(options: TcpConnectorOptions) {
     const settings = parseConnectorOptions(options);
     this.limits = settings;
-    this.#clock = options.clock ?? machineClock;
-    this.context = createClientConnectionContext(
-      settings,
-      this.#clock,
-      options.logger ?? silentLogger,
-    );
+    this.#clock = options.clock ?? systemClock;
+    const { logger = silentLogger } = options;
+    this.context = createClientConnectionContext(settings, this.#clock, logger);
   }
 
-  connect(address: string, on: Dialed): ClientConnection {
+  connect(address: string, events: DialEvents): ClientConnection {
     const client = new TcpClientConnection(address, this);
-    client.setEventHandlers(on);
+    client.setEventHandlers(events);
     this.#clients.add(client);
     const target = parseAddress(address);
-    if (target === undefined || target.port === 0) this.#refuse(client, address);
-    else this.#dial(client, target, on);
+    if (target === undefined || target.port === 0) this.#rejectAddress(client, address);
+    else this.#dial(client, target, events);
     return client;
   }
 
-  /** What happened since it was made, by name; see the README. */
   counters(): Readonly<Record<string, number>> {
     return this.context.counters.read();
   }
 
-  #refuse(client: TcpClientConnection, address: string): void {
-    const what = `must be host:port or [IPv6]:port with a port of 1 … 65535, not '${address}'`;
-    this.#clock.defer(() => client.fail(new InvalidOptionError('address', what)));
+  #rejectAddress(client: TcpClientConnection, address: string): void {
+    const message = `must be host:port or [IPv6]:port (port 1 to 65535), got '${address}'`;
+    this.#clock.defer(() => client.fail(new InvalidOptionError('address', message)));
   }
 
-  #dial(client: TcpClientConnection, target: HostPort, on: Dialed): void {
+  #dial(client: TcpClientConnection, target: HostPort, events: DialEvents): void {
     const { context, limits } = this;
     const { time, counters, settings } = context;
     this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
-    this.#dialing.set(client, { on, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
+    this.#dialing.set(client, { events, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
     counters.increment('dials');
-    const speech = { limits, createReader: () => new ClientHelloReader() };
-    const wire = dial(target, speech, context, client, (connected) => {
+    const protocol = { limits, createReader: () => new ClientHelloReader() };
+    const connection = dial(target, protocol, context, client, (connected) => {
       connected.sendHandshake(encodeClientHello(limits));
     });
-    client.markDialing(wire);
+    client.markDialing(connection);
   }
 
-  // What a connection tells its keeper.
+  // ClientConnectionOwner.
 
   onClientConnected(client: TcpClientConnection): void {
     const dialing = this.#dialing.get(client);
     this.#dialing.delete(client);
-    dialing?.on.open();
+    dialing?.events.open();
   }
 
   onClientClosed(client: TcpClientConnection): void {

@@ -1,3 +1,4 @@
+/** Accepts a replica's client connections over TCP. */
 import type {
   ClientConnection,
   ClientConnectionEvents,
@@ -17,11 +18,10 @@ import {
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { type ClientHello, ClientHelloReader, encodeClientHello } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
-import { SocketListener } from './socket-listener.ts';
+import { SocketListener } from './tcp-backend.ts';
 
 type Accept = (connection: ClientConnection) => ClientConnectionEvents;
 
-/** Takes clients in over TCP. */
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
@@ -35,15 +35,15 @@ export class TcpClientListener
   #address = '';
   #closing: Promise<void> | undefined;
 
-  private constructor(numbers: ResolvedListenerSettings, { clock, logger }: PortContext) {
-    this.limits = numbers;
-    this.context = createClientConnectionContext(numbers, clock, logger);
-    this.#connectionsMax = numbers.connectionsMax;
+  private constructor(settings: ResolvedListenerSettings, { clock, logger }: PortContext) {
+    this.limits = settings;
+    this.context = createClientConnectionContext(settings, clock, logger);
+    this.#connectionsMax = settings.connectionsMax;
     this.#listener = new SocketListener(this.context, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
-  /** RSL_LISTEN_FAILED if the address cannot be listened on; RSL_INVALID_OPTION. */
+  /** Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */
   static async open(settings: ListenerSettings, context: PortContext): Promise<TcpClientListener> {
     const listener = new TcpClientListener(settings.resolve(context.limits), context);
     try {
@@ -60,11 +60,10 @@ export class TcpClientListener
   }
 
   serve(accept: Accept): void {
-    if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'serve was called');
+    if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'already serving');
     this.#accept = accept;
   }
 
-  /** What happened since it was opened, by name; see the README. */
   counters(): Readonly<Record<string, number>> {
     return this.context.counters.read();
   }
@@ -80,30 +79,28 @@ export class TcpClientListener
     this.#stopTicking();
   }
 
-  // What the listener asks whoever greets.
+  // HandshakeHandler.
 
-  /** Reads what a new connection says first. */
   createReader(): ClientHelloReader {
     return new ClientHelloReader();
   }
 
   refusalReason(): string | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const full = this.context.sockets.size >= this.#connectionsMax;
-    return full ? 'too-many-connections' : undefined;
+    const isFull = this.context.sockets.size >= this.#connectionsMax;
+    return isFull ? 'too-many-connections' : undefined;
   }
 
-  /** It has said who it is: it stands from now on, and `accept` hears of it. */
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     const client = new TcpClientConnection(connection.remote, this);
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
     client.markOpen(connection, hello);
-    const on = this.#accept?.(client);
-    if (on !== undefined) client.setEventHandlers(on);
+    const events = this.#accept?.(client);
+    if (events !== undefined) client.setEventHandlers(events);
   }
 
-  // What a connection tells its keeper.
+  // ClientConnectionOwner.
 
   onClientConnected(): void {}
 

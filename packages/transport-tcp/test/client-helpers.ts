@@ -1,3 +1,4 @@
+/** Helpers for tests of connections between clients and replicas. */
 import assert from 'node:assert/strict';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ClientConnection, Clock } from '@rsl/core';
@@ -14,15 +15,15 @@ import {
 import { RawClient, until } from './peer-helpers.ts';
 import { createPortContext, type LogLine, realClock, recordingLogger } from './context.ts';
 
-/** One side of a connection, and all that it was told. */
+/** One end of a connection. Records its events and the text of the frames that it receives. */
 export class RecordingConnection {
   readonly events: string[] = [];
   error: Error | undefined;
-  frame: (text: string) => void = () => {};
+  onFrame: (text: string) => void = () => {};
   #connection: ClientConnection | undefined;
 
   get connection(): ClientConnection {
-    assert.ok(this.#connection !== undefined, 'there is a connection');
+    assert.ok(this.#connection !== undefined, 'the connection has been set');
     return this.#connection;
   }
 
@@ -35,7 +36,7 @@ export class RecordingConnection {
     frame: (frame: Uint8Array) => {
       const text = Buffer.from(frame).toString();
       this.events.push(text);
-      this.frame(text);
+      this.onFrame(text);
     },
     drain: (): void => void this.events.push('drain'),
     closed: (error: Error | undefined) => {
@@ -53,7 +54,7 @@ export class RecordingConnection {
   }
 }
 
-/** Time passes when it is told to; turns are real. Knows who still ticks. */
+/** Time advances only through `advance`, but `defer` uses the real event loop. */
 export class ManualClock implements Clock {
   readonly timers = new Set<() => void>();
   #nowMs = 0;
@@ -76,7 +77,7 @@ export class ManualClock implements Clock {
     realClock.defer(run);
   }
 
-  /** One tick of everybody. */
+  /** Fires every timer once, regardless of its period. */
   advance(ms: number): void {
     this.#nowMs += ms;
     for (const tick of this.timers) tick();
@@ -91,14 +92,14 @@ export class TestListener {
   readonly logLines: LogLine[];
   readonly connections: RecordingConnection[] = [];
 
-  constructor(listener: TcpClientListener, lines: LogLine[]) {
+  constructor(listener: TcpClientListener, logLines: LogLine[]) {
     this.listener = listener;
-    this.logLines = lines;
+    this.logLines = logLines;
     listener.serve((connection) => {
-      const party = new RecordingConnection();
-      party.connection = connection;
-      this.connections.push(party);
-      return party.on;
+      const recorder = new RecordingConnection();
+      recorder.connection = connection;
+      this.connections.push(recorder);
+      return recorder.on;
     });
   }
 
@@ -115,10 +116,12 @@ export async function openTestListener(
   options: TcpListenerOptions & { readonly clock?: Clock; readonly address?: string } = {},
 ): Promise<TestListener> {
   const { clock = realClock, address = '127.0.0.1:0', ...rest } = options;
-  const lines: LogLine[] = [];
-  const listener = await tcpListener(address, rest).open(createPortContext({ clock, lines }));
+  const logLines: LogLine[] = [];
+  const listener = await tcpListener(address, rest).open(
+    createPortContext({ clock, lines: logLines }),
+  );
   opened.push(listener);
-  return new TestListener(listener, lines);
+  return new TestListener(listener, logLines);
 }
 
 export interface TestConnector {
@@ -131,26 +134,26 @@ export function createTestConnector(options: TcpConnectorOptions = {}): TestConn
   const logLines: LogLine[] = [];
   const connector = tcpConnector({ logger: recordingLogger(logLines), ...options });
   const dial = (address: string): RecordingConnection => {
-    const party = new RecordingConnection();
-    party.connection = connector.connect(address, party.on);
-    dialed.push(party);
-    return party;
+    const recorder = new RecordingConnection();
+    recorder.connection = connector.connect(address, recorder.on);
+    dialed.push(recorder);
+    return recorder;
   };
   return { connector, logLines, dial };
 }
 
-/** A client of a service, and its other side. */
+/** Returns the client end and the server end of a new connection. */
 export async function connectPair(
-  from: TestConnector,
-  to: TestListener,
-  address = to.address,
+  connector: TestConnector,
+  listener: TestListener,
+  address = listener.address,
 ): Promise<[RecordingConnection, RecordingConnection]> {
-  const before = to.connections.length;
-  const client = from.dial(address);
-  await until(() => client.events.includes('open'), 'it is connected');
-  const replica = to.connections[before];
-  assert.ok(replica !== undefined);
-  return [client, replica];
+  const before = listener.connections.length;
+  const client = connector.dial(address);
+  await until(() => client.events.includes('open'), 'the client is connected');
+  const serverEnd = listener.connections[before];
+  assert.ok(serverEnd !== undefined);
+  return [client, serverEnd];
 }
 
 export async function closeAllClients(): Promise<void> {
@@ -167,15 +170,15 @@ export function encodeTextFrame(text: string): Buffer {
   return bytes;
 }
 
-/** Whoever greets like a client, and need not be one. */
+/** Completes the client handshake on a raw socket, which can then send arbitrary bytes. */
 export async function connectRawClient(address: string): Promise<RawClient> {
-  const stranger = new RawClient(address);
-  stranger.socket.write(rawClientHello);
-  await until(() => stranger.received.length >= clientHelloBytes, 'an answer to the hello');
-  return stranger;
+  const rawClient = new RawClient(address);
+  rawClient.socket.write(rawClientHello);
+  await until(() => rawClient.received.length >= clientHelloBytes, 'the hello is answered');
+  return rawClient;
 }
 
-/** Whoever listens where a client dials, and need not be a replica. */
+/** A TCP server that records what it receives and sends nothing on its own. */
 export class RawServer {
   readonly server: Server;
   readonly sockets: Socket[] = [];
@@ -191,9 +194,9 @@ export class RawServer {
   }
 
   static async open(): Promise<RawServer> {
-    const strange = new RawServer(createServer());
-    await new Promise<void>((resolve) => strange.server.listen(0, '127.0.0.1', resolve));
-    return strange;
+    const rawServer = new RawServer(createServer());
+    await new Promise<void>((resolve) => rawServer.server.listen(0, '127.0.0.1', resolve));
+    return rawServer;
   }
 
   get address(): string {

@@ -1,3 +1,4 @@
+/** A session client and a real replica over an unreliable TCP connection. */
 import { startReplica, typed } from '@rsl/core';
 import { connectClient, serveClients } from '@rsl/core/client';
 import { memoryLog } from '@rsl/core/testing';
@@ -8,44 +9,46 @@ import { closeAll, FaultyProxy } from './peer-helpers.ts';
 const opened: { close(): Promise<unknown> }[] = [];
 
 afterEach(async () => {
-  for (const thing of opened.splice(0).toReversed()) await thing.close();
+  for (const resource of opened.splice(0).toReversed()) await resource.close();
   await closeAll();
 });
 
-function kept<T extends { close(): Promise<unknown> }>(thing: T): T {
-  opened.push(thing);
-  return thing;
+function closeAfterTest<T extends { close(): Promise<unknown> }>(resource: T): T {
+  opened.push(resource);
+  return resource;
 }
 
-test('a client executes each command once, whatever happens to its connections', async () => {
+test('each command executes exactly once although the connection keeps dropping', async () => {
   const executed: number[] = [];
-  let cut = (): void => {};
+  let dropConnections = (): void => {};
   const stateMachine = typed({
     execute: (command: number) => {
-      // Before its result has left: nobody on the other side knows whether it was executed.
-      if (command % 30 === 15) cut();
+      // Drop the connection before the result is sent, so the client cannot know the outcome.
+      if (command % 30 === 15) dropConnections();
       return executed.push(command);
     },
     snapshot: () => 0,
     restore: () => {},
   });
   const transport = tcp('127.0.0.1:0');
-  const replica = kept(
+  const replica = closeAfterTest(
     await startReplica({ group: 'alone', self: 1, stateMachine, log: memoryLog(), transport }),
   );
   await replica.bootstrap([{ id: 1, addresses: { tcp: '127.0.0.1:1' } }]);
-  const server = kept(await serveClients(replica, { listen: tcpListener('127.0.0.1:0') }));
-  const wire = await FaultyProxy.start(server.address);
+  const server = closeAfterTest(
+    await serveClients(replica, { listen: tcpListener('127.0.0.1:0') }),
+  );
+  const proxy = await FaultyProxy.start(server.address);
   const connector = tcpConnector();
-  const client = kept(
+  const client = closeAfterTest(
     connectClient<number, number>({
       group: 'alone',
-      addresses: [wire.address],
+      addresses: [proxy.address],
       connector,
       codec: stateMachine.codec,
     }),
   );
-  cut = () => wire.dropConnections();
+  dropConnections = () => proxy.dropConnections();
   const results: number[] = [];
   for (let wave = 0; wave < 300; wave += 30) {
     const commands = Array.from({ length: 30 }, (_, i) => wave + i);

@@ -1,3 +1,4 @@
+/** Timeouts, cleanup and options of client connections, with a manual clock. */
 import { afterEach, expect, test } from 'vitest';
 import { type TcpConnectorOptions, tcpConnector, tcpListener } from '../src/index.ts';
 import { closeAll, RawClient, until, FaultyProxy } from './peer-helpers.ts';
@@ -16,164 +17,173 @@ afterEach(async () => {
   await closeAll();
 });
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Time passes, and whatever it makes anybody send arrives. */
-async function pass(clock: ManualClock, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 25) {
+/** Advances the clock tick by tick, allowing the traffic of each tick to arrive. */
+async function advanceTime(clock: ManualClock, ms: number): Promise<void> {
+  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += 25) {
     clock.advance(25);
-    for (let i = 0; i < 20; i++) await turn();
+    for (let i = 0; i < 20; i++) await nextTurn();
   }
 }
 
-/** Time passes until nobody ticks but these; lingering sockets are destroyed on the way. */
-async function ticking(clock: ManualClock, only: number): Promise<void> {
-  for (let i = 0; i < 1_000 && clock.timers.size > only; i++) await pass(clock, 25);
-  expect(clock.timers.size).toBe(only);
+/** Advances the clock until `count` timers remain. Lingering sockets are destroyed meanwhile. */
+async function advanceUntilTimerCount(clock: ManualClock, count: number): Promise<void> {
+  for (let i = 0; i < 1_000 && clock.timers.size > count; i++) await advanceTime(clock, 25);
+  expect(clock.timers.size).toBe(count);
 }
 
-const silence = { pingIntervalMs: 100, deadAfterMs: 400 };
+const shortTimeouts = { pingIntervalMs: 100, deadAfterMs: 400 };
 
-test('a stranger who says nothing is closed after handshakeTimeoutMs', async () => {
+test('closes a connection that sends no complete hello within handshakeTimeoutMs', async () => {
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock, handshakeTimeoutMs: 200 });
-  const silent = new RawClient(replica.address);
-  const half = new RawClient(replica.address);
-  half.socket.write('RSLC');
-  await until(() => replica.counter('accepts') === 2, 'both are in');
-  await pass(clock, 150);
-  expect([silent.closed, half.closed]).toEqual([false, false]);
-  await pass(clock, 75);
-  await until(() => silent.closed && half.closed, 'both are closed');
-  expect(replica.counter('handshakesTimedOut')).toBe(2);
+  const server = await openTestListener({ clock, handshakeTimeoutMs: 200 });
+  const silent = new RawClient(server.address);
+  const partial = new RawClient(server.address);
+  partial.socket.write('RSLC');
+  await until(() => server.counter('accepts') === 2, 'both sockets are accepted');
+  await advanceTime(clock, 150);
+  expect([silent.closed, partial.closed]).toEqual([false, false]);
+  await advanceTime(clock, 75);
+  await until(() => silent.closed && partial.closed, 'both sockets are closed');
+  expect(server.counter('handshakesTimedOut')).toBe(2);
 });
 
-test('a dial that nobody answers is closed after handshakeTimeoutMs', async () => {
-  const strange = await RawServer.open();
+test('fails a dial that is not answered within handshakeTimeoutMs', async () => {
+  const rawServer = await RawServer.open();
   try {
     const clock = new ManualClock();
-    const clients = createTestConnector({ clock, handshakeTimeoutMs: 200 });
-    const client = clients.dial(strange.address);
-    await until(() => strange.chunks.length === 1, 'its hello came');
-    await pass(clock, 150);
+    const connector = createTestConnector({ clock, handshakeTimeoutMs: 200 });
+    const client = connector.dial(rawServer.address);
+    await until(() => rawServer.chunks.length === 1, 'the hello has arrived');
+    await advanceTime(clock, 150);
     expect(client.events).toEqual([]);
-    await pass(clock, 75);
+    await advanceTime(clock, 75);
     expect(client.events).toEqual(['closed']);
     expect(client.error?.message).toMatch(/no connection within 200 ms/);
-    expect(clients.connector.counters()['handshakesTimedOut']).toBe(1);
+    expect(connector.connector.counters()['handshakesTimedOut']).toBe(1);
   } finally {
-    await strange.close();
+    await rawServer.close();
   }
 });
 
-test('a side that is silent is asked, and closed after deadAfterMs', async () => {
+test('pings an idle connection, and closes it after deadAfterMs of silence', async () => {
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock, ...silence });
-  const wire = await FaultyProxy.start(replica.address);
-  const [client, party] = await connectPair(
-    createTestConnector({ clock, ...silence }),
-    replica,
-    wire.address,
+  const server = await openTestListener({ clock, ...shortTimeouts });
+  const proxy = await FaultyProxy.start(server.address);
+  const [client, serverEnd] = await connectPair(
+    createTestConnector({ clock, ...shortTimeouts }),
+    server,
+    proxy.address,
   );
-  // Both answer for as long as the wire stands.
-  await pass(clock, 2_000);
-  expect([client.events, party.events]).toEqual([['open'], []]);
-  wire.blackhole();
-  await pass(clock, 350);
-  expect([client.isClosed, party.isClosed]).toEqual([false, false]);
-  await pass(clock, 200);
-  expect([client.events, party.events]).toEqual([['open', 'closed'], ['closed']]);
+  // Both ends answer pings while the proxy forwards them.
+  await advanceTime(clock, 2_000);
+  expect([client.events, serverEnd.events]).toEqual([['open'], []]);
+  proxy.blackhole();
+  await advanceTime(clock, 350);
+  expect([client.isClosed, serverEnd.isClosed]).toEqual([false, false]);
+  await advanceTime(clock, 200);
+  expect([client.events, serverEnd.events]).toEqual([['open', 'closed'], ['closed']]);
   expect(client.error?.message).toMatch(/silent for 400 ms/);
-  expect(party.error?.message).toMatch(/silent for 400 ms/);
+  expect(serverEnd.error?.message).toMatch(/silent for 400 ms/);
 });
 
-test('whoever is paused is not taken for dead, and takes nobody for dead', async () => {
+test('a paused connection does not time out at either end', async () => {
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock, ...silence });
-  const [client, party] = await connectPair(createTestConnector({ clock, ...silence }), replica);
-  party.connection.pause();
-  client.send('held up');
-  await pass(clock, 2_000);
-  expect([client.events, party.events]).toEqual([['open'], []]);
-  // Nor if both are.
+  const server = await openTestListener({ clock, ...shortTimeouts });
+  const [client, serverEnd] = await connectPair(
+    createTestConnector({ clock, ...shortTimeouts }),
+    server,
+  );
+  serverEnd.connection.pause();
+  client.send('delayed');
+  await advanceTime(clock, 2_000);
+  expect([client.events, serverEnd.events]).toEqual([['open'], []]);
+  // The same holds if both ends are paused.
   client.connection.pause();
-  await pass(clock, 2_000);
-  expect([client.events, party.events]).toEqual([['open'], []]);
+  await advanceTime(clock, 2_000);
+  expect([client.events, serverEnd.events]).toEqual([['open'], []]);
   client.connection.resume();
-  party.connection.resume();
-  await until(() => party.events.length > 0, 'it arrives');
-  await pass(clock, 1_000);
-  expect([client.events, party.events]).toEqual([['open'], ['held up']]);
+  serverEnd.connection.resume();
+  await until(() => serverEnd.events.length > 0, 'the frame has arrived');
+  await advanceTime(clock, 1_000);
+  expect([client.events, serverEnd.events]).toEqual([['open'], ['delayed']]);
 });
 
-test('whoever was paused and has gone is noticed', async () => {
+test('a paused connection detects a reset by the client', async () => {
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock, ...silence });
-  const stranger = await connectRawClient(replica.address);
-  const [party] = replica.connections;
-  party?.connection.pause();
-  stranger.socket.resetAndDestroy();
-  await pass(clock, 300);
-  await until(() => party?.isClosed === true, 'it is noticed');
+  const server = await openTestListener({ clock, ...shortTimeouts });
+  const rawClient = await connectRawClient(server.address);
+  const [serverEnd] = server.connections;
+  serverEnd?.connection.pause();
+  rawClient.socket.resetAndDestroy();
+  await advanceTime(clock, 300);
+  await until(() => serverEnd?.isClosed === true, 'the connection is closed');
 });
 
-test('nothing is left once everything is closed: no socket, no timer, no server', async () => {
-  const held = (): string[] =>
+test('closing everything leaks no socket, timer or server', async () => {
+  const activeResources = (): string[] =>
     process.getActiveResourcesInfo().filter((name) => /^(TCP|Timeout)/.test(name));
-  const before = held().length;
+  const before = activeResources().length;
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock, handshakeTimeoutMs: 200 });
-  const clients = createTestConnector({ clock, handshakeTimeoutMs: 200 });
+  const server = await openTestListener({ clock, handshakeTimeoutMs: 200 });
+  const connector = createTestConnector({ clock, handshakeTimeoutMs: 200 });
   for (let i = 0; i < 20; i++) {
-    const [client, party] = await connectPair(clients, replica);
-    party.connection.pause();
+    const [client, serverEnd] = await connectPair(connector, server);
+    serverEnd.connection.pause();
     for (let n = 0; n < 10; n++) client.send('x'.repeat(10_000));
     if (i % 2 === 0) client.connection.close();
-    else party.connection.close();
-    clients.dial(replica.address).connection.close();
-    clients.dial('127.0.0.1:1');
-    clients.dial('no address');
+    else serverEnd.connection.close();
+    connector.dial(server.address).connection.close();
+    connector.dial('127.0.0.1:1');
+    connector.dial('no address');
   }
-  await connectPair(clients, replica);
-  const strangers = [new RawClient(replica.address), new RawClient(replica.address)];
-  await until(() => strangers.every(({ socket }) => !socket.connecting), 'they are connected');
+  await connectPair(connector, server);
+  const rawClients = [new RawClient(server.address), new RawClient(server.address)];
+  await until(
+    () => rawClients.every(({ socket }) => !socket.connecting),
+    'the raw clients are connected',
+  );
   expect(clock.timers.size).toBe(2);
-  const closing = replica.listener.close();
+  const closing = server.listener.close();
   await closeAllClients();
-  await ticking(clock, 0);
+  await advanceUntilTimerCount(clock, 0);
   await closing;
-  await until(() => held().length <= before, `only what was there before: ${held().join()}`);
+  await until(
+    () => activeResources().length <= before,
+    `no resources have leaked: ${activeResources().join()}`,
+  );
 });
 
-test('a connector that was idle ticks again', async () => {
+test('a connector stops its timer when idle, and restarts it for a new connection', async () => {
   const clock = new ManualClock();
-  const replica = await openTestListener({ clock });
-  const clients = createTestConnector({ clock, ...silence });
+  const server = await openTestListener({ clock });
+  const connector = createTestConnector({ clock, ...shortTimeouts });
   for (let i = 0; i < 3; i++) {
-    const [client, party] = await connectPair(clients, replica);
+    const [client, serverEnd] = await connectPair(connector, server);
     expect(clock.timers.size).toBe(2);
     client.connection.close();
-    await until(() => party.isClosed, 'its end is heard');
-    await ticking(clock, 1);
+    await until(() => serverEnd.isClosed, 'the server end is closed');
+    await advanceUntilTimerCount(clock, 1);
   }
 });
 
 const invalid = (option: string) => expect.objectContaining({ code: 'RSL_INVALID_OPTION', option });
 
-test('options of both sides are checked when they are given', () => {
+test('the listener and the connector validate their options immediately', () => {
   const connector = (options: object) => () => tcpConnector(options as TcpConnectorOptions);
   const listener = (options: object, address = '127.0.0.1:0') => {
     return () => tcpListener(address, options);
   };
-  for (const side of [connector, listener]) {
-    expect(side({ handshakeTimeoutMs: 49 })).toThrow(/handshakeTimeoutMs: .* 50 … 600000/);
-    expect(side({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
-    expect(side({ frameBytesMax: 0 })).toThrow(invalid('frameBytesMax'));
-    expect(side({ frameBytesMax: 100, sendQueueBytesMax: 107 })).toThrow(
+  for (const create of [connector, listener]) {
+    expect(create({ handshakeTimeoutMs: 49 })).toThrow(/handshakeTimeoutMs: .* 50 to 600000/);
+    expect(create({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
+    expect(create({ frameBytesMax: 0 })).toThrow(invalid('frameBytesMax'));
+    expect(create({ frameBytesMax: 100, sendQueueBytesMax: 107 })).toThrow(
       invalid('sendQueueBytesMax'),
     );
-    expect(side({ frameBytesMax: 100, sendQueueBytesMax: 108 })).not.toThrow();
-    expect(side({ frameBytes: 100 })).toThrow(/no option of that name/);
+    expect(create({ frameBytesMax: 100, sendQueueBytesMax: 108 })).not.toThrow();
+    expect(create({ frameBytes: 100 })).toThrow(/no option of that name/);
   }
   expect(listener({ connectionsMax: 0 })).toThrow(invalid('connectionsMax'));
   expect(connector({ connectionsMax: 1 })).toThrow(invalid('connectionsMax'));
@@ -182,15 +192,15 @@ test('options of both sides are checked when they are given', () => {
   expect(listener({ allowPlaintext: true }, '0.0.0.0:0')).not.toThrow();
 });
 
-test('what the replica bounds is the bound of a listener that is told none', async () => {
+test("the size limits of a listener default to the replica's limits", async () => {
   const { createPortContext } = await import('./context.ts');
   const limits = { frameBytesMax: 1_000, sendQueueBytesMax: 2_000 };
   const listener = await tcpListener('127.0.0.1:0').open(createPortContext({ limits }));
   expect(listener.limits).toMatchObject(limits);
   await listener.close();
-  // Room for one frame with its envelope, also if the replica's own queue has none.
+  // The queue must hold one frame plus its envelope, even if the replica's limit is lower.
   const tight = { frameBytesMax: 1_000, sendQueueBytesMax: 1_000 };
-  const another = await tcpListener('127.0.0.1:0').open(createPortContext({ limits: tight }));
-  expect(another.limits.sendQueueBytesMax).toBe(1_008);
-  await another.close();
+  const tightListener = await tcpListener('127.0.0.1:0').open(createPortContext({ limits: tight }));
+  expect(tightListener.limits.sendQueueBytesMax).toBe(1_008);
+  await tightListener.close();
 });

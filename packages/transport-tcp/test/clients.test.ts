@@ -1,3 +1,4 @@
+/** Framing, limits and backpressure on client connections. */
 import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
 import { encodeHandshake, envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
@@ -20,157 +21,160 @@ afterEach(async () => {
   await closeAll();
 });
 
-test('what does not greet like a client is closed, counted, and logged once', async () => {
-  const replica = await openTestListener();
-  const strange = [
+test('closes and counts connections with an invalid hello, and logs only once', async () => {
+  const server = await openTestListener();
+  const invalidHellos = [
     Buffer.from('GET / HTTP/1.1\r\n'),
     encodeHandshake(rawPeerHello),
     encodeClientHello({ frameBytesMax: 0 }),
   ];
-  for (const [i, bytes] of strange.entries()) {
-    const stranger = new RawClient(replica.address);
-    stranger.socket.write(bytes);
-    await until(() => stranger.closed, 'it is closed');
-    expect(stranger.received.length).toBe(0);
-    expect(replica.counter('invalid.handshake')).toBe(i + 1);
+  for (const [i, bytes] of invalidHellos.entries()) {
+    const rawClient = new RawClient(server.address);
+    rawClient.socket.write(bytes);
+    await until(() => rawClient.closed, 'the socket is closed');
+    expect(rawClient.received.length).toBe(0);
+    expect(server.counter('invalid.handshake')).toBe(i + 1);
   }
-  expect(replica.connections).toEqual([]);
-  const warnings = replica.logLines.filter(({ level }) => level === 'warn');
+  expect(server.connections).toEqual([]);
+  const warnings = server.logLines.filter(({ level }) => level === 'warn');
   expect(warnings.map(({ fields }) => fields['code'])).toEqual(['RSL_FRAME_INVALID']);
 });
 
-test('frames in the same segment as a hello arrive', async () => {
-  const replica = await openTestListener();
-  const stranger = new RawClient(replica.address);
-  stranger.socket.write(
+test('delivers frames that arrive in the same segment as the hello', async () => {
+  const server = await openTestListener();
+  const rawClient = new RawClient(server.address);
+  rawClient.socket.write(
     Buffer.concat([rawClientHello, encodeTextFrame('one'), encodeTextFrame('two')]),
   );
-  await until(() => replica.connections[0]?.events.length === 2, 'both arrive');
-  expect(replica.connections[0]?.events).toEqual(['one', 'two']);
+  await until(() => server.connections[0]?.events.length === 2, 'both frames have arrived');
+  expect(server.connections[0]?.events).toEqual(['one', 'two']);
 });
 
-test('a frame longer than frameBytesMax closes the connection with FrameError', async () => {
-  const replica = await openTestListener({ frameBytesMax: 1_000 });
+test('an invalid envelope length or type closes the connection with FrameError', async () => {
+  const server = await openTestListener({ frameBytesMax: 1_000 });
   const envelope = Buffer.alloc(envelopeBytes);
   for (const [reason, type, length] of [
     ['length', envelopeTypes.frame, 1_001],
     ['length', envelopeTypes.ping, 1_000],
     ['type', 77, 4],
   ] as const) {
-    const stranger = await connectRawClient(replica.address);
-    const before = replica.counter(`invalid.${reason}`);
+    const rawClient = await connectRawClient(server.address);
+    const before = server.counter(`invalid.${reason}`);
     writeEnvelope(envelope, 0, type, 0, length);
-    stranger.socket.write(Buffer.concat([encodeTextFrame('x'.repeat(1_000)), envelope]));
-    await until(() => stranger.closed, 'it is closed');
-    const party = replica.connections.at(-1);
-    expect(party?.events).toEqual(['x'.repeat(1_000), 'closed']);
-    expect(party?.error).toBeInstanceOf(FrameError);
-    expect(replica.counter(`invalid.${reason}`)).toBe(before + 1);
+    rawClient.socket.write(Buffer.concat([encodeTextFrame('x'.repeat(1_000)), envelope]));
+    await until(() => rawClient.closed, 'the socket is closed');
+    const serverEnd = server.connections.at(-1);
+    expect(serverEnd?.events).toEqual(['x'.repeat(1_000), 'closed']);
+    expect(serverEnd?.error).toBeInstanceOf(FrameError);
+    expect(server.counter(`invalid.${reason}`)).toBe(before + 1);
   }
 });
 
-test('half a frame, then the end: closed without a frame and without an error', async () => {
-  const replica = await openTestListener();
-  const stranger = await connectRawClient(replica.address);
-  stranger.socket.end(encodeTextFrame('never whole').subarray(0, 12));
-  await until(() => replica.connections[0]?.isClosed === true, 'it is closed');
-  expect(replica.connections[0]?.events).toEqual(['closed']);
-  expect(replica.connections[0]?.error).toBeUndefined();
+test('discards a partial frame at the end of the stream, and closes without error', async () => {
+  const server = await openTestListener();
+  const rawClient = await connectRawClient(server.address);
+  rawClient.socket.end(encodeTextFrame('never whole').subarray(0, 12));
+  await until(() => server.connections[0]?.isClosed === true, 'the connection is closed');
+  expect(server.connections[0]?.events).toEqual(['closed']);
+  expect(server.connections[0]?.error).toBeUndefined();
 });
 
-test('a reset is an error', async () => {
-  const replica = await openTestListener();
-  const stranger = await connectRawClient(replica.address);
-  stranger.socket.resetAndDestroy();
-  await until(() => replica.connections[0]?.isClosed === true, 'it is closed');
-  expect(replica.connections[0]?.error).toMatchObject({ code: 'ECONNRESET' });
+test('reports a connection reset as an error', async () => {
+  const server = await openTestListener();
+  const rawClient = await connectRawClient(server.address);
+  rawClient.socket.resetAndDestroy();
+  await until(() => server.connections[0]?.isClosed === true, 'the connection is closed');
+  expect(server.connections[0]?.error).toMatchObject({ code: 'ECONNRESET' });
 });
 
-test('the side that takes less bounds the frames of both', async () => {
-  const replica = await openTestListener({ frameBytesMax: 100 });
-  const [client, party] = await connectPair(createTestConnector(), replica);
-  for (const side of [client, party]) {
+test('the lower frameBytesMax of the two ends applies in both directions', async () => {
+  const server = await openTestListener({ frameBytesMax: 100 });
+  const [client, serverEnd] = await connectPair(createTestConnector(), server);
+  for (const side of [client, serverEnd]) {
     expect(() => side.send('x'.repeat(101))).toThrow(RangeError);
     expect(side.send('x'.repeat(100))).toBe(true);
   }
-  await until(() => party.events.length === 1 && client.events.length === 2, 'both arrive');
+  await until(
+    () => serverEnd.events.length === 1 && client.events.length === 2,
+    'both frames have arrived',
+  );
 });
 
-test('further connections than connectionsMax are closed at once and counted', async () => {
-  const replica = await openTestListener({ connectionsMax: 2 });
-  const clients = createTestConnector();
-  const [first] = await connectPair(clients, replica);
-  // A stranger counts: it holds a socket like anybody.
-  const stranger = new RawClient(replica.address);
-  await until(() => replica.counter('accepts') === 2, 'two are in');
-  const third = clients.dial(replica.address);
-  await until(() => third.events.length > 0, 'the third is closed');
+test('immediately closes and counts connections above connectionsMax', async () => {
+  const server = await openTestListener({ connectionsMax: 2 });
+  const connector = createTestConnector();
+  const [first] = await connectPair(connector, server);
+  // A socket counts towards the limit even before it sends a hello.
+  const rawClient = new RawClient(server.address);
+  await until(() => server.counter('accepts') === 2, 'two sockets are accepted');
+  const third = connector.dial(server.address);
+  await until(() => third.events.length > 0, 'the third connection is closed');
   expect(third.events).toEqual(['closed']);
   expect(third.error).toBeInstanceOf(Error);
-  expect(replica.counter('refused.too-many-connections')).toBe(1);
+  expect(server.counter('refused.too-many-connections')).toBe(1);
   expect(first.events).toEqual(['open']);
   first.connection.close();
-  stranger.socket.destroy();
-  await until(() => replica.connections[0]?.isClosed === true, 'the first has gone');
-  let fourth = clients.dial(replica.address);
+  rawClient.socket.destroy();
+  await until(() => server.connections[0]?.isClosed === true, 'the first connection is closed');
+  let fourth = connector.dial(server.address);
   await until(() => {
-    if (fourth.isClosed) fourth = clients.dial(replica.address);
+    if (fourth.isClosed) fourth = connector.dial(server.address);
     return fourth.events.includes('open');
-  }, 'there is room again');
+  }, 'a new connection is accepted');
 });
 
-test('what was queued in one turn leaves in one write', async () => {
-  const strange = await RawServer.open();
+test('sends all frames that are queued in one turn with a single write', async () => {
+  const rawServer = await RawServer.open();
   try {
-    const client = createTestConnector().dial(strange.address);
-    await until(() => strange.chunks.length === 1, 'its hello came');
-    strange.sockets[0]?.write(rawClientHello);
-    await until(() => client.events.includes('open'), 'it is connected');
-    for (let i = 0; i < 200; i++) client.send('a frame of twenty b.');
+    const client = createTestConnector().dial(rawServer.address);
+    await until(() => rawServer.chunks.length === 1, 'the hello has arrived');
+    rawServer.sockets[0]?.write(rawClientHello);
+    await until(() => client.events.includes('open'), 'the client is connected');
+    for (let i = 0; i < 200; i++) client.send('x'.repeat(20));
     expect(client.connection.queuedBytes).toBe(200 * (envelopeBytes + 20));
-    await until(() => strange.chunks.length > 1, 'they came');
-    expect(strange.chunks[1]?.length).toBe(200 * (envelopeBytes + 20));
+    await until(() => rawServer.chunks.length > 1, 'the frames have arrived');
+    expect(rawServer.chunks[1]?.length).toBe(200 * (envelopeBytes + 20));
   } finally {
-    await strange.close();
+    await rawServer.close();
   }
 });
 
-test('names are resolved, and IPv6 and port 0 listened on', async (running) => {
-  await skipUnlessAddressAvailable('::1', running);
-  const clients = createTestConnector();
-  const six = await openTestListener({ address: '[::1]:0' });
-  expect(six.address).toMatch(/^\[::1\]:[1-9]\d*$/);
-  const [client, party] = await connectPair(clients, six);
-  expect(client.connection.remote).toBe(six.address);
-  expect(party.connection.remote).toMatch(/^\[::1\]:[1-9]\d*$/);
-  const four = await openTestListener();
-  const named = four.address.replace('127.0.0.1', 'localhost');
-  const [byName] = await connectPair(clients, four, named);
-  expect(byName.connection.remote).toBe(named);
+test('resolves host names, and listens on IPv6 and on port 0', async (context) => {
+  await skipUnlessAddressAvailable('::1', context);
+  const connector = createTestConnector();
+  const ipv6Server = await openTestListener({ address: '[::1]:0' });
+  expect(ipv6Server.address).toMatch(/^\[::1\]:[1-9]\d*$/);
+  const [client, serverEnd] = await connectPair(connector, ipv6Server);
+  expect(client.connection.remote).toBe(ipv6Server.address);
+  expect(serverEnd.connection.remote).toMatch(/^\[::1\]:[1-9]\d*$/);
+  const ipv4Server = await openTestListener();
+  const namedAddress = ipv4Server.address.replace('127.0.0.1', 'localhost');
+  const [byName] = await connectPair(connector, ipv4Server, namedAddress);
+  expect(byName.connection.remote).toBe(namedAddress);
 });
 
-test('half of the queue is free, and no drain: what was refused would not fit', async () => {
-  const [MiB, turn] = [1 << 20, () => new Promise((resolve) => setImmediate(resolve))];
-  const bounds = { frameBytesMax: 7 * MiB, sendQueueBytesMax: 8 * MiB };
-  const replica = await openTestListener(bounds);
-  const [client, party] = await connectPair(createTestConnector(bounds), replica);
-  party.connection.pause();
-  // Until the kernel takes no more, and less than half of the queue is used.
-  for (let calm = 0; calm < 100; calm++) {
+test('delays drain until the rejected frame fits, even if half the queue is free', async () => {
+  const [MiB, nextTurn] = [1 << 20, () => new Promise((resolve) => setImmediate(resolve))];
+  const limits = { frameBytesMax: 7 * MiB, sendQueueBytesMax: 8 * MiB };
+  const server = await openTestListener(limits);
+  const [client, serverEnd] = await connectPair(createTestConnector(limits), server);
+  serverEnd.connection.pause();
+  // Fill the kernel's buffers, leaving the send queue less than half full.
+  for (let idleTurns = 0; idleTurns < 100; idleTurns++) {
     while (client.connection.queuedBytes < 3 * MiB) {
       client.connection.send([new Uint8Array(MiB)]);
-      calm = 0;
+      idleTurns = 0;
     }
-    await turn();
+    await nextTurn();
   }
   expect(client.connection.queuedBytes).toBeLessThan(4 * MiB);
   const large = [new Uint8Array(7 * MiB)];
   expect(client.connection.send(large)).toBe(false);
-  let taken: boolean | undefined;
+  let wasAccepted: boolean | undefined;
   client.on.drain = () => {
-    taken ??= client.connection.send(large);
+    wasAccepted ??= client.connection.send(large);
   };
-  party.connection.resume();
-  await until(() => taken !== undefined, 'a drain comes');
-  expect(taken).toBe(true);
+  serverEnd.connection.resume();
+  await until(() => wasAccepted !== undefined, 'drain is emitted');
+  expect(wasAccepted).toBe(true);
 });

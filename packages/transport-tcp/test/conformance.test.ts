@@ -1,3 +1,4 @@
+/** Runs the transport conformance suite over TCP, with and without traffic from other groups. */
 import { transportCases } from '@rsl/core/conformance';
 import type { Endpoint } from '@rsl/core/protocol';
 import { describe, test } from 'vitest';
@@ -5,37 +6,41 @@ import { type TcpTransport, tcp } from '../src/index.ts';
 import { storeOf } from './peer-helpers.ts';
 import { createPortContext } from './context.ts';
 
-for (const scene of transportCases) {
-  test(scene.name, () =>
-    scene.run(async (limits = {}) => {
+for (const testCase of transportCases) {
+  test(testCase.name, () =>
+    testCase.run(async (limits = {}) => {
       const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
       return { transport, addresses: { tcp: transport.address } };
     }),
   );
 }
 
-/** Other groups of the same processes, which never stop talking. */
-function crowd(transport: TcpTransport, id: number, others: readonly string[]): void {
+/** Opens five more groups on the transport, which echo frames back and forth forever. */
+function addBackgroundGroups(
+  transport: TcpTransport,
+  id: number,
+  peerAddresses: readonly string[],
+): void {
   for (let i = 0; i < 5; i++) {
-    const local = { group: `crowd ${i}`, id, store: storeOf(id), instance: id };
+    const local = { group: `background ${i}`, id, store: storeOf(id), instance: id };
     const endpoint: Endpoint = transport.open(local, {
       frame: (from, frame) => void endpoint.send(from.id, 'bulk', [frame.slice()]),
       peer: (peer, up) => {
-        if (up && peer.id < id) endpoint.send(peer.id, 'bulk', [Buffer.from(`I am ${id}`)]);
+        if (up && peer.id < id) endpoint.send(peer.id, 'bulk', [Buffer.from(`from ${id}`)]);
       },
       drain: () => {},
     });
-    endpoint.setPeers(others.map((tcp, at) => ({ id: at + 1, addresses: { tcp } })));
+    endpoint.setPeers(peerAddresses.map((tcp, index) => ({ id: index + 1, addresses: { tcp } })));
   }
 }
 
 describe('with other groups on the same links', () => {
-  for (const scene of transportCases) {
+  for (const testCase of transportCases) {
     const addresses: string[] = [];
-    test(scene.name, () =>
-      scene.run(async (limits = {}) => {
+    test(testCase.name, () =>
+      testCase.run(async (limits = {}) => {
         const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
-        crowd(transport, addresses.length + 1, addresses);
+        addBackgroundGroups(transport, addresses.length + 1, addresses);
         addresses.push(transport.address);
         return { transport, addresses: { tcp: transport.address } };
       }),

@@ -1,7 +1,7 @@
+/** Creates the context that a port needs when it is opened without a replica. */
 import { type Clock, defaultLimits, type Limits, type Logger, type PortContext } from '@rsl/core';
 import type { Random } from '@rsl/core';
 
-/** The real time, as the host's own clock gives it. */
 export const realClock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
@@ -12,7 +12,7 @@ export const realClock: Clock = {
   defer: (run) => void setImmediate(run),
 };
 
-/** The same numbers for the same seed. */
+/** A deterministic linear congruential generator. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   const next = (): number => {
@@ -29,13 +29,18 @@ export interface LogLine {
 }
 
 export function recordingLogger(lines: LogLine[]): Logger {
-  const line = (level: LogLine['level']) => (fields: object, message: string) =>
+  const recordAt = (level: LogLine['level']) => (fields: object, message: string) =>
     void lines.push({ level, fields: { ...fields }, message });
-  return { debug: line('debug'), info: line('info'), warn: line('warn'), error: line('error') };
+  return {
+    debug: recordAt('debug'),
+    info: recordAt('info'),
+    warn: recordAt('warn'),
+    error: recordAt('error'),
+  };
 }
 
 export function createPortContext(
-  given: {
+  options: {
     readonly limits?: Partial<Limits>;
     readonly clock?: Clock;
     readonly seed?: number;
@@ -43,11 +48,11 @@ export function createPortContext(
   } = {},
 ): PortContext {
   return {
-    group: 'stage',
+    group: 'test',
     self: 1,
-    limits: { ...defaultLimits, ...given.limits },
-    clock: given.clock ?? realClock,
-    random: seededRandom(given.seed ?? 1),
-    logger: recordingLogger(given.lines ?? []),
+    limits: { ...defaultLimits, ...options.limits },
+    clock: options.clock ?? realClock,
+    random: seededRandom(options.seed ?? 1),
+    logger: recordingLogger(options.lines ?? []),
   };
 }

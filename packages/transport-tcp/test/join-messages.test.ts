@@ -1,3 +1,4 @@
+/** The wire format of the control messages that open and close a channel. */
 import { readFileSync } from 'node:fs';
 import { FrameError } from '@rsl/core';
 import fc from 'fast-check';
@@ -39,8 +40,8 @@ const local = {
   instance: 123_456_789_012_345,
 };
 
-test('what is said about a channel is what the golden bytes say', () => {
-  // Whoever changes this has changed the wire format: raise the version of the handshake.
+test('control messages match the golden bytes', () => {
+  // Changing these bytes changes the wire format, which requires a new protocol version.
   const queue = new ChunkQueue(new SlabPool());
   const { join, joined, refused, opened, leave } = envelopeTypes;
   queue.pushControl(join, 5, encodeJoin(local, 772));
@@ -51,23 +52,23 @@ test('what is said about a channel is what the golden bytes say', () => {
   const wire = Buffer.concat(queue.takeAll().map(({ bytes }) => bytes));
   expect(wire.toString('hex')).toBe(golden.toString('hex'));
 
-  const said: [ControlType, number, Buffer][] = [];
+  const messages: [ControlType, number, Buffer][] = [];
   new FrameSplitter(10, {
     frame: () => expect.unreachable(),
     ping: () => expect.unreachable(),
     pong: () => expect.unreachable(),
-    control: (type, channel, body) => said.push([type, channel, Buffer.from(body)]),
+    control: (type, channel, body) => messages.push([type, channel, Buffer.from(body)]),
   }).push(golden);
-  expect(said.map(([type, channel]) => [type, channel])).toEqual(
+  expect(messages.map(([type, channel]) => [type, channel])).toEqual(
     ['join', 'joined', 'refused', 'opened', 'leave'].map((type) => [type, 5]),
   );
-  const { group, ...introduction } = local;
-  expect(decodeJoin(said[0]?.[2] ?? golden)).toEqual({ ...introduction, group, targetId: 772 });
-  expect(decodeJoined(said[1]?.[2] ?? golden)).toEqual({ ...introduction, targetId: 772 });
-  expect(decodeRefused(said[2]?.[2] ?? golden)).toBe(3);
+  const { group, ...identity } = local;
+  expect(decodeJoin(messages[0]?.[2] ?? golden)).toEqual({ ...identity, group, targetId: 772 });
+  expect(decodeJoined(messages[1]?.[2] ?? golden)).toEqual({ ...identity, targetId: 772 });
+  expect(decodeRefused(messages[2]?.[2] ?? golden)).toBe(3);
 });
 
-test('every join comes back, and any other bytes are a FrameError or another join', () => {
+test('joins round-trip, and arbitrary bytes decode to a valid join or throw FrameError', () => {
   const group = fc
     .string({ minLength: 1, maxLength: 40, unit: 'grapheme' })
     .filter((name) => Buffer.byteLength(name) <= groupBytesMax);
@@ -76,8 +77,8 @@ test('every join comes back, and any other bytes are a FrameError or another joi
   const id = fc.nat(65_535);
   fc.assert(
     fc.property(group, id, id, store, instance, (name, self, targetId, storeId, start) => {
-      const given = { group: name, id: self, store: storeId, instance: start };
-      expect(decodeJoin(encodeJoin(given, targetId))).toEqual({ ...given, targetId });
+      const identity = { group: name, id: self, store: storeId, instance: start };
+      expect(decodeJoin(encodeJoin(identity, targetId))).toEqual({ ...identity, targetId });
     }),
   );
   fc.assert(
@@ -92,36 +93,36 @@ test('every join comes back, and any other bytes are a FrameError or another joi
   );
 });
 
-test('whatever a stranger says on a link, no other peer hears or suffers it', async () => {
-  const one = await openTestPeer(1, { handshakeTimeoutMs: 200 });
-  const two = await openTestPeer(2);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
+test('random envelopes on one link do not affect peers on other links', async () => {
+  const peer1 = await openTestPeer(1, { handshakeTimeoutMs: 200 });
+  const peer2 = await openTestPeer(2);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
   const types = Object.keys(envelopeTypes) as (keyof typeof envelopeTypes)[];
   for (let seed = 0; seed < 150; seed++) {
     const random = seededRandom(seed);
-    const { votes, bulk } = await openRawLink(one.address);
+    const { votes, bulk } = await openRawLink(peer1.address);
     for (let i = 0; i < 30 && !votes.closed; i++) {
       const type = types[random.nextInt(types.length)] ?? 'frame';
       const number = 1 + random.nextInt(6);
       const lane = random.nextInt(4) === 0 ? bulk : votes;
-      const identity = { group: 'stage', id: 1 + random.nextInt(9), store: '0'.repeat(16) };
+      const identity = { group: 'test', id: 1 + random.nextInt(9), store: '0'.repeat(16) };
       const body =
         type === 'join'
           ? encodeJoin({ ...identity, instance: random.nextInt(3) }, random.nextInt(2))
           : Buffer.alloc([1, 4, 4, 0, 20, 2, 0, 0][envelopeTypes[type] - 1] ?? 0);
-      const isOfNone = type === 'ping' || type === 'pong';
-      lane.socket.write(encodeEnvelope(type, isOfNone ? 0 : number, body));
+      const hasNoChannel = type === 'ping' || type === 'pong';
+      lane.socket.write(encodeEnvelope(type, hasNoChannel ? 0 : number, body));
     }
     votes.socket.destroy();
     bulk.socket.destroy();
   }
-  await until(() => one.up.size === 1, 'all strangers are gone');
+  await until(() => peer1.up.size === 1, 'all raw peers are down');
   for (let id = 2; id < 10; id++) {
-    const own = one.peerEvents.filter((change) => change.endsWith(` ${id}`));
-    own.forEach((change, i) => expect(change).toBe(`${i % 2 === 0 ? 'up' : 'down'} ${id}`));
+    const events = peer1.peerEvents.filter((event) => event.endsWith(` ${id}`));
+    events.forEach((event, i) => expect(event).toBe(`${i % 2 === 0 ? 'up' : 'down'} ${id}`));
   }
-  expect(one.peerEvents.filter((change) => change.endsWith(' 2'))).toEqual(['up 2']);
-  two.send(1, 'still here');
-  await until(() => one.texts.includes('still here'), 'a frame arrives');
+  expect(peer1.peerEvents.filter((event) => event.endsWith(' 2'))).toEqual(['up 2']);
+  peer2.send(1, 'still here');
+  await until(() => peer1.texts.includes('still here'), 'the frame has arrived');
 });

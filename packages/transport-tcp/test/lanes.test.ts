@@ -1,3 +1,4 @@
+/** Runs the transport conformance suite on `lanes`, with a different transport for each lane. */
 import { lanes, type Port, type ProcessContext } from '@rsl/core';
 import { transportCases } from '@rsl/core/conformance';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
@@ -8,19 +9,20 @@ import { createPortContext } from './context.ts';
 
 type Ports = Parameters<typeof lanes<Transport, Transport>>[0];
 
-/** The kit on two transports of different kinds. */
-function kit(how: (memory: Port<Transport, ProcessContext>) => Ports): void {
-  for (const scene of transportCases) {
+function defineConformanceTests(
+  assignLanes: (memory: Port<Transport, ProcessContext>) => Ports,
+): void {
+  for (const testCase of transportCases) {
     const network = new MemoryNetwork();
-    let opened = 0;
-    test(scene.name, () =>
-      scene.run(async (limits = {}) => {
-        opened += 1;
-        const memory = `m${opened}`;
-        const both = how(memoryTransport(network, memory));
-        const transport = await lanes(both).open(createPortContext({ limits }));
+    let openedCount = 0;
+    test(testCase.name, () =>
+      testCase.run(async (limits = {}) => {
+        openedCount += 1;
+        const memory = `m${openedCount}`;
+        const ports = assignLanes(memoryTransport(network, memory));
+        const transport = await lanes(ports).open(createPortContext({ limits }));
         const { address } =
-          [transport.votes, transport.bulk].find((each) => each.address !== memory) ?? transport;
+          [transport.votes, transport.bulk].find((lane) => lane.address !== memory) ?? transport;
         return { transport, addresses: { memory, tcp: address } };
       }),
     );
@@ -28,9 +30,9 @@ function kit(how: (memory: Port<Transport, ProcessContext>) => Ports): void {
 }
 
 describe('votes in memory, bulk over TCP', () => {
-  kit((memory) => ({ votes: memory, bulk: tcp('127.0.0.1:0') }));
+  defineConformanceTests((memory) => ({ votes: memory, bulk: tcp('127.0.0.1:0') }));
 });
 
 describe('votes over TCP, bulk in memory', () => {
-  kit((memory) => ({ votes: tcp('127.0.0.1:0'), bulk: memory }));
+  defineConformanceTests((memory) => ({ votes: tcp('127.0.0.1:0'), bulk: memory }));
 });

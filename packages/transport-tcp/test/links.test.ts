@@ -1,3 +1,4 @@
+/** Establishing, losing and restoring the link between two processes. */
 import dns from 'node:dns';
 import { createServer } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -16,332 +17,346 @@ import { seededRandom } from './context.ts';
 
 afterEach(closeAll);
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const seeds = Number(process.env['RSL_TCP_SIMULTANEOUS_DIAL_SEEDS'] ?? 150);
 
-async function exchanged(one: TestPeer, two: TestPeer, text: string): Promise<void> {
-  expect(one.send(two.id, text)).toBe(true);
-  expect(two.send(one.id, text)).toBe(true);
-  const arrived = (): boolean => one.texts.includes(text) && two.texts.includes(text);
+async function exchange(peer1: TestPeer, peer2: TestPeer, text: string): Promise<void> {
+  expect(peer1.send(peer2.id, text)).toBe(true);
+  expect(peer2.send(peer1.id, text)).toBe(true);
+  const arrived = (): boolean => peer1.texts.includes(text) && peer2.texts.includes(text);
   await until(arrived, `'${text}' is exchanged`);
 }
 
 /** Timeouts that outlast the test: a transport that waited for one of them would hang. */
-const never = { handshakeTimeoutMs: 600_000, pingIntervalMs: 600_000, deadAfterMs: 600_000 };
+const withoutTimeouts = {
+  handshakeTimeoutMs: 600_000,
+  pingIntervalMs: 600_000,
+  deadAfterMs: 600_000,
+};
 
-test('when both dial at once, one connection stands and nothing flaps', async () => {
-  // The rule has to hold for every interleaving, so the hellos and their answers are held up
-  // for different times on the way, and one side starts before the other.
+test('simultaneous dials produce one link, without flapping', async () => {
+  // This must hold for every interleaving, so the proxies delay hellos and replies at random, and
+  // either side may start first.
   let crossings = 0;
   for (let seed = 0; seed < seeds; seed++) {
     const random = seededRandom(seed);
-    const one = await openTestPeer(1, { seed });
-    const two = await openTestPeer(2, { seed: seed + 1_000 });
-    const turns = seed % 3 === 0 ? () => 0 : () => 2 + random.nextInt(6);
-    const toOne = await FaultyProxy.start(one.address, turns);
-    const toTwo = await FaultyProxy.start(two.address, turns);
-    const oneFirst = random.nextInt(2) === 0;
+    const peer1 = await openTestPeer(1, { seed });
+    const peer2 = await openTestPeer(2, { seed: seed + 1_000 });
+    const delayTurns = seed % 3 === 0 ? () => 0 : () => 2 + random.nextInt(6);
+    const proxyTo1 = await FaultyProxy.start(peer1.address, delayTurns);
+    const proxyTo2 = await FaultyProxy.start(peer2.address, delayTurns);
+    const isPeer1First = random.nextInt(2) === 0;
     const dials = [
-      () => one.setPeers({ id: 2, address: toTwo.address }),
-      () => two.setPeers({ id: 1, address: toOne.address }),
+      () => peer1.setPeers({ id: 2, address: proxyTo2.address }),
+      () => peer2.setPeers({ id: 1, address: proxyTo1.address }),
     ];
-    dials[oneFirst ? 0 : 1]?.();
-    for (let i = random.nextInt(10); i > 0; i--) await turn();
-    dials[oneFirst ? 1 : 0]?.();
-    await waitUntilConnected(one, two);
-    await exchanged(one, two, 'first');
-    for (let i = 0; i < 20; i++) await turn();
-    await exchanged(one, two, 'second');
-    expect([one.peerEvents, two.peerEvents], `seed ${seed}`).toEqual([['up 2'], ['up 1']]);
-    expect([one.counter('links'), two.counter('links')]).toEqual([1, 1]);
-    // Nobody had to try again: one attempt gave way, it was not that both failed.
-    expect(Math.max(one.counter('dials'), two.counter('dials')), `seed ${seed}`).toBe(1);
-    crossings += one.counter('dials') * two.counter('dials');
+    dials[isPeer1First ? 0 : 1]?.();
+    for (let i = random.nextInt(10); i > 0; i--) await nextTurn();
+    dials[isPeer1First ? 1 : 0]?.();
+    await waitUntilConnected(peer1, peer2);
+    await exchange(peer1, peer2, 'first');
+    for (let i = 0; i < 20; i++) await nextTurn();
+    await exchange(peer1, peer2, 'second');
+    expect([peer1.peerEvents, peer2.peerEvents], `seed ${seed}`).toEqual([['up 2'], ['up 1']]);
+    expect([peer1.counter('links'), peer2.counter('links')]).toEqual([1, 1]);
+    // One dial won, so neither side had to retry.
+    expect(Math.max(peer1.counter('dials'), peer2.counter('dials')), `seed ${seed}`).toBe(1);
+    crossings += peer1.counter('dials') * peer2.counter('dials');
     await closeAll();
   }
-  // Not every round makes them meet; most do.
+  // Check that the dials really crossed in a good share of the rounds.
   expect(crossings).toBeGreaterThan(seeds / 4);
 }, 600_000);
 
-test('what is sent at once when a peer is up never comes before its up', async () => {
-  // The side that was dialed is up first; its votes lane may be faster than its welcome on bulk.
+test('a frame sent from the up handler never arrives before the receiver reports up', async () => {
+  // The listener is up first, and its frame on the votes lane may overtake its bulk lane welcome.
   for (let seed = 0; seed < 60; seed++) {
     const random = seededRandom(seed);
-    const one = await openTestPeer(1);
-    const two = await openTestPeer(2);
-    const wire = await FaultyProxy.start(one.address, () => random.nextInt(6));
+    const peer1 = await openTestPeer(1);
+    const peer2 = await openTestPeer(2);
+    const proxy = await FaultyProxy.start(peer1.address, () => random.nextInt(6));
     for (const [from, to] of [
-      [one, 2],
-      [two, 1],
+      [peer1, 2],
+      [peer2, 1],
     ] as const) {
-      from.onPeerUp = () => void from.send(to, 'at once');
+      from.onPeerUp = () => void from.send(to, 'immediate');
     }
-    two.setPeers({ id: 1, address: wire.address });
-    await until(() => one.texts.length + two.texts.length === 2, `seed ${seed}: both arrive`);
-    expect([one.peerEvents, two.peerEvents], `seed ${seed}`).toEqual([['up 2'], ['up 1']]);
+    peer2.setPeers({ id: 1, address: proxy.address });
+    await until(
+      () => peer1.texts.length + peer2.texts.length === 2,
+      `seed ${seed}: both frames have arrived`,
+    );
+    expect([peer1.peerEvents, peer2.peerEvents], `seed ${seed}`).toEqual([['up 2'], ['up 1']]);
     await closeAll();
   }
 });
 
-test('a group of five that starts at once is connected without a break', async () => {
-  const actors = await Promise.all([1, 2, 3, 4, 5].map((id) => openTestPeer(id)));
-  for (const one of actors) one.setPeers(...actors);
-  await until(() => actors.every(({ up }) => up.size === 4), 'everybody is up');
-  expect(actors.every(({ peerEvents }) => peerEvents.length === 4)).toBe(true);
+test('five peers that start at the same time connect without flapping', async () => {
+  const peers = await Promise.all([1, 2, 3, 4, 5].map((id) => openTestPeer(id)));
+  for (const peer of peers) peer.setPeers(...peers);
+  await until(() => peers.every(({ up }) => up.size === 4), 'all peers are up');
+  expect(peers.every(({ peerEvents }) => peerEvents.length === 4)).toBe(true);
 });
 
-test('a break on one side is repaired once, whoever dials first', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2);
-  const wires = [
-    await FaultyProxy.start(one.address),
-    await FaultyProxy.start(two.address),
+test('a dropped link is restored exactly once, whichever side dials first', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2);
+  const proxies = [
+    await FaultyProxy.start(peer1.address),
+    await FaultyProxy.start(peer2.address),
   ] as const;
-  one.setPeers({ id: 2, address: wires[1].address });
-  two.setPeers({ id: 1, address: wires[0].address });
+  peer1.setPeers({ id: 2, address: proxies[1].address });
+  peer2.setPeers({ id: 1, address: proxies[0].address });
   for (let round = 1; round <= 5; round++) {
-    await waitUntilConnected(one, two);
-    await exchanged(one, two, `round ${round}`);
-    wires[0].dropConnections();
-    wires[1].dropConnections();
+    await waitUntilConnected(peer1, peer2);
+    await exchange(peer1, peer2, `round ${round}`);
+    proxies[0].dropConnections();
+    proxies[1].dropConnections();
     await until(
-      () => one.peerEvents.length >= 2 * round && two.peerEvents.length >= 2 * round,
-      'down',
+      () => peer1.peerEvents.length >= 2 * round && peer2.peerEvents.length >= 2 * round,
+      'both peers have gone down',
     );
   }
-  await waitUntilConnected(one, two);
-  expect(one.peerEvents.length).toBe(11);
+  await waitUntilConnected(peer1, peer2);
+  expect(peer1.peerEvents.length).toBe(11);
 });
 
-test('a peer cut off without a reset is down in time, and its queue is freed', async () => {
-  const times = { pingIntervalMs: 50, deadAfterMs: 200, reconnectDelayMsMax: 100 };
-  const one = await openTestPeer(1, times);
-  const two = await openTestPeer(2, times);
-  const wire = await FaultyProxy.start(one.address);
-  two.setPeers({ id: 1, address: wire.address });
-  await waitUntilConnected(one, two);
-  wire.blackhole();
-  one.send(2, 'into nothing');
-  while (one.endpoint.send(2, 'bulk', [new Uint8Array(1 << 20)]));
-  expect(one.endpoint.queuedBytes(2)).toBeGreaterThan(0);
-  await until(() => !one.up.has(2) && !two.up.has(1), 'both notice');
-  expect(one.endpoint.queuedBytes(2)).toBe(0);
+test('a peer that is cut off without a reset times out, and its queue is freed', async () => {
+  const timeouts = { pingIntervalMs: 50, deadAfterMs: 200, reconnectDelayMsMax: 100 };
+  const peer1 = await openTestPeer(1, timeouts);
+  const peer2 = await openTestPeer(2, timeouts);
+  const proxy = await FaultyProxy.start(peer1.address);
+  peer2.setPeers({ id: 1, address: proxy.address });
+  await waitUntilConnected(peer1, peer2);
+  proxy.blackhole();
+  peer1.send(2, 'lost');
+  while (peer1.endpoint.send(2, 'bulk', [new Uint8Array(1 << 20)]));
+  expect(peer1.endpoint.queuedBytes(2)).toBeGreaterThan(0);
+  await until(() => !peer1.up.has(2) && !peer2.up.has(1), 'both peers are down');
+  expect(peer1.endpoint.queuedBytes(2)).toBe(0);
 
-  wire.heal();
-  await waitUntilConnected(one, two);
-  await exchanged(one, two, 'again');
-  expect(two.texts).not.toContain('into nothing');
-  // The send that was refused while the queue was full, or later while it was down.
-  expect(one.drains).toBe(1);
+  proxy.heal();
+  await waitUntilConnected(peer1, peer2);
+  await exchange(peer1, peer2, 'again');
+  expect(peer2.texts).not.toContain('lost');
+  // The send that was rejected by the full queue causes exactly one drain.
+  expect(peer1.drains).toBe(1);
 });
 
-test('silence is filled with pings: idle peers stay up', async () => {
-  const times = { pingIntervalMs: 25, deadAfterMs: 200 };
-  const one = await openTestPeer(1, times);
-  const two = await openTestPeer(2, times);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  const before = one.counter('bytesIn');
-  // 12 bytes for a ping and 12 for a pong, on two lanes: far more time than 200 ms.
-  await until(() => one.counter('bytesIn') - before > 50 * 24, 'many pings');
-  expect(one.peerEvents).toEqual(['up 2']);
+test('pings keep idle peers up', async () => {
+  const timeouts = { pingIntervalMs: 25, deadAfterMs: 200 };
+  const peer1 = await openTestPeer(1, timeouts);
+  const peer2 = await openTestPeer(2, timeouts);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  const before = peer1.counter('bytesIn');
+  // A ping and a pong are 12 bytes each. This many, over two lanes, take far longer than 200 ms.
+  await until(() => peer1.counter('bytesIn') - before > 50 * 24, 'many pings have arrived');
+  expect(peer1.peerEvents).toEqual(['up 2']);
 });
 
-test('our own standstill is nobody else’s death', async () => {
-  const times = { pingIntervalMs: 50, deadAfterMs: 250 };
-  const one = await openTestPeer(1, times);
-  const two = await openTestPeer(2, times);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
+test('a stall of the local event loop does not time out peers', async () => {
+  const timeouts = { pingIntervalMs: 50, deadAfterMs: 250 };
+  const peer1 = await openTestPeer(1, timeouts);
+  const peer2 = await openTestPeer(2, timeouts);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
   const endMs = performance.now() + 1_000;
   while (performance.now() < endMs);
-  await exchanged(one, two, 'still here');
-  expect(one.peerEvents).toEqual(['up 2']);
+  await exchange(peer1, peer2, 'still here');
+  expect(peer1.peerEvents).toEqual(['up 2']);
 });
 
-test('a twin of another store or instance is refused while the first one lives', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  for (const twin of [
+test('refuses a second store or instance with the ID of a live peer', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  for (const duplicate of [
     await openTestPeer(2, { store: storeOf(77), reconnectDelayMsMax: 50 }),
     await openTestPeer(2, { instance: 4_711, reconnectDelayMsMax: 50 }),
   ]) {
-    twin.setPeers(one);
-    await until(() => twin.counter('refusedBy.duplicate-id') >= 3, 'it is refused again and again');
-    const warnings = twin.logLines.filter(({ level }) => level === 'warn');
+    duplicate.setPeers(peer1);
+    await until(
+      () => duplicate.counter('refusedBy.duplicate-id') >= 3,
+      'three joins have been refused',
+    );
+    const warnings = duplicate.logLines.filter(({ level }) => level === 'warn');
     expect(warnings.length).toBe(1);
-    await twin.transport.close();
+    await duplicate.transport.close();
   }
-  await exchanged(one, two, 'undisturbed');
-  expect(one.peerEvents).toEqual(['up 2']);
+  await exchange(peer1, peer2, 'undisturbed');
+  expect(peer1.peerEvents).toEqual(['up 2']);
 });
 
-test('a replica starts again and gets in although its old connection looks alive', async () => {
-  // The machine died with its connections open; nobody was told. Only a probe can find that out.
-  const one = await openTestPeer(1, never);
-  const two = await openTestPeer(2);
-  const wire = await FaultyProxy.start(one.address);
-  two.setPeers({ id: 1, address: wire.address });
-  await waitUntilConnected(one, two);
-  wire.blackhole();
-  const again = await openTestPeer(2, { store: two.local.store, instance: 4_712 });
-  again.setPeers(one);
-  await waitUntilConnected(one, again);
-  expect(one.peerEvents).toEqual(['up 2', 'down 2', 'up 2']);
-  await exchanged(one, again, 'back');
+test('a restarted replica connects although its old link still looks alive', async () => {
+  // The old machine died without closing its connections. Only a probe can detect that.
+  const peer1 = await openTestPeer(1, withoutTimeouts);
+  const peer2 = await openTestPeer(2);
+  const proxy = await FaultyProxy.start(peer1.address);
+  peer2.setPeers({ id: 1, address: proxy.address });
+  await waitUntilConnected(peer1, peer2);
+  proxy.blackhole();
+  const restarted = await openTestPeer(2, { store: peer2.local.store, instance: 4_712 });
+  restarted.setPeers(peer1);
+  await waitUntilConnected(peer1, restarted);
+  expect(peer1.peerEvents).toEqual(['up 2', 'down 2', 'up 2']);
+  await exchange(peer1, restarted, 'back');
 });
 
-test('a peer that lost its link comes back although the other side has not noticed', async () => {
-  const one = await openTestPeer(1, {
+test('a peer that lost its link reconnects before the other side notices the loss', async () => {
+  const peer1 = await openTestPeer(1, {
     pingIntervalMs: 60_000,
     deadAfterMs: 60_000,
     probeTimeoutMs: 100,
   });
-  const two = await openTestPeer(2, {
+  const peer2 = await openTestPeer(2, {
     pingIntervalMs: 50,
     deadAfterMs: 200,
     reconnectDelayMsMax: 50,
   });
-  const wire = await FaultyProxy.start(two.address);
-  one.setPeers({ id: 2, address: wire.address });
-  await waitUntilConnected(one, two);
-  // One dialed, through a wire that now goes dead; two dials back directly.
-  wire.blackhole();
-  await until(() => !two.up.has(1), 'two notices');
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  await exchanged(one, two, 'again');
+  const proxy = await FaultyProxy.start(peer2.address);
+  peer1.setPeers({ id: 2, address: proxy.address });
+  await waitUntilConnected(peer1, peer2);
+  // Peer 1 dialed through the proxy, which then discards all traffic. Peer 2 dials back directly.
+  proxy.blackhole();
+  await until(() => !peer2.up.has(1), 'peer 2 has detected the loss');
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  await exchange(peer1, peer2, 'again');
 });
 
-test('a wrong address on one side locks nobody out', async () => {
-  // Two takes one to be where nobody ever answers, and lets one's hello wait for that answer.
-  const hole = createServer().listen(0, '127.0.0.1');
-  await new Promise((resolve) => hole.once('listening', resolve));
-  const bound = hole.address();
-  const holePort = typeof bound === 'object' && bound !== null ? bound.port : 0;
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2, { handshakeTimeoutMs: 200 });
-  two.setPeers({ id: 1, address: `127.0.0.1:${holePort}` });
-  await until(() => two.counter('dials') > 0, 'two dials the hole');
-  one.setPeers(two);
-  await waitUntilConnected(one, two);
-  await exchanged(one, two, 'in');
-  // The hello that waited was let in; it had not to be said again.
-  expect(one.counter('dials')).toBe(1);
-  hole.close();
+test('a wrong address on one side does not prevent the other side from connecting', async () => {
+  // Peer 2's address for peer 1 leads to a server that never answers.
+  const silentServer = createServer().listen(0, '127.0.0.1');
+  await new Promise((resolve) => silentServer.once('listening', resolve));
+  const bound = silentServer.address();
+  const silentPort = typeof bound === 'object' && bound !== null ? bound.port : 0;
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2, { handshakeTimeoutMs: 200 });
+  peer2.setPeers({ id: 1, address: `127.0.0.1:${silentPort}` });
+  await until(() => peer2.counter('dials') > 0, 'peer 2 has dialed the silent server');
+  peer1.setPeers(peer2);
+  await waitUntilConnected(peer1, peer2);
+  await exchange(peer1, peer2, 'connected');
+  // Peer 1's first dial succeeded, without a retry.
+  expect(peer1.counter('dials')).toBe(1);
+  silentServer.close();
 });
 
-test('a replica killed and started again at the same address is connected again', async () => {
-  const one = await openTestPeer(1, { reconnectDelayMsMax: 100 });
-  let two = await openTestPeer(2);
-  const { address: listen } = two;
-  const store = two.local.store;
-  one.setPeers({ id: 2, address: listen });
-  for (let life = 1; life <= 3; life++) {
-    await waitUntilConnected(one, two);
-    await exchanged(one, two, `life ${life}`);
-    await two.transport.close();
-    await until(() => !one.up.has(2), 'it is down');
-    two = await openTestPeer(2, { listen, store });
+test('reconnects to a replica that restarts at the same address', async () => {
+  const peer1 = await openTestPeer(1, { reconnectDelayMsMax: 100 });
+  let peer2 = await openTestPeer(2);
+  const { address: listen } = peer2;
+  const store = peer2.local.store;
+  peer1.setPeers({ id: 2, address: listen });
+  for (let round = 1; round <= 3; round++) {
+    await waitUntilConnected(peer1, peer2);
+    await exchange(peer1, peer2, `round ${round}`);
+    await peer2.transport.close();
+    await until(() => !peer1.up.has(2), 'peer 2 is down');
+    peer2 = await openTestPeer(2, { listen, store });
   }
-  await waitUntilConnected(one, two);
-  expect(one.peerEvents.length).toBe(7);
+  await waitUntilConnected(peer1, peer2);
+  expect(peer1.peerEvents.length).toBe(7);
 });
 
-test('a name is resolved at each dial, so that who is behind it may move', async (running) => {
-  await skipUnlessAddressAvailable('127.0.0.2', running);
-  let where = '127.0.0.1';
-  const asked: string[] = [];
-  type Found = (error: null, address: unknown, family: number) => void;
-  const resolve = (name: string, options: { all?: boolean } | Found, found?: Found): void => {
-    // Whoever listens at an address asks too, and gives no options.
+test('resolves a host name on every dial, so that a peer can move', async (context) => {
+  await skipUnlessAddressAvailable('127.0.0.2', context);
+  let resolvedIp = '127.0.0.1';
+  const lookups: string[] = [];
+  type LookupCallback = (error: null, address: unknown, family: number) => void;
+  const resolve = (
+    name: string,
+    options: { all?: boolean } | LookupCallback,
+    callback?: LookupCallback,
+  ): void => {
+    // `listen` also calls `lookup`, without options.
     if (typeof options === 'function') return options(null, name, 4);
-    asked.push(name);
-    found?.(null, options.all === true ? [{ address: where, family: 4 }] : where, 4);
+    lookups.push(name);
+    callback?.(null, options.all === true ? [{ address: resolvedIp, family: 4 }] : resolvedIp, 4);
   };
   const lookup = vi.spyOn(dns, 'lookup').mockImplementation(resolve as typeof dns.lookup);
   try {
-    const one = await openTestPeer(1);
-    let two = await openTestPeer(2);
-    const port = Number(two.address.split(':').at(-1));
-    one.setPeers({ id: 2, address: `replica-2.example:${port}` });
-    await waitUntilConnected(one, two);
-    await two.transport.close();
-    await until(() => !one.up.has(2), 'it is down');
-    where = '127.0.0.2';
-    two = await openTestPeer(2, { listen: `127.0.0.2:${port}` });
-    await waitUntilConnected(one, two);
-    await exchanged(one, two, 'by name');
-    expect(new Set(asked)).toEqual(new Set(['replica-2.example']));
-    expect(asked.length).toBeGreaterThan(1);
+    const peer1 = await openTestPeer(1);
+    let peer2 = await openTestPeer(2);
+    const port = Number(peer2.address.split(':').at(-1));
+    peer1.setPeers({ id: 2, address: `replica-2.example:${port}` });
+    await waitUntilConnected(peer1, peer2);
+    await peer2.transport.close();
+    await until(() => !peer1.up.has(2), 'peer 2 is down');
+    resolvedIp = '127.0.0.2';
+    peer2 = await openTestPeer(2, { listen: `127.0.0.2:${port}` });
+    await waitUntilConnected(peer1, peer2);
+    await exchange(peer1, peer2, 'by name');
+    expect(new Set(lookups)).toEqual(new Set(['replica-2.example']));
+    expect(lookups.length).toBeGreaterThan(1);
   } finally {
     lookup.mockRestore();
   }
 });
 
-test('an address that changes is dialed at once', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2, { reconnectDelayMsMin: 60_000, reconnectDelayMsMax: 60_000 });
-  two.setPeers({ id: 1, address: '127.0.0.1:1' });
+test('dials a changed address immediately, without waiting for the backoff', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2, { reconnectDelayMsMin: 60_000, reconnectDelayMsMax: 60_000 });
+  peer2.setPeers({ id: 1, address: '127.0.0.1:1' });
   await until(
-    () => two.logLines.some(({ message }) => message.includes('trying again')),
-    'it fails',
+    () => peer2.logLines.some(({ message }) => message.includes('trying again')),
+    'the first dial has failed',
   );
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
 });
 
-test('a peer that is no longer wanted is let go once its frames have left', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2);
-  one.setPeers(two);
-  await waitUntilConnected(one, two);
-  one.send(2, 'you are no member any more');
-  one.setPeers();
-  await until(() => !one.up.has(2) && !two.up.has(1), 'the link ends');
-  expect(two.texts).toEqual(['you are no member any more']);
-  // But it may come by itself, to ask where the group went.
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  one.setPeers();
-  await exchanged(one, two, 'where are you?');
+test('disconnects a removed peer after sending its queued frames', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2);
+  peer1.setPeers(peer2);
+  await waitUntilConnected(peer1, peer2);
+  peer1.send(2, 'you were removed');
+  peer1.setPeers();
+  await until(() => !peer1.up.has(2) && !peer2.up.has(1), 'both peers are down');
+  expect(peer2.texts).toEqual(['you were removed']);
+  // A removed peer may still connect on its own, for example to ask for the current membership.
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  peer1.setPeers();
+  await exchange(peer1, peer2, 'membership request');
 });
 
-test('a peer without an address that can be dialed is waited for', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2);
-  one.endpoint.setPeers([
+test('warns about a peer without a usable address, but accepts its connection', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2);
+  peer1.endpoint.setPeers([
     { id: 2, addresses: { rdma: 'somewhere' } },
     { id: 3, addresses: { tcp: 'nonsense' } },
   ]);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  expect(one.logLines.filter(({ level }) => level === 'warn').length).toBe(2);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  expect(peer1.logLines.filter(({ level }) => level === 'warn').length).toBe(2);
 });
 
-test('what was sent just before close arrives', async () => {
-  const one = await openTestPeer(1);
-  const two = await openTestPeer(2);
-  two.setPeers(one);
-  await waitUntilConnected(one, two);
-  for (let i = 0; i < 1_000; i++) two.send(1, `${i}`);
-  await two.transport.close();
-  await until(() => !one.up.has(2), 'it is down');
-  expect(one.texts.length).toBe(1_000);
+test('delivers frames that were sent just before close', async () => {
+  const peer1 = await openTestPeer(1);
+  const peer2 = await openTestPeer(2);
+  peer2.setPeers(peer1);
+  await waitUntilConnected(peer1, peer2);
+  for (let i = 0; i < 1_000; i++) peer2.send(1, `${i}`);
+  await peer2.transport.close();
+  await until(() => !peer1.up.has(2), 'peer 2 is down');
+  expect(peer1.texts.length).toBe(1_000);
 });
 
-test('close ends although a stranger and a dead wire hold connections', async () => {
-  const one = await openTestPeer(1, never);
-  const two = await openTestPeer(2, never);
-  const wire = await FaultyProxy.start(one.address);
-  two.setPeers({ id: 1, address: wire.address }, { id: 3, address: '127.0.0.1:1' });
-  await waitUntilConnected(one, two);
-  const stranger = new RawClient(one.address);
-  await until(() => one.counter('accepts') >= 3, 'the stranger is in');
-  wire.blackhole();
-  two.endpoint.send(1, 'bulk', [new Uint8Array(4 << 20)]);
-  await Promise.all([one.transport.close(), two.transport.close()]);
-  await until(() => stranger.closed, 'the stranger is out');
+test('close resolves despite a pending handshake and an unresponsive link', async () => {
+  const peer1 = await openTestPeer(1, withoutTimeouts);
+  const peer2 = await openTestPeer(2, withoutTimeouts);
+  const proxy = await FaultyProxy.start(peer1.address);
+  peer2.setPeers({ id: 1, address: proxy.address }, { id: 3, address: '127.0.0.1:1' });
+  await waitUntilConnected(peer1, peer2);
+  const rawClient = new RawClient(peer1.address);
+  await until(() => peer1.counter('accepts') >= 3, 'the raw client is accepted');
+  proxy.blackhole();
+  peer2.endpoint.send(1, 'bulk', [new Uint8Array(4 << 20)]);
+  await Promise.all([peer1.transport.close(), peer2.transport.close()]);
+  await until(() => rawClient.closed, 'the raw client is closed');
 });

@@ -1,4 +1,4 @@
-/** Skips tests on machines that lack a loopback address other than 127.0.0.1. */
+/** Skips a test if the machine lacks the loopback address that it needs. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { TestContext } from 'vitest';

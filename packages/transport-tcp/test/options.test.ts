@@ -1,3 +1,4 @@
+/** Addresses, option validation and reconnect backoff of the TCP transport. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { Backoff, formatAddress, isLoopback, parseAddress } from '@rsl/peering';
@@ -11,7 +12,7 @@ test('addresses are host:port, with brackets around IPv6', () => {
   expect(parseAddress('127.0.0.1:7001')).toEqual({ host: '127.0.0.1', port: 7001 });
   expect(parseAddress('[::1]:0')).toEqual({ host: '::1', port: 0 });
   expect(parseAddress('db1.example:65535')).toEqual({ host: 'db1.example', port: 65_535 });
-  for (const wrong of [
+  for (const address of [
     '',
     '7001',
     ':7001',
@@ -22,12 +23,12 @@ test('addresses are host:port, with brackets around IPv6', () => {
     'a:1x',
     'a b:1',
   ]) {
-    expect(parseAddress(wrong), wrong).toBeUndefined();
+    expect(parseAddress(address), address).toBeUndefined();
   }
   expect(formatAddress({ host: '::1', port: 7 })).toBe('[::1]:7');
 });
 
-test('only what no other machine can reach is loopback', () => {
+test('only addresses that no other machine can reach count as loopback', () => {
   for (const host of ['127.0.0.1', '127.9.9.9', '::1', 'localhost', '::ffff:127.0.0.1']) {
     expect(isLoopback(host), host).toBe(true);
   }
@@ -36,26 +37,26 @@ test('only what no other machine can reach is loopback', () => {
   }
 });
 
-test('listening beyond loopback in plain text has to be asked for', () => {
+test('listening on a non-loopback address requires allowPlaintext', () => {
   expect(() => tcp('0.0.0.0:7001')).toThrow(invalid('listen'));
   expect(() => tcp('db1.example:7001')).toThrow(/allowPlaintext: true/);
   expect(tcp({ listen: '0.0.0.0:7001', allowPlaintext: true })).toBeDefined();
 });
 
-test('options are checked when they are given, and say their range', () => {
-  const given = (options: object) => () =>
+test('validates options immediately, and states the allowed range', () => {
+  const createWith = (options: object) => () =>
     tcp({ listen: '127.0.0.1:0', ...options } as unknown as TcpOptions);
-  expect(given({ listen: 7001 })).toThrow(invalid('listen'));
-  expect(given({ connectionsMax: 1 })).toThrow(/connectionsMax: must be a whole number of 2 …/);
-  expect(given({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
-  expect(given({ deadAfterMs: '5' })).toThrow(invalid('deadAfterMs'));
-  expect(given({ reconnectDelayMsMin: 100, reconnectDelayMsMax: 99 })).toThrow(
+  expect(createWith({ listen: 7001 })).toThrow(invalid('listen'));
+  expect(createWith({ connectionsMax: 1 })).toThrow(/connectionsMax: must be an integer from 2 to/);
+  expect(createWith({ deadAfterMs: 999 })).toThrow(invalid('pingIntervalMs'));
+  expect(createWith({ deadAfterMs: '5' })).toThrow(invalid('deadAfterMs'));
+  expect(createWith({ reconnectDelayMsMin: 100, reconnectDelayMsMax: 99 })).toThrow(
     invalid('reconnectDelayMsMin'),
   );
-  expect(given({ conectionsMax: 10 })).toThrow(/no option of that name/);
+  expect(createWith({ conectionsMax: 10 })).toThrow(/no option of that name/);
 });
 
-test('a port can be opened on another thread from its description', async () => {
+test('describes itself in a form that can be cloned to another thread', async () => {
   const port = tcp({ listen: '127.0.0.1:0', connectionsMax: 10 });
   const { module, name, options } = structuredClone(port.remote) ?? expect.unreachable();
   expect(name).toBe('tcp');
@@ -63,8 +64,8 @@ test('a port can be opened on another thread from its description', async () => 
   expect(tcp(options as TcpOptions).remote).toEqual(port.remote);
 });
 
-test('port 0 takes a free port, and the address says which', async (running) => {
-  await skipUnlessAddressAvailable('::1', running);
+test('port 0 picks a free port, which the address reports', async (context) => {
+  await skipUnlessAddressAvailable('::1', context);
   for (const [listen, pattern] of [
     ['127.0.0.1:0', /^127\.0\.0\.1:[1-9]\d*$/],
     ['[::1]:0', /^\[::1\]:[1-9]\d*$/],
@@ -75,37 +76,41 @@ test('port 0 takes a free port, and the address says which', async (running) => 
   }
 });
 
-test('an address in use is RSL_LISTEN_FAILED', async () => {
-  const holder = createServer().listen(0, '127.0.0.1');
-  await new Promise((resolve) => holder.once('listening', resolve));
-  const bound = holder.address();
+test('reports an address in use as RSL_LISTEN_FAILED', async () => {
+  const blocker = createServer().listen(0, '127.0.0.1');
+  await new Promise((resolve) => blocker.once('listening', resolve));
+  const bound = blocker.address();
   const port = typeof bound === 'object' && bound !== null ? bound.port : 0;
   await expect(tcp(`127.0.0.1:${port}`).open(createPortContext())).rejects.toMatchObject({
     code: 'RSL_LISTEN_FAILED',
   });
-  holder.close();
+  blocker.close();
 });
 
-test('an identity that the wire cannot carry is refused', async () => {
+test('rejects an identity that the wire format cannot represent', async () => {
   const transport = await tcp('127.0.0.1:0').open(createPortContext());
-  const on = { frame: () => {}, peer: () => {}, drain: () => {} };
+  const handlers = { frame: () => {}, peer: () => {}, drain: () => {} };
   const local = { group: 'g', id: 1, store: '0123456789abcdef', instance: 1 };
-  expect(() => transport.open({ ...local, group: '' }, on)).toThrow(invalid('group'));
-  expect(() => transport.open({ ...local, group: 'ä'.repeat(65) }, on)).toThrow(invalid('group'));
-  expect(() => transport.open({ ...local, id: 65_536 }, on)).toThrow(invalid('self'));
-  expect(() => transport.open({ ...local, store: 'XYZ' }, on)).toThrow(invalid('store'));
-  expect(() => transport.open({ ...local, instance: Number.NaN }, on)).toThrow(invalid('instance'));
+  expect(() => transport.open({ ...local, group: '' }, handlers)).toThrow(invalid('group'));
+  expect(() => transport.open({ ...local, group: 'ä'.repeat(65) }, handlers)).toThrow(
+    invalid('group'),
+  );
+  expect(() => transport.open({ ...local, id: 65_536 }, handlers)).toThrow(invalid('self'));
+  expect(() => transport.open({ ...local, store: 'XYZ' }, handlers)).toThrow(invalid('store'));
+  expect(() => transport.open({ ...local, instance: Number.NaN }, handlers)).toThrow(
+    invalid('instance'),
+  );
   await transport.close();
-  expect(() => transport.open(local, on)).toThrow(invalid('group'));
+  expect(() => transport.open(local, handlers)).toThrow(invalid('group'));
 });
 
-test('waits double from the smallest to the largest, drawn from the upper half', () => {
+test('the backoff limit doubles up to the maximum, and each delay is in its upper half', () => {
   for (let seed = 0; seed < 50; seed++) {
     const backoff = new Backoff(50, 5_000, seededRandom(seed));
-    for (const most of [50, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000]) {
-      const drawn = backoff.nextDelayMs();
-      expect(drawn).toBeLessThanOrEqual(most);
-      expect(drawn).toBeGreaterThanOrEqual(most / 2);
+    for (const limitMs of [50, 100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000]) {
+      const delayMs = backoff.nextDelayMs();
+      expect(delayMs).toBeLessThanOrEqual(limitMs);
+      expect(delayMs).toBeGreaterThanOrEqual(limitMs / 2);
     }
     backoff.reset();
     expect(backoff.nextDelayMs()).toBeLessThanOrEqual(50);

@@ -1,3 +1,4 @@
+/** Helpers for tests of links between replicas: test peers, raw clients and a faulty proxy. */
 import assert from 'node:assert/strict';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
@@ -18,10 +19,13 @@ import { type TcpOptions, type TcpTransport, tcp } from '../src/index.ts';
 import { createPortContext, type LogLine, realClock } from './context.ts';
 
 /** The deadline only detects a hang. */
-export const until = (holds: () => boolean, what: string, timeout = 20_000): Promise<void> =>
-  vi.waitFor(() => assert.ok(holds(), what), { interval: 1, timeout });
+export const until = (
+  condition: () => boolean,
+  description: string,
+  timeout = 20_000,
+): Promise<void> => vi.waitFor(() => assert.ok(condition(), description), { interval: 1, timeout });
 
-/** A process of a group, as seen from a test. Frames are kept as copies. */
+/** A transport endpoint without a replica. Records its events, and copies of incoming frames. */
 export class TestPeer {
   readonly local: LocalIdentity;
   readonly transport: TcpTransport;
@@ -32,16 +36,16 @@ export class TestPeer {
   readonly up = new Map<number, PeerIdentity>();
   drains = 0;
   onPeerUp: (id: number) => void = () => {};
-  frame: (from: PeerIdentity, frame: Uint8Array) => void = (_, frame) => {
+  onFrame: (from: PeerIdentity, frame: Uint8Array) => void = (_, frame) => {
     this.frames.push(frame.slice());
   };
 
-  constructor(transport: TcpTransport, local: LocalIdentity, lines: LogLine[]) {
+  constructor(transport: TcpTransport, local: LocalIdentity, logLines: LogLine[]) {
     this.transport = transport;
     this.local = local;
-    this.logLines = lines;
+    this.logLines = logLines;
     this.endpoint = transport.open(local, {
-      frame: (from, frame) => this.frame(from, frame),
+      frame: (from, frame) => this.onFrame(from, frame),
       peer: (peer, up) => {
         this.peerEvents.push(`${up ? 'up' : 'down'} ${peer.id}`);
         if (up) this.up.set(peer.id, peer);
@@ -58,8 +62,8 @@ export class TestPeer {
     return this.transport.address;
   }
 
-  setPeers(...others: readonly { id: number; address: string }[]): void {
-    this.endpoint.setPeers(others.map(({ id, address }) => ({ id, addresses: { tcp: address } })));
+  setPeers(...peers: readonly { id: number; address: string }[]): void {
+    this.endpoint.setPeers(peers.map(({ id, address }) => ({ id, addresses: { tcp: address } })));
   }
 
   get id(): number {
@@ -80,7 +84,7 @@ export class TestPeer {
 }
 
 const opened: { close(): Promise<void> }[] = [];
-let instances = 0;
+let lastInstance = 0;
 
 export interface TestPeerOptions extends Partial<Omit<TcpOptions, 'listen'>> {
   readonly listen?: string;
@@ -94,42 +98,56 @@ export interface TestPeerOptions extends Partial<Omit<TcpOptions, 'listen'>> {
 
 export const storeOf = (id: number): string => id.toString(16).padStart(16, '0');
 
-export async function openTestPeer(id: number, given: TestPeerOptions = {}): Promise<TestPeer> {
-  const { listen = '127.0.0.1:0', group = 'stage', store, instance, limits, seed, ...rest } = given;
-  const lines: LogLine[] = [];
+export async function openTestPeer(
+  id: number,
+  peerOptions: TestPeerOptions = {},
+): Promise<TestPeer> {
+  const {
+    listen = '127.0.0.1:0',
+    group = 'test',
+    store,
+    instance,
+    limits,
+    seed,
+    ...rest
+  } = peerOptions;
+  const logLines: LogLine[] = [];
   const { clock = realClock, ...options } = rest;
   const port = tcp({ listen, ...options });
   const transport = await port.open(
     createPortContext({
-      lines,
+      lines: logLines,
       clock,
       seed: seed ?? id,
       ...(limits === undefined ? {} : { limits }),
     }),
   );
   opened.push(transport);
-  instances += 1;
-  const local = { group, id, store: store ?? storeOf(id), instance: instance ?? instances };
-  return new TestPeer(transport, local, lines);
+  lastInstance += 1;
+  const local = { group, id, store: store ?? storeOf(id), instance: instance ?? lastInstance };
+  return new TestPeer(transport, local, logLines);
 }
 
-export async function waitUntilConnected(one: TestPeer, two: TestPeer): Promise<void> {
-  await until(() => one.up.has(two.id) && two.up.has(one.id), `${one.id} and ${two.id} are up`);
+export async function waitUntilConnected(first: TestPeer, second: TestPeer): Promise<void> {
+  await until(
+    () => first.up.has(second.id) && second.up.has(first.id),
+    `${first.id} and ${second.id} are up`,
+  );
 }
 
-/** A replica on a transport that has others too. */
-export function openOnSameTransport(given: TestPeer, id: number, group: string): TestPeer {
-  instances += 1;
-  const local = { group, id, store: storeOf(id), instance: instances };
-  return new TestPeer(given.transport, local, given.logLines);
+/** Opens another endpoint on the transport of `peer`. */
+export function openOnSameTransport(peer: TestPeer, id: number, group: string): TestPeer {
+  lastInstance += 1;
+  const local = { group, id, store: storeOf(id), instance: lastInstance };
+  return new TestPeer(peer.transport, local, peer.logLines);
 }
 
-/** Everything that the test opened. */
+/** Closes everything that these helpers have opened. */
 export async function closeAll(): Promise<void> {
-  await Promise.all(opened.splice(0).map((thing) => thing.close()));
+  await Promise.all(opened.splice(0).map((resource) => resource.close()));
 }
 
-/** Whoever speaks TCP to our port, and need not be one of us. */
+/** A plain TCP socket that can send arbitrary bytes and parse the transport's replies. */
 export class RawClient {
   readonly socket: Socket;
   received = Buffer.alloc(0);
@@ -147,64 +165,66 @@ export class RawClient {
     opened.push({ close: async () => void this.socket.destroy() });
   }
 
-  /** A hello of a process that nobody knows, unless told otherwise. */
-  sendHello(changes: Partial<Handshake> = {}): void {
-    this.socket.write(encodeHandshake({ ...rawPeerHello, ...changes }));
+  /** Sends `rawPeerHello`, with any overrides. */
+  sendHello(overrides: Partial<Handshake> = {}): void {
+    this.socket.write(encodeHandshake({ ...rawPeerHello, ...overrides }));
   }
 
   async waitForWelcome(): Promise<void> {
-    await until(() => this.received.length >= greetingBytes, 'an answer to the hello');
-    assert.equal(this.received[4], 2, 'it is a welcome');
+    await until(() => this.received.length >= handshakeBytes, 'the hello is answered');
+    assert.equal(this.received[4], 2, 'the reply is a welcome');
   }
 
-  /** Replica 9 joins replica 1 of the stage, unless told otherwise. */
-  sendJoin(changes: Partial<LocalIdentity> & { targetId?: number; number?: number } = {}): void {
-    const { targetId = 1, number = 1, ...identity } = changes;
-    const local = { group: 'stage', id: 9, store: storeOf(9), instance: 99, ...identity };
+  /** By default, joins replica 1 of the test group as replica 9, on channel 1. */
+  sendJoin(overrides: Partial<LocalIdentity> & { targetId?: number; number?: number } = {}): void {
+    const { targetId = 1, number = 1, ...identity } = overrides;
+    const local = { group: 'test', id: 9, store: storeOf(9), instance: 99, ...identity };
     this.socket.write(encodeEnvelope('join', number, encodeJoin(local, targetId)));
   }
 
-  /** What was said since the greeting, but for pings and pongs: its type, channel and bytes. */
+  /** The envelopes received after the handshake, except for pings and pongs. */
   get envelopes(): { readonly type: number; readonly channel: number; readonly body: Buffer }[] {
-    const told = [];
-    for (let at = greetingBytes; at + envelopeBytes <= this.received.length; ) {
-      const end = at + envelopeBytes + this.received.readUInt32LE(at);
-      const type = this.received.readUInt8(at + 4);
-      const channel = this.received.readUIntLE(at + 5, 3);
+    const envelopes = [];
+    for (let offset = handshakeBytes; offset + envelopeBytes <= this.received.length; ) {
+      const end = offset + envelopeBytes + this.received.readUInt32LE(offset);
+      const type = this.received.readUInt8(offset + 4);
+      const channel = this.received.readUIntLE(offset + 5, 3);
       if (end > this.received.length) break;
-      const body = this.received.subarray(at + envelopeBytes, end);
+      const body = this.received.subarray(offset + envelopeBytes, end);
       const { ping, pong } = envelopeTypes;
-      if (type !== ping && type !== pong) told.push({ type, channel, body });
-      at = end;
+      if (type !== ping && type !== pong) envelopes.push({ type, channel, body });
+      offset = end;
     }
-    return told;
+    return envelopes;
   }
 
-  /** What was said of one channel. */
+  /** Returns the body of the first envelope of this type on the channel. */
   async waitForEnvelope(type: keyof typeof envelopeTypes, channel: number): Promise<Buffer> {
     const { joined, refused } = envelopeTypes;
-    const wanted: number = envelopeTypes[type];
-    const answers: readonly number[] = [joined, refused];
-    const likes = answers.includes(wanted) ? answers : [wanted];
+    const expectedType: number = envelopeTypes[type];
+    const joinReplies: readonly number[] = [joined, refused];
+    const matchingTypes = joinReplies.includes(expectedType) ? joinReplies : [expectedType];
     const find = () =>
-      this.envelopes.find((each) => likes.includes(each.type) && each.channel === channel);
-    const isOver = (): boolean => find() !== undefined || this.closed;
-    await until(isOver, `'${type}' of channel ${channel}`);
-    // The wrong answer, or the end of the connection, is told at once, not waited for.
-    assert.equal(find()?.type, wanted, `'${type}' of channel ${channel}`);
+      this.envelopes.find(
+        (envelope) => matchingTypes.includes(envelope.type) && envelope.channel === channel,
+      );
+    const isSettled = (): boolean => find() !== undefined || this.closed;
+    await until(isSettled, `'${type}' has arrived on channel ${channel}`);
+    // Fail immediately on the opposite reply or a closed connection, rather than by timeout.
+    assert.equal(find()?.type, expectedType, `expected '${type}' on channel ${channel}`);
     return find()?.body ?? Buffer.alloc(0);
   }
 
-  /** The reason code of the refusal that came. */
+  /** Returns the reason code with which the hello was refused. */
   async waitForRefusal(): Promise<number> {
-    await until(() => this.received.length >= greetingBytes, 'an answer to the hello');
-    assert.equal(this.received[4], 3, 'it is a refusal');
-    await until(() => this.closed, 'the end of the connection');
+    await until(() => this.received.length >= handshakeBytes, 'the hello is answered');
+    assert.equal(this.received[4], 3, 'the reply is a refusal');
+    await until(() => this.closed, 'the socket is closed');
     return this.received.readUInt16LE(24);
   }
 }
 
-const greetingBytes = 44;
+const handshakeBytes = 44;
 
 export function encodeEnvelope(
   type: keyof typeof envelopeTypes,
@@ -218,34 +238,34 @@ export function encodeEnvelope(
 }
 
 /**
- * A process that listens and welcomes every lane; `joined` says who answers a join, and undefined
- * that nobody does.
+ * Starts a server that welcomes every lane. `answerJoin` returns the identity with which to accept
+ * the join for a channel, or undefined to ignore the join.
  */
 export async function startFakeProcess(
-  joined: (number: number) => LocalIdentity | undefined,
-  process = storeOf(9),
+  answerJoin: (channel: number) => LocalIdentity | undefined,
+  processId = storeOf(9),
 ): Promise<{ readonly address: string }> {
   const server = createServer((socket) => {
     let received = Buffer.alloc(0);
-    let greeted = false;
+    let hasWelcomed = false;
     socket.on('error', () => {});
     socket.on('data', (bytes) => {
       received = Buffer.concat([received, bytes]);
-      if (!greeted && received.length >= greetingBytes) {
-        greeted = true;
-        const { lane, link } = decodeHandshake(received.subarray(0, greetingBytes));
-        const welcome = { ...rawPeerHello, kind: 'welcome', lane, link, process } as const;
+      if (!hasWelcomed && received.length >= handshakeBytes) {
+        hasWelcomed = true;
+        const { lane, link } = decodeHandshake(received.subarray(0, handshakeBytes));
+        const welcome: Handshake = { ...rawPeerHello, kind: 'welcome', lane, link, processId };
         socket.write(encodeHandshake(welcome));
-        received = received.subarray(greetingBytes);
+        received = received.subarray(handshakeBytes);
       }
-      while (greeted && received.length >= envelopeBytes) {
+      while (hasWelcomed && received.length >= envelopeBytes) {
         const end = envelopeBytes + received.readUInt32LE(0);
         if (received.length < end) return;
         const number = received.readUIntLE(5, 3);
-        const who = received[4] === envelopeTypes.join ? joined(number) : undefined;
-        if (who !== undefined) {
-          const asker = received.readUInt16LE(envelopeBytes);
-          socket.write(encodeEnvelope('joined', number, encodeJoined(who, asker)));
+        const identity = received[4] === envelopeTypes.join ? answerJoin(number) : undefined;
+        if (identity !== undefined) {
+          const senderId = received.readUInt16LE(envelopeBytes);
+          socket.write(encodeEnvelope('joined', number, encodeJoined(identity, senderId)));
         }
         received = received.subarray(end);
       }
@@ -259,29 +279,29 @@ export async function startFakeProcess(
   return { address: `127.0.0.1:${bound.port}` };
 }
 
-/** Both lanes of a process that knows how to greet. */
+/** Completes the handshake on both lanes with raw clients. */
 export async function openRawLink(
   address: string,
-  changes: Partial<Handshake> = {},
+  overrides: Partial<Handshake> = {},
 ): Promise<{ readonly votes: RawClient; readonly bulk: RawClient }> {
   const [votes, bulk] = [new RawClient(address), new RawClient(address)];
-  votes.sendHello(changes);
+  votes.sendHello(overrides);
   await votes.waitForWelcome();
-  bulk.sendHello({ lane: 'bulk', ...changes });
+  bulk.sendHello({ lane: 'bulk', ...overrides });
   await bulk.waitForWelcome();
   return { votes, bulk };
 }
 
-/** The same, and replica 9 is up on channel 1. */
+/** Opens a raw link and joins as replica 9 on channel 1. */
 export async function joinAsRawPeer(
-  one: TestPeer,
-  changes: Partial<Handshake> = {},
+  peer: TestPeer,
+  overrides: Partial<Handshake> = {},
 ): Promise<{ readonly votes: RawClient; readonly bulk: RawClient }> {
-  const link = await openRawLink(one.address, changes);
+  const link = await openRawLink(peer.address, overrides);
   link.votes.sendJoin();
   await link.votes.waitForEnvelope('joined', 1);
   link.votes.socket.write(encodeEnvelope('opened', 1));
-  await until(() => one.up.has(9), 'replica 9 is up');
+  await until(() => peer.up.has(9), 'replica 9 is up');
   return link;
 }
 
@@ -297,31 +317,31 @@ export const rawPeerHello: Handshake = {
   processId: storeOf(9),
 };
 
-/** A wire between two processes that can go dead without anybody being told. */
+/** A TCP proxy that can delay traffic, drop connections, or silently discard everything. */
 export class FaultyProxy {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  readonly #turns: () => number;
-  #dead = false;
+  readonly #delayTurns: () => number;
+  #isBlackholed = false;
 
-  private constructor(server: Server, turns: () => number) {
+  private constructor(server: Server, delayTurns: () => number) {
     this.#server = server;
-    this.#turns = turns;
+    this.#delayTurns = delayTurns;
   }
 
-  /** `turns` says for each piece of bytes how long it is under way. */
-  static async start(target: string, turns: () => number = () => 0): Promise<FaultyProxy> {
+  /** `delayTurns` returns the number of event loop turns by which to delay each chunk. */
+  static async start(target: string, delayTurns: () => number = () => 0): Promise<FaultyProxy> {
     const port = Number(target.split(':').at(-1));
     const server = createServer({ pauseOnConnect: true });
-    const wire = new FaultyProxy(server, turns);
-    server.on('connection', (near) => {
-      const far = connect({ host: '127.0.0.1', port });
-      wire.#join(near, far);
-      wire.#join(far, near);
+    const proxy = new FaultyProxy(server, delayTurns);
+    server.on('connection', (inbound) => {
+      const outbound = connect({ host: '127.0.0.1', port });
+      proxy.#forward(inbound, outbound);
+      proxy.#forward(outbound, inbound);
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    opened.push(wire);
-    return wire;
+    opened.push(proxy);
+    return proxy;
   }
 
   get address(): string {
@@ -330,48 +350,48 @@ export class FaultyProxy {
     return `127.0.0.1:${bound.port}`;
   }
 
-  #join(from: Socket, to: Socket): void {
+  #forward(from: Socket, to: Socket): void {
     this.#sockets.add(from);
-    // In order, whatever each piece takes.
-    let last: Promise<void> = Promise.resolve();
-    const later = (act: () => void): void => {
-      const turns = this.#turns();
-      last = last.then(async () => {
-        for (let i = 0; i < turns; i++) await setImmediate();
-        act();
+    // The promise chain preserves the order of chunks with different delays.
+    let pending: Promise<void> = Promise.resolve();
+    const enqueue = (action: () => void): void => {
+      const delayTurns = this.#delayTurns();
+      pending = pending.then(async () => {
+        for (let i = 0; i < delayTurns; i++) await setImmediate();
+        action();
       });
     };
     from.on('error', () => {});
     from.on('close', () => {
       this.#sockets.delete(from);
-      if (!this.#dead) later(() => void to.destroy());
+      if (!this.#isBlackholed) enqueue(() => void to.destroy());
     });
     from.on('data', (bytes) => {
-      if (this.#dead) return;
-      later(() => {
+      if (this.#isBlackholed) return;
+      enqueue(() => {
         if (to.write(bytes) || from.isPaused()) return;
         from.pause();
         to.once('drain', () => from.resume());
       });
     });
-    if (this.#dead) from.pause();
+    if (this.#isBlackholed) from.pause();
     else from.resume();
   }
 
-  /** Both ends are told. */
+  /** Closes all connections, which both ends notice. */
   dropConnections(): void {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Nothing passes any more, and nobody is told. */
+  /** Stops forwarding without closing any connection. */
   blackhole(): void {
-    this.#dead = true;
+    this.#isBlackholed = true;
     for (const socket of this.#sockets) socket.pause();
   }
 
-  /** New connections pass again; those that were cut stay cut. */
+  /** Forwards new connections again. Existing connections stay cut off. */
   heal(): void {
-    this.#dead = false;
+    this.#isBlackholed = false;
     for (const socket of this.#sockets) socket.removeAllListeners('data');
   }
 

@@ -1,3 +1,4 @@
+/** Real replicas of many groups that share a TCP transport through a runtime. */
 import { openRuntime, type Replica, type Runtime, startReplica } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/core/testing';
@@ -20,8 +21,11 @@ interface Process {
   readonly replicas: Map<string, Replica>;
 }
 
-/** What one process has: a runtime on TCP, and a log for each group. */
-async function processAt(listen: string, disks = new Map<string, MemoryDisk>()): Promise<Process> {
+/** Opens a runtime with a TCP transport and an in-memory log for each group. */
+async function openProcess(
+  listen: string,
+  disks = new Map<string, MemoryDisk>(),
+): Promise<Process> {
   const runtime = await openRuntime({
     transport: tcp({ listen, reconnectDelayMsMax: 100 }),
     log: {
@@ -36,48 +40,51 @@ async function processAt(listen: string, disks = new Map<string, MemoryDisk>()):
   return { runtime, disks, replicas: new Map() };
 }
 
-test('groups share a link between two runtimes, outlive one, and take it back', async () => {
+test('groups share links between runtimes, and survive the restart of one runtime', async () => {
   const groups = Array.from({ length: 20 }, (_, i) => `group ${i}`);
-  const processes = await Promise.all(ids.map(() => processAt('127.0.0.1:0')));
-  const at = (id: number): Process => processes[id - 1] ?? expect.unreachable();
-  const addresses = ids.map((id) => at(id).runtime.address);
+  const processes = await Promise.all(ids.map(() => openProcess('127.0.0.1:0')));
+  const processOf = (id: number): Process => processes[id - 1] ?? expect.unreachable();
+  const addresses = ids.map((id) => processOf(id).runtime.address);
   const members = ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] ?? '' } }));
   const start = async (id: number): Promise<void> => {
-    const { runtime, replicas } = at(id);
+    const { runtime, replicas } = processOf(id);
     const stateMachine = () => new DigestMachine();
     for (const group of groups) {
-      const given = { runtime, group, self: id, stateMachine: stateMachine(), peers: members };
-      replicas.set(group, await startReplica(given));
+      const options = { runtime, group, self: id, stateMachine: stateMachine(), peers: members };
+      replicas.set(group, await startReplica(options));
     }
   };
-  const proposed = (among: readonly number[]): Promise<unknown> =>
+  const proposeOn = (processIds: readonly number[]): Promise<unknown> =>
     Promise.all(
-      among.flatMap((id) =>
-        [...at(id).replicas.values()].map((each) => each.propose(command, { timeoutMs: 20_000 })),
+      processIds.flatMap((id) =>
+        [...processOf(id).replicas.values()].map((replica) =>
+          replica.propose(command, { timeoutMs: 20_000 }),
+        ),
       ),
     );
   await Promise.all(ids.map(start));
-  const first = [...at(1).replicas.values()];
-  await Promise.all(first.map((replica) => replica.bootstrap(members)));
-  await proposed(ids);
-  // A pair of processes has one link, whoever dialed; each link is counted at both ends.
+  const initialReplicas = [...processOf(1).replicas.values()];
+  await Promise.all(initialReplicas.map((replica) => replica.bootstrap(members)));
+  await proposeOn(ids);
+  // Each pair of processes has one link, whichever side dialed. Both ends count it.
   const links = processes.map(({ runtime }) => runtime.transport.counters()['links'] ?? 0);
   expect(links).toEqual([2, 2, 2]);
 
-  const led = (id: number): number =>
-    [...at(id).replicas.values()].filter((each) => each.status().state === 'leader').length;
-  const victim = ids.toSorted((a, b) => led(b) - led(a))[0] ?? 1;
-  const alive = ids.filter((id) => id !== victim);
-  expect(led(victim)).toBeGreaterThan(0);
-  await at(victim).runtime.close();
-  await proposed(alive);
-  expect(alive.reduce((sum, id) => sum + led(id), 0)).toBe(groups.length);
+  const leaderCount = (id: number): number =>
+    [...processOf(id).replicas.values()].filter((replica) => replica.status().state === 'leader')
+      .length;
+  const victim = ids.toSorted((a, b) => leaderCount(b) - leaderCount(a))[0] ?? 1;
+  const survivors = ids.filter((id) => id !== victim);
+  expect(leaderCount(victim)).toBeGreaterThan(0);
+  await processOf(victim).runtime.close();
+  await proposeOn(survivors);
+  expect(survivors.reduce((sum, id) => sum + leaderCount(id), 0)).toBe(groups.length);
 
-  processes[victim - 1] = await processAt(addresses[victim - 1] ?? '', at(victim).disks);
+  processes[victim - 1] = await openProcess(addresses[victim - 1] ?? '', processOf(victim).disks);
   await start(victim);
-  await proposed(ids);
+  await proposeOn(ids);
   const executedBy = (group: string): number[] =>
-    ids.map((id) => at(id).replicas.get(group)?.status().executedThrough ?? -1);
+    ids.map((id) => processOf(id).replicas.get(group)?.status().executedThrough ?? -1);
   await until(
     () => groups.every((group) => new Set(executedBy(group)).size === 1),
     'all replicas of each group have executed the same slots',

@@ -1,11 +1,11 @@
-// Checks that the network faults of NamespaceHosts drop exactly the intended packets. Needs root.
+/** Checks that the faults of NamespaceHosts drop exactly the intended packets. Needs root. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface, type Interface } from 'node:readline';
 import { expect, test } from 'vitest';
 import { hangTimeoutMs } from '../deadline.ts';
 import { type Host, NamespaceHosts, namespacesUnavailableReason } from '../hosts.ts';
 
-// Sends a datagram for each line it is given, and says what it gets.
+// Sends a datagram for each input line, and prints each datagram that it receives.
 const program = `
   const socket = require('node:dgram').createSocket('udp4');
   const lines = require('node:readline').createInterface(process.stdin);
@@ -17,8 +17,8 @@ const program = `
   });
 `;
 
-/** A process on a host that sends and gets single datagrams, which nobody sends again. */
-class Correspondent {
+/** A process that exchanges UDP datagrams, which are never retransmitted. */
+class UdpPeer {
   readonly #process: ChildProcessWithoutNullStreams;
   readonly #lines: AsyncIterator<string>;
 
@@ -38,24 +38,25 @@ class Correspondent {
     expect(await this.next()).toBe(`sent ${text}`);
   }
 
-  end(): void {
+  kill(): void {
     this.#process.kill('SIGKILL');
   }
 }
 
 test(
-  'what is dropped one way is gone, and what comes the other way arrives',
+  'blockTraffic drops packets in one direction only, and isolate drops them until reconnect',
   async (context) => {
     const reason = namespacesUnavailableReason();
     if (reason !== undefined) {
-      if (process.env['RSL_REQUIRE_ALL'] === '1')
+      if (process.env['RSL_REQUIRE_ALL'] === '1') {
         throw new Error(`Cannot run this test: ${reason}`);
+      }
       console.warn(`Skipped the network namespace test: ${reason}.`);
       context.skip(reason);
     }
     const namespaces = new NamespaceHosts(2);
     const [a, b] = namespaces.hosts as [Host, Host];
-    const [left, right] = [new Correspondent(a), new Correspondent(b)];
+    const [left, right] = [new UdpPeer(a), new UdpPeer(b)];
     try {
       expect([await left.next(), await right.next()]).toEqual(['bound', 'bound']);
       await left.send('first', b);
@@ -76,8 +77,8 @@ test(
       await left.send('third', b);
       expect(await right.next()).toBe('third');
     } finally {
-      left.end();
-      right.end();
+      left.kill();
+      right.kill();
       namespaces.remove();
     }
   },

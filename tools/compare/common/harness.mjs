@@ -1,6 +1,8 @@
-// Starts server processes on 127.0.0.1, runs a load generator against them, and prints its figures
-// as a line of JSON. A load generator prints {"event":"start"} once it is warm, and at its end
-// {"event":"end", "ops_per_s", "p50_us", "p99_us", ...}.
+/**
+ * Starts server processes on 127.0.0.1, runs a load generator against them, and prints its results
+ * as a JSON line. A load generator prints {"event":"start"} after its warm-up, and
+ * {"event":"end", "ops_per_s", "p50_us", "p99_us", ...} when it finishes.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -11,10 +13,10 @@ import pWaitFor from 'p-wait-for';
 
 export { sleep };
 
-const loadMsMax = 180_000;
-const stopMsMax = 4_000;
+const loadTimeoutMs = 180_000;
+const stopTimeoutMs = 4_000;
 
-/** Server processes with a directory of their own, which is gone with them. */
+/** Server processes and their temporary directory, which `stop` deletes. */
 export class Cluster {
   #servers = [];
 
@@ -23,37 +25,37 @@ export class Cluster {
     this.directory = mkdtempSync(join(root, `${name}-`));
   }
 
-  /** What it says goes to `name`.log. */
+  /** The server's output goes to `name`.log. */
   start(name, command, args) {
     const log = openSync(join(this.directory, `${name}.log`), 'a');
     const stdio = ['ignore', log, log];
     const server = spawn(command, args, { stdio, cwd: this.directory });
     closeSync(log);
-    const ended = new Promise((resolve) => {
+    const exited = new Promise((resolve) => {
       server.once('exit', resolve);
       server.once('error', (error) => {
         console.error(`${name}: ${error.message}`);
         resolve();
       });
     });
-    this.#servers.push({ server, ended });
+    this.#servers.push({ server, exited });
   }
 
   async stop() {
-    const ended = Promise.all(this.#servers.map((each) => each.ended));
+    const allExited = Promise.all(this.#servers.map(({ exited }) => exited));
     for (const { server } of this.#servers) server.kill('SIGTERM');
-    const late = new AbortController();
-    const slow = sleep(stopMsMax, undefined, { signal: late.signal }).catch(() => {});
-    await Promise.race([ended, slow]);
-    late.abort();
+    const cancel = new AbortController();
+    const timeout = sleep(stopTimeoutMs, undefined, { signal: cancel.signal }).catch(() => {});
+    await Promise.race([allExited, timeout]);
+    cancel.abort();
     for (const { server } of this.#servers) server.kill('SIGKILL');
-    await ended;
+    await allExited;
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
 /** Resolves once a server accepts connections on the port. */
-export async function waitPort(port, ms = 20_000) {
+export async function waitForPort(port, ms = 20_000) {
   const isOpen = () =>
     new Promise((resolve) => {
       const socket = connect(port, '127.0.0.1', () => resolve(true));
@@ -65,38 +67,38 @@ export async function waitPort(port, ms = 20_000) {
   });
 }
 
-/** The figures of one run of a load generator. */
+/** Runs a load generator and returns its "end" event. */
 export function runLoad(command, args) {
   const stdio = ['ignore', 'pipe', 'inherit'];
-  const child = spawn(command, args, { stdio, timeout: loadMsMax, killSignal: 'SIGKILL' });
+  const child = spawn(command, args, { stdio, timeout: loadTimeoutMs, killSignal: 'SIGKILL' });
   let output = '';
-  child.stdout.on('data', (part) => (output += part));
+  child.stdout.on('data', (chunk) => (output += chunk));
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) => {
-      const ends = output.split('\n').filter((line) => line.includes('"end"'));
-      if (code === 0 && ends.length > 0) resolve(JSON.parse(ends.at(-1)));
-      else reject(new Error(`the load generator ended with code ${code}`));
+      const endEvents = output.split('\n').filter((line) => line.includes('"end"'));
+      if (code === 0 && endEvents.length > 0) resolve(JSON.parse(endEvents.at(-1)));
+      else reject(new Error(`the load generator exited with code ${code} and no usable result`));
     });
   });
 }
 
-/** The options of a runner, with what they are unless given; numbers stay numbers. */
-export function options(defaults) {
-  const given = Object.keys(defaults).map((name) => [name, { type: 'string' }]);
-  const { values } = parseArgs({ options: Object.fromEntries(given) });
-  const read = (name, text) => (typeof defaults[name] === 'number' ? Number(text) : text);
-  const said = Object.entries(values).map(([name, text]) => [name, read(name, text)]);
-  return { ...defaults, ...Object.fromEntries(said) };
+/** Parses the command line. An option whose default is a number is converted to a number. */
+export function parseOptions(defaults) {
+  const specs = Object.keys(defaults).map((name) => [name, { type: 'string' }]);
+  const { values } = parseArgs({ options: Object.fromEntries(specs) });
+  const convert = (name, text) => (typeof defaults[name] === 'number' ? Number(text) : text);
+  const parsed = Object.entries(values).map(([name, text]) => [name, convert(name, text)]);
+  return { ...defaults, ...Object.fromEntries(parsed) };
 }
 
-/** Synced writes mean something on a disk only. */
-export const rootOf = (store) => (store === 'tmpfs' ? '/dev/shm/peers' : '/tmp/peers/data');
+/** Use "disk" to include the cost of fsync, which does nothing on tmpfs. */
+export const dataRootFor = (store) => (store === 'tmpfs' ? '/dev/shm/peers' : '/tmp/peers/data');
 
-export const ports = (first) => [0, 1, 2].map((i) => first + i);
+export const threePortsFrom = (first) => [0, 1, 2].map((i) => first + i);
 
-/** Measures once, with many commands in flight or with one, and says what it was. */
+/** Runs one measurement and prints its parameters and results as a JSON line. */
 export async function measure(peer, { inflight, payload }, run) {
-  const { event: _, ...figures } = await run({ inflight, payload });
-  console.log(JSON.stringify({ peer, inflight, payload, ...figures }));
+  const { event: _, ...results } = await run({ inflight, payload });
+  console.log(JSON.stringify({ peer, inflight, payload, ...results }));
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The canonical C raft on libuv. --store disk|tmpfs --payload 64 --inflight 1000 --batch 256
+# Canonical's C raft on libuv. --store disk|tmpfs --payload 64 --inflight 1000 --batch 256
 # needs: apt-get install libraft-dev libuv1-dev gcc
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p /tmp/peers/bin

@@ -1,20 +1,20 @@
-// etcd, three members on this machine.
+/** Measures puts to the leader of three etcd members on this machine. */
 import { join } from 'node:path';
 import {
   Cluster,
+  dataRootFor,
   measure,
-  options,
-  ports,
-  rootOf,
+  parseOptions,
   runLoad,
   sleep,
-  waitPort,
+  threePortsFrom,
+  waitForPort,
 } from '../common/harness.mjs';
 
-const given = options({ store: 'disk', payload: 64, inflight: 1_000, connections: 100 });
-const clients = ports(23_790).map((port) => `http://127.0.0.1:${port}`);
-const peers = ports(23_800).map((port) => `http://127.0.0.1:${port}`);
-const cluster = new Cluster('etcd', rootOf(given.store));
+const options = parseOptions({ store: 'disk', payload: 64, inflight: 1_000, connections: 100 });
+const clients = threePortsFrom(23_790).map((port) => `http://127.0.0.1:${port}`);
+const peers = threePortsFrom(23_800).map((port) => `http://127.0.0.1:${port}`);
+const cluster = new Cluster('etcd', dataRootFor(options.store));
 try {
   for (const i of [0, 1, 2]) {
     const settings = {
@@ -35,10 +35,10 @@ try {
     const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, `${value}`]);
     cluster.start(`n${i}`, 'etcd', args);
   }
-  for (const port of ports(23_790)) await waitPort(port);
+  for (const port of threePortsFrom(23_790)) await waitForPort(port);
   await sleep(2_000);
-  await measure('etcd', given, ({ inflight, payload }) => {
-    const connections = Math.min(inflight, given.connections);
+  await measure('etcd', options, ({ inflight, payload }) => {
+    const connections = Math.min(inflight, options.connections);
     const load = { value: payload, workers: inflight, conns: connections, warm: '2s', dur: '5s' };
     const args = Object.entries(load).flatMap(([name, value]) => [`-${name}`, `${value}`]);
     return runLoad('/tmp/peers/bin/etcdload', [

@@ -1,17 +1,17 @@
-// hashicorp/raft: three nodes inside the process that makes the load.
-import { Cluster, measure, options, rootOf, runLoad } from '../common/harness.mjs';
+/** Measures hashicorp/raft, with all three nodes in the process that generates the load. */
+import { Cluster, dataRootFor, measure, parseOptions, runLoad } from '../common/harness.mjs';
 
-const given = options({ store: 'disk', payload: 64, inflight: 1_000, append: 1_024 });
-const cluster = new Cluster('hashiraft', rootOf(given.store));
+const options = parseOptions({ store: 'disk', payload: 64, inflight: 1_000, append: 1_024 });
+const cluster = new Cluster('hashiraft', dataRootFor(options.store));
 try {
-  await measure('hashicorp/raft', given, ({ inflight, payload }) => {
+  await measure('hashicorp/raft', options, ({ inflight, payload }) => {
     const load = {
       store: 'bolt',
       transport: 'tcp',
       dir: cluster.directory,
       value: payload,
       workers: inflight,
-      maxappend: given.append,
+      maxappend: options.append,
       warm: '2s',
       dur: '5s',
     };

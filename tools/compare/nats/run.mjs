@@ -1,23 +1,25 @@
-// NATS JetStream: a stream with three replicas on three servers. This version has no setting that
-// syncs each write: its files are synced every two minutes.
+/**
+ * Measures a NATS JetStream stream with three replicas on three servers. The packaged version
+ * cannot sync each write; it syncs its files every two minutes.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   Cluster,
+  dataRootFor,
   measure,
-  options,
-  ports,
-  rootOf,
+  parseOptions,
   runLoad,
   sleep,
-  waitPort,
+  threePortsFrom,
+  waitForPort,
 } from '../common/harness.mjs';
 
-const given = options({ store: 'disk', payload: 64, inflight: 1_000 });
-const clients = ports(24_220);
-const peers = ports(24_230);
+const options = parseOptions({ store: 'disk', payload: 64, inflight: 1_000 });
+const clients = threePortsFrom(24_220);
+const peers = threePortsFrom(24_230);
 const routes = peers.map((port) => `"nats://127.0.0.1:${port}"`).join(', ');
-const cluster = new Cluster('nats', rootOf(given.store));
+const cluster = new Cluster('nats', dataRootFor(options.store));
 try {
   for (const i of [0, 1, 2]) {
     const file = join(cluster.directory, `n${i}.conf`);
@@ -30,9 +32,9 @@ try {
     writeFileSync(file, `${lines.join('\n')}\n`);
     cluster.start(`n${i}`, 'nats-server', ['-c', file]);
   }
-  for (const port of clients) await waitPort(port);
+  for (const port of clients) await waitForPort(port);
   await sleep(4_000);
-  await measure('NATS JetStream', given, ({ inflight, payload }) => {
+  await measure('NATS JetStream', options, ({ inflight, payload }) => {
     const load = {
       ports: clients.join(','),
       value: payload,

@@ -1,46 +1,48 @@
-// Apache ZooKeeper, three servers on this machine; what is written goes to the one that leads.
+/** Measures writes to the leader of three Apache ZooKeeper servers on this machine. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import {
   Cluster,
+  dataRootFor,
   measure,
-  options,
-  ports,
-  rootOf,
+  parseOptions,
   runLoad,
   sleep,
-  waitPort,
+  threePortsFrom,
+  waitForPort,
 } from '../common/harness.mjs';
 
-const given = options({ store: 'disk', payload: 64, inflight: 1_000, sessions: 4 });
+const options = parseOptions({ store: 'disk', payload: 64, inflight: 1_000, sessions: 4 });
 const libraries = '/usr/share/java';
-const needed = `
+const requiredJars = `
   commons-cli metrics-core slf4j-api slf4j-nop snappy-java zookeeper zookeeper-jute
   netty-all netty-buffer netty-codec netty-common netty-handler netty-resolver netty-tcnative
   netty-transport
 `.split(/\s+/);
-const jars = readdirSync(libraries).filter((file) => needed.includes(file.replace(/\.jar$/, '')));
-const classes = jars.map((file) => join(libraries, file)).join(':');
-const clients = ports(24_300);
-const cluster = new Cluster('zookeeper', rootOf(given.store));
+const jars = readdirSync(libraries).filter((file) =>
+  requiredJars.includes(file.replace(/\.jar$/, '')),
+);
+const classPath = jars.map((file) => join(libraries, file)).join(':');
+const clients = threePortsFrom(24_300);
+const cluster = new Cluster('zookeeper', dataRootFor(options.store));
 
-/** What it answers to the word `srvr`. */
-const roleAt = (port) =>
+/** Returns the server's mode, as reported by the `srvr` command. */
+const fetchMode = (port) =>
   new Promise((resolve) => {
-    let said = '';
+    let reply = '';
     const socket = connect(port, '127.0.0.1', () => socket.write('srvr'));
-    socket.on('data', (part) => (said += part));
+    socket.on('data', (chunk) => (reply += chunk));
     socket.on('error', () => resolve(undefined));
-    socket.on('close', () => resolve(/Mode: (\w+)/.exec(said)?.[1]));
+    socket.on('close', () => resolve(/Mode: (\w+)/.exec(reply)?.[1]));
   });
 
-async function leader() {
+async function waitForLeaderPort() {
   for (let tries = 0; tries < 60; tries += 1) {
-    for (const port of clients) if ((await roleAt(port)) === 'leader') return port;
+    for (const port of clients) if ((await fetchMode(port)) === 'leader') return port;
     await sleep(500);
   }
-  throw new Error('nobody leads');
+  throw new Error('no ZooKeeper server became the leader within 30 s');
 }
 
 function start(i) {
@@ -67,34 +69,34 @@ function start(i) {
   const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
   writeFileSync(file, lines.join(''));
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  cluster.start(`n${i}`, 'java', ['-Xmx1g', '-XX:+UseG1GC', '-cp', classes, main, file]);
+  cluster.start(`n${i}`, 'java', ['-Xmx1g', '-XX:+UseG1GC', '-cp', classPath, main, file]);
 }
 
-/** With one in flight it may answer nothing for a whole run: that gives no figure, good or bad. */
-async function answered(run, triesLeft = 4) {
+/** With one request in flight, ZooKeeper sometimes completes none in a run, giving no result. */
+async function withRetries(run, retriesLeft = 4) {
   try {
     return await run();
   } catch (error) {
-    if (triesLeft === 0) throw error;
-    console.error(`ZooKeeper: ${error.message}; once more`);
-    return answered(run, triesLeft - 1);
+    if (retriesLeft === 0) throw error;
+    console.error(`ZooKeeper: ${error.message}; retrying`);
+    return withRetries(run, retriesLeft - 1);
   }
 }
 
 try {
   for (const i of [0, 1, 2]) start(i);
-  for (const port of clients) await waitPort(port);
-  const port = await leader();
+  for (const port of clients) await waitForPort(port);
+  const port = await waitForLeaderPort();
   const load = ({ inflight, payload }) => {
-    const sessions = Math.min(inflight, given.sessions);
+    const sessions = Math.min(inflight, options.sessions);
     const args = [sessions, inflight, payload, 2_000, 0, 4_000, 5_000].map(String);
-    const path = `/tmp/peers/bin/zk:${classes}`;
-    const line = ['-Xmx512m', '-cp', path, 'ZkLoad', `127.0.0.1:${port}`, ...args];
-    return answered(() => runLoad('java', line));
+    const path = `/tmp/peers/bin/zk:${classPath}`;
+    const javaArgs = ['-Xmx512m', '-cp', path, 'ZkLoad', `127.0.0.1:${port}`, ...args];
+    return withRetries(() => runLoad('java', javaArgs));
   };
-  // Thrown away: the servers are compiled meanwhile.
-  await load(given);
-  await measure('ZooKeeper', given, load);
+  // Discard the first run, which warms up the servers' JIT compiler.
+  await load(options);
+  await measure('ZooKeeper', options, load);
 } finally {
   await cluster.stop();
 }

@@ -1,7 +1,8 @@
+/** Benchmarks a server with the ioredis and node-redis client libraries. */
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 
-/** What both clients are asked for; the replies are those of Redis. */
+/** The subset of Redis commands that the benchmark needs from a client library. */
 interface Client {
   set(key: string, value: string): Promise<string | null>;
   get(key: string): Promise<string | null>;
@@ -10,7 +11,7 @@ interface Client {
   close(): Promise<void>;
 }
 
-const connect: Record<string, (port: number) => Promise<Client>> = {
+const connectors: Record<string, (port: number) => Promise<Client>> = {
   ioredis: async (port) => {
     const redis = new Redis({ port, host: '127.0.0.1' });
     return {
@@ -33,33 +34,33 @@ const connect: Record<string, (port: number) => Promise<Client>> = {
   },
 };
 
-export const clientNames = Object.keys(connect);
+export const clientNames = Object.keys(connectors);
 
 /**
- * The four tests of redis-benchmark with a client that people use, `inFlight` requests at a time;
- * every reply is checked. Requests a second for each.
+ * Runs SET, GET, INCR and LPUSH with `inFlight` requests at a time, and checks every reply.
+ * Returns the requests per second of each command.
  */
 export async function benchmarkClient(
   name: string,
   port: number,
   { requests, inFlight }: { readonly requests: number; readonly inFlight: number },
 ): Promise<Record<string, number>> {
-  const client = await (connect[name] as (port: number) => Promise<Client>)(port);
+  const client = await (connectors[name] as (port: number) => Promise<Client>)(port);
   const key = (kind: string): string => `${name}:${port}:${kind}`;
-  const counted = (reply: number, i: number): boolean => reply === i + 1;
+  const isNextCount = (reply: number, i: number): boolean => reply === i + 1;
   const tests: Record<string, (i: number) => Promise<boolean>> = {
     SET: async (i) => (await client.set(key('value'), `value ${i}`)) === 'OK',
     GET: async () => (await client.get(key('value'))) === `value ${requests - 1}`,
-    INCR: async (i) => counted(await client.incr(key('count')), i),
-    LPUSH: async (i) => counted(await client.lpush(key('list'), `${i}`), i),
+    INCR: async (i) => isNextCount(await client.incr(key('count')), i),
+    LPUSH: async (i) => isNextCount(await client.lpush(key('list'), `${i}`), i),
   };
   const rates: Record<string, number> = {};
   for (const [test, request] of Object.entries(tests)) {
     const startedMs = performance.now();
     for (let i = 0; i < requests; i += inFlight) {
       const count = Math.min(inFlight, requests - i);
-      const right = await Promise.all(Array.from({ length: count }, (_, k) => request(i + k)));
-      if (right.includes(false)) throw new Error(`${name}: a wrong reply to ${test}`);
+      const checks = await Promise.all(Array.from({ length: count }, (_, k) => request(i + k)));
+      if (checks.includes(false)) throw new Error(`${name} received a wrong reply to ${test}`);
     }
     rates[test] = Math.round((1_000 * requests) / (performance.now() - startedMs));
   }

@@ -1,7 +1,7 @@
-// `npm start` as a user sees it: three replicas come up, redis-cli talks to each, redis-benchmark
-// loads the leader and a follower without an error, ioredis and node-redis do the same and check
-// every reply, Ctrl-C stops, the next start has the data.
-// Needs redis-cli and redis-benchmark. The last line is JSON.
+/**
+ * Tests `npm start` as a user would: with redis-cli, redis-benchmark, ioredis and node-redis, and
+ * then a restart that must retain the data. Prints a JSON summary as the last line.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,46 +25,46 @@ const missing = describeMissingPrograms({
 if (missing !== undefined) skipSuite('demo', missing);
 
 const requests = parseIntegerOption('requests', values.requests, 100);
-/** Of the clients in JavaScript, whose every reply is looked at. */
-const requestsChecked = Math.ceil(requests / 5);
+/** The JavaScript clients check every reply and are slower, so they send fewer requests. */
+const checkedRequests = Math.ceil(requests / 5);
 const inFlight = 16;
 const tests = ['set', 'get', 'incr', 'lpush'];
-const load = ['-n', String(requests), '-P', String(inFlight)];
-const data = mkdtempSync(join(tmpdir(), 'rsl-demo-'));
+const benchmarkArgs = ['-n', String(requests), '-P', String(inFlight)];
+const dataDirectory = mkdtempSync(join(tmpdir(), 'rsl-demo-'));
 type Rates = Record<string, number>;
 const requestsPerSecond: Record<string, { leader: Rates; follower: Rates }> = {};
 
 try {
-  const first = await startCluster(data);
+  const firstRun = await startCluster(dataDirectory);
   for (const [i, port] of clientPorts.entries()) {
-    expect(redisCli(port, 'set', `greeting:${i}`, `hello ${i}`), 'OK');
+    assertReply(redisCli(port, 'set', `greeting:${i}`, `hello ${i}`), 'OK');
   }
-  for (const port of clientPorts) expect(redisCli(port, 'get', 'greeting:0'), 'hello 0');
+  for (const port of clientPorts) assertReply(redisCli(port, 'get', 'greeting:0'), 'hello 0');
   const leader = leaderPort();
   const follower = clientPorts.find((port) => port !== leader) as number;
   console.log('Running redis-benchmark...');
   requestsPerSecond['redis-benchmark'] = {
-    leader: await redisBenchmark(leader, tests, load),
-    follower: await redisBenchmark(follower, tests, load),
+    leader: await redisBenchmark(leader, tests, benchmarkArgs),
+    follower: await redisBenchmark(follower, tests, benchmarkArgs),
   };
   for (const client of clientNames) {
     console.log(`Running ${client}...`);
     requestsPerSecond[client] = {
-      leader: await benchmarkClient(client, leader, { requests: requestsChecked, inFlight }),
-      follower: await benchmarkClient(client, follower, { requests: requestsChecked, inFlight }),
+      leader: await benchmarkClient(client, leader, { requests: checkedRequests, inFlight }),
+      follower: await benchmarkClient(client, follower, { requests: checkedRequests, inFlight }),
     };
   }
-  await stopCluster(first);
-  const second = await startCluster(data);
-  for (const port of clientPorts) expect(redisCli(port, 'get', 'greeting:2'), 'hello 2');
-  await stopCluster(second);
+  await stopCluster(firstRun);
+  const secondRun = await startCluster(dataDirectory);
+  for (const port of clientPorts) assertReply(redisCli(port, 'get', 'greeting:2'), 'hello 2');
+  await stopCluster(secondRun);
   console.log(
     JSON.stringify({ replicas: clientPorts.length, requests, inFlight, requestsPerSecond }),
   );
 } finally {
-  rmSync(data, { recursive: true, force: true });
+  rmSync(dataDirectory, { recursive: true, force: true });
 }
 
-function expect(actual: string, expected: string): void {
-  if (actual !== expected) throw new Error(`“${actual}” instead of “${expected}”`);
+function assertReply(actual: string, expected: string): void {
+  if (actual !== expected) throw new Error(`expected "${expected}", got "${actual}"`);
 }

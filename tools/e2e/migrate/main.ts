@@ -1,6 +1,8 @@
-// A group moves from machine to machine, under load and while servers are killed: seven sets of
-// members one after the other. No acknowledged write may be missing in the end, and all members
-// have to have the same state. The last line is JSON.
+/**
+ * Moves a group through seven member sets under load while servers are being killed. No
+ * acknowledged write may be lost, and the final members must have identical state. Prints a JSON
+ * summary as the last line.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,22 +19,22 @@ import { WriterPool } from './writers.ts';
 
 parseArgs({ options: {} });
 
-const sets = [[1, 2, 5], [3, 4, 5], [1], [1, 2, 3, 4, 5], [1, 2, 3], [5], [1, 2, 4]] as const;
-const writers = 32;
+const memberSets = [[1, 2, 5], [3, 4, 5], [1], [1, 2, 3, 4, 5], [1, 2, 3], [5], [1, 2, 4]] as const;
+const writerCount = 32;
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-migrate-'));
 const servers = createServers({
   hosts: localHosts(5),
-  initialMemberIds: sets[0],
+  initialMemberIds: memberSets[0],
   directory,
   firstPort: await freePortRange(5 * portsPerServer),
   snapshotEverySlots: 2_000,
 });
 const operator = new MembershipOperator(servers);
 const killer = new ServerKiller(servers);
-const writing = new WriterPool(
+const writers = new WriterPool(
   servers.map(({ endpoint }) => endpoint),
-  writers,
+  writerCount,
 );
 
 try {
@@ -40,46 +42,51 @@ try {
   for (const server of servers) server.start();
   await pWaitFor(
     async () => (await operator.fetchMembership()) !== undefined,
-    waitOptions('the group to form'),
+    waitOptions('the group to bootstrap'),
   );
   killer.start();
   const tookMs: number[] = [];
-  for (const set of sets.slice(1)) tookMs.push(await moveTo(set));
+  for (const memberIds of memberSets.slice(1)) tookMs.push(await migrateTo(memberIds));
   await killer.stop();
-  await writing.stop();
-  await judge(sets.at(-1) ?? [], tookMs);
+  await writers.stop();
+  await verifyAndReport(memberSets.at(-1) ?? [], tookMs);
 } finally {
   await Promise.all(servers.map((server) => server.kill()));
   rmSync(directory, { recursive: true, force: true });
 }
 
-async function moveTo(set: readonly number[]): Promise<number> {
-  const before = writing.acknowledged.length;
+async function migrateTo(memberIds: readonly number[]): Promise<number> {
+  const writesBefore = writers.acknowledged.length;
   const killsBefore = killer.kills;
-  const fromMs = performance.now();
-  await operator.changeMembers(set);
-  const ms = Math.round(performance.now() - fromMs);
-  const written = writing.acknowledged.length - before;
-  console.log(`members ${set.join(', ')}: after ${ms} ms, ${written} writes meanwhile`);
+  const startMs = performance.now();
+  await operator.changeMembers(memberIds);
+  const ms = Math.round(performance.now() - startMs);
+  const written = writers.acknowledged.length - writesBefore;
+  console.log(
+    `changed members to ${memberIds.join(', ')} in ${ms} ms (${written} concurrent writes)`,
+  );
   // However fast the change was, every step of the migration includes a kill and a write.
   await pWaitFor(
-    () => killer.kills > killsBefore && writing.acknowledged.length > before + written,
-    waitOptions(`a kill and an acknowledged write with members ${set.join(', ')}`),
+    () => killer.kills > killsBefore && writers.acknowledged.length > writesBefore + written,
+    waitOptions(`a kill and an acknowledged write with members ${memberIds.join(', ')}`),
   );
   return ms;
 }
 
-async function judge(last: readonly number[], tookMs: readonly number[]): Promise<void> {
-  const members = servers.filter(({ id }) => last.includes(id));
-  const { acknowledged } = writing;
-  const digests = new Set(await equalised(members));
+async function verifyAndReport(
+  finalMemberIds: readonly number[],
+  tookMs: readonly number[],
+): Promise<void> {
+  const members = servers.filter(({ id }) => finalMemberIds.includes(id));
+  const { acknowledged } = writers;
+  const digests = new Set(await waitForDigests(members));
   const missing = await Promise.all(
     members.map((server) => countMissingKeys(server, acknowledged)),
   );
   const unexpected = servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   console.log(
     JSON.stringify({
-      sets: sets.length,
+      sets: memberSets.length,
       tookMs,
       kills: killer.kills,
       acknowledged: acknowledged.length,
@@ -89,20 +96,20 @@ async function judge(last: readonly number[], tookMs: readonly number[]): Promis
       unexpectedExits: unexpected,
     }),
   );
-  const isWell = missing.every((count) => count === 0) && digests.size === 1;
-  if (!isWell || unexpected.length > 0) process.exitCode = 1;
+  const isCorrect = missing.every((count) => count === 0) && digests.size === 1;
+  if (!isCorrect || unexpected.length > 0) process.exitCode = 1;
 }
 
-/** What each has made of the same slots. */
-async function equalised(members: readonly ServerProcess[]): Promise<readonly string[]> {
-  let states: { slot: number; digest: string }[] = [];
-  const areAtOneSlot = async (): Promise<boolean> => {
-    states = await Promise.all(members.map(fetchSnapshotDigest));
-    return new Set(states.map(({ slot }) => slot)).size === 1;
+/** Waits until all members have executed the same slots, and returns their snapshot digests. */
+async function waitForDigests(members: readonly ServerProcess[]): Promise<readonly string[]> {
+  let snapshots: { slot: number; digest: string }[] = [];
+  const areAtSameSlot = async (): Promise<boolean> => {
+    snapshots = await Promise.all(members.map(fetchSnapshotDigest));
+    return new Set(snapshots.map(({ slot }) => slot)).size === 1;
   };
   await pWaitFor(
-    () => areAtOneSlot().catch(() => false),
+    () => areAtSameSlot().catch(() => false),
     waitOptions('all members to reach the same slot'),
   );
-  return states.map(({ digest }) => digest);
+  return snapshots.map(({ digest }) => digest);
 }

@@ -1,16 +1,16 @@
-// Kills and restarts servers while the members change.
+/** Kills and restarts servers during membership changes. */
 import { setTimeout as delay } from 'node:timers/promises';
 import pWaitFor from 'p-wait-for';
 import { connect } from '../../cluster/connection.ts';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import type { ServerProcess } from '../../cluster/servers.ts';
 
-const betweenMs = 1_500;
-const downMs = 200;
+const killIntervalMs = 1_500;
+const downtimeMs = 200;
 
 /**
- * Kills one server after the other, each when the one before serves again: so a slow machine has as
- * many up as a fast one. Starts whoever does not run, also who was removed.
+ * Kills one server at a time, and waits until it is listening again before killing the next, so
+ * that a slow machine has as many servers up as a fast one. Also restarts removed servers.
  */
 export class ServerKiller {
   readonly #servers: readonly ServerProcess[];
@@ -27,7 +27,7 @@ export class ServerKiller {
     this.#done = this.#run();
   }
 
-  /** Everybody is up then. */
+  /** Resolves once every killed server has been restarted. */
   async stop(): Promise<void> {
     this.#isRunning = false;
     await this.#done;
@@ -35,19 +35,19 @@ export class ServerKiller {
 
   async #run(): Promise<void> {
     while (this.#isRunning) {
-      await delay(betweenMs);
+      await delay(killIntervalMs);
       await this.#servers[(2 * this.kills) % this.#servers.length]?.kill();
       this.kills += 1;
-      await delay(downMs);
-      const started = this.#servers.filter(({ isRunning }) => !isRunning);
-      for (const server of started) server.start();
-      await Promise.all(started.map(serves));
+      await delay(downtimeMs);
+      const stoppedServers = this.#servers.filter(({ isRunning }) => !isRunning);
+      for (const server of stoppedServers) server.start();
+      await Promise.all(stoppedServers.map(waitUntilListening));
     }
   }
 }
 
-/** Or has ended by itself already, for it was removed. */
-async function serves(server: ServerProcess): Promise<void> {
+/** Also resolves if the server has already exited, as it does after removal from the group. */
+async function waitUntilListening(server: ServerProcess): Promise<void> {
   const isUp = async (): Promise<boolean> => {
     if (server.isRunning) (await connect(server.endpoint, hangTimeoutMs)).disconnect();
     return true;

@@ -1,30 +1,32 @@
-// Reads the state of a server after a membership change.
+/** Reads the state of a server after a membership change. */
 import { connectAndSend } from '../../cluster/connection.ts';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import type { ServerProcess } from '../../cluster/servers.ts';
 
-const keysAtATime = 1_000;
+const keysPerRequest = 1_000;
 
-/** How many of these keys the server does not have, each with itself as its value. */
+/** Counts the keys that are missing or wrong. Each key is expected to hold its own name. */
 export async function countMissingKeys(
   server: ServerProcess,
   keys: readonly string[],
 ): Promise<number> {
   let missing = 0;
-  for (let at = 0; at < keys.length; at += keysAtATime) {
-    const some = keys.slice(at, at + keysAtATime);
-    const found = await connectAndSend(server.endpoint, ['MGET', ...some], hangTimeoutMs);
-    if (!Array.isArray(found)) throw new Error(`MGET: ${JSON.stringify(found)}`);
-    missing += some.filter((key, i) => found[i] !== key).length;
+  for (let offset = 0; offset < keys.length; offset += keysPerRequest) {
+    const batch = keys.slice(offset, offset + keysPerRequest);
+    const values = await connectAndSend(server.endpoint, ['MGET', ...batch], hangTimeoutMs);
+    if (!Array.isArray(values)) throw new Error(`unexpected MGET reply: ${JSON.stringify(values)}`);
+    missing += batch.filter((key, i) => values[i] !== key).length;
   }
   return missing;
 }
 
-/** The slot that it has come to, and the digest of everything that executing has made. */
+/** Saves a snapshot and returns its slot and digest, which covers all replicated state. */
 export async function fetchSnapshotDigest(
   server: ServerProcess,
 ): Promise<{ slot: number; digest: string }> {
-  const saved = await connectAndSend(server.endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
-  if (typeof saved !== 'string') throw new Error(`SAVE: ${JSON.stringify(saved)}`);
-  return (JSON.parse(saved) as { meta: { slot: number; digest: string } }).meta;
+  const reply = await connectAndSend(server.endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
+  if (typeof reply !== 'string') {
+    throw new Error(`unexpected RSL.SNAPSHOT SAVE reply: ${JSON.stringify(reply)}`);
+  }
+  return (JSON.parse(reply) as { meta: { slot: number; digest: string } }).meta;
 }

@@ -1,6 +1,5 @@
-// What the system says of the memory behind a file: whether it can be mapped so that flushing cache
-// lines is all it takes to make stores durable (MAP_SYNC), and how fine libpmem2 says that stores
-// become durable there. One line of JSON.
+// Prints one line of JSON about the storage under a file: whether it supports MAP_SYNC, so that
+// flushing cache lines is enough to make stores durable, and its libpmem2 store granularity.
 #include <fcntl.h>
 #include <libpmem2.h>
 #include <sys/mman.h>
@@ -12,8 +11,8 @@
 
 static constexpr size_t kBytes = 4 << 20;
 
-static int fail(const char* what, const char* why) {
-  std::fprintf(stderr, "%s: %s\n", what, why);
+static int fail(const char* subject, const char* reason) {
+  std::fprintf(stderr, "%s: %s\n", subject, reason);
   return 1;
 }
 
@@ -32,10 +31,10 @@ static const char* granularityOf(int fd) {
   return name;
 }
 
-int main(int count, char** arguments) {
-  if (count != 2) return fail("usage", "granularity FILE");
-  const int fd = open(arguments[1], O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return fail(arguments[1], std::strerror(errno));
+int main(int argc, char** argv) {
+  if (argc != 2) return fail("usage", "granularity FILE");
+  const int fd = open(argv[1], O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+  if (fd < 0) return fail(argv[1], std::strerror(errno));
   if (const int error = posix_fallocate(fd, 0, kBytes)) return fail("fallocate", strerror(error));
   const int flags = MAP_SHARED_VALIDATE | MAP_SYNC;
   void* const mapped = mmap(nullptr, kBytes, PROT_READ | PROT_WRITE, flags, fd, 0);

@@ -1,4 +1,4 @@
-// Boots the NVM guest, kills it under load, and passes its acknowledged keys to the next boot.
+/** Boots the NVM guest, kills it under load, and passes its acknowledged keys to the next boot. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,9 +12,9 @@ export interface KillTrialOptions {
   /** The bundle of guest.ts. */
   readonly guest: string;
   readonly replicas: number;
-  /** The program that asks the system about the memory behind a file. */
+  /** The path of the compiled granularity.cc. */
   readonly granularity: string;
-  /** How often the machine is killed. */
+  /** How many times the machine is killed. */
   readonly kills: number;
 }
 
@@ -22,36 +22,41 @@ export interface KillTrialResult {
   readonly fileSystem: FileSystem;
   readonly code: number;
   readonly kills: number;
-  /** Keys that were acknowledged, and were there after every kill. */
+  /** The number of acknowledged keys. If `code` is 0, all of them survived every kill. */
   readonly acknowledged: number;
 }
 
-/** What the system and libpmem2 say of it, and what the logs do there. */
-const expected = [
+/** The guest must print these lines, which show that the logs really use persistent memory. */
+const expectedLines = [
   'memory {"mapSync":true,"granularity":"cache line"}',
   'logs ["nvm, pmem, clwb"]',
 ] as const;
-const killed = 137;
-const contract = 127;
-/** A kill comes after so many acknowledgements, and a bit: another moment each time. */
+const killedExitCode = 137;
+const contractExitCode = 127;
+/** The machine is killed after this many acknowledgements, plus a random delay. */
 const acknowledgedMin = 100;
-const moreMsMax = 500;
+const killDelayMsMax = 500;
 
-/** Kills the machine under load, starts it again and has it check; a last time without load. */
-export async function runKillTrial(trial: KillTrialOptions): Promise<KillTrialResult> {
+/** Repeatedly kills the machine under load and reboots it. The final boot only checks the data. */
+export async function runKillTrial(options: KillTrialOptions): Promise<KillTrialResult> {
   const acknowledged: string[] = [];
-  for (let start = 1; start <= trial.kills + 1; start += 1) {
-    const isLast = start > trial.kills;
-    const code = await run(trial, start, acknowledged);
-    const isExpected = code === (isLast ? 0 : killed);
+  for (let boot = 1; boot <= options.kills + 1; boot += 1) {
+    const isLast = boot > options.kills;
+    const code = await runBoot(options, boot, acknowledged);
+    const isExpected = code === (isLast ? 0 : killedExitCode);
     if (isExpected) continue;
-    console.error(`${trial.fileSystem}, start ${start}: the guest ended with ${code}`);
-    return outcome(trial, code === 0 || code === killed ? contract : code, start - 1, acknowledged);
+    console.error(`${options.fileSystem}, boot ${boot}: the guest exited with code ${code}`);
+    return createResult(
+      options,
+      code === 0 || code === killedExitCode ? contractExitCode : code,
+      boot - 1,
+      acknowledged,
+    );
   }
-  return outcome(trial, 0, trial.kills, acknowledged);
+  return createResult(options, 0, options.kills, acknowledged);
 }
 
-function outcome(
+function createResult(
   { fileSystem }: KillTrialOptions,
   code: number,
   kills: number,
@@ -60,39 +65,43 @@ function outcome(
   return { fileSystem, code, kills, acknowledged: length };
 }
 
-async function run(
-  trial: KillTrialOptions,
-  start: number,
+async function runBoot(
+  options: KillTrialOptions,
+  boot: number,
   acknowledged: string[],
 ): Promise<number> {
-  const { fileSystem, folder, guest, granularity, kills, replicas } = trial;
-  const before = acknowledged.length;
+  const { fileSystem, folder, guest, granularity, kills, replicas } = options;
+  const acknowledgedBefore = acknowledged.length;
   const file = join(folder, `${fileSystem}.acknowledged`);
   writeFileSync(file, acknowledged.map((key) => `${key}\n`).join(''));
-  const given = ['--file-system', fileSystem, '--granularity', granularity, '--start', `${start}`];
-  given.push('--replicas', `${replicas}`, '--server', serverProgramPath('production'));
-  if (start > 1) given.push('--acknowledged', file);
-  const missing = new Set<string>(expected);
+  const args = ['--file-system', fileSystem, '--granularity', granularity, '--boot', `${boot}`];
+  args.push('--replicas', `${replicas}`, '--server', serverProgramPath('production'));
+  if (boot > 1) args.push('--acknowledged', file);
+  const missingLines = new Set<string>(expectedLines);
   const machine = new VirtualMachine({
-    guestArgs: [guest, ...given, ...(start > kills ? ['--last'] : [])],
+    guestArgs: [guest, ...args, ...(boot > kills ? ['--last'] : [])],
     environment: {
       VM_PMEM: `${join(folder, fileSystem)}.img:1G`,
       VM_MODULES: fileSystem,
     },
     onLine(line) {
-      if (!line.startsWith('+')) console.log(`${fileSystem}, start ${start}: ${line}`);
-      else if (acknowledged.push(line.slice(1)) === before + acknowledgedMin) void cut();
-      missing.delete(line);
+      if (!line.startsWith('+')) console.log(`${fileSystem}, boot ${boot}: ${line}`);
+      else if (acknowledged.push(line.slice(1)) === acknowledgedBefore + acknowledgedMin) {
+        void killAfterDelay();
+      }
+      missingLines.delete(line);
     },
   });
-  const cut = async (): Promise<void> => {
-    await delay(Math.random() * moreMsMax);
+  const killAfterDelay = async (): Promise<void> => {
+    await delay(Math.random() * killDelayMsMax);
     machine.kill();
   };
   const code = await machine.exitCode;
-  console.log(`${fileSystem}, start ${start}: ${acknowledged.length - before} acknowledged`);
-  // Whoever ended for a reason of its own may have said nothing yet.
-  if (missing.size === 0 || (code !== 0 && code !== killed)) return code;
-  console.error(`${fileSystem}: it did not say: ${[...missing].join('; ')}`);
-  return contract;
+  console.log(
+    `${fileSystem}, boot ${boot}: ${acknowledged.length - acknowledgedBefore} acknowledged`,
+  );
+  // A guest that failed may have exited before printing the expected lines.
+  if (missingLines.size === 0 || (code !== 0 && code !== killedExitCode)) return code;
+  console.error(`${fileSystem}: the guest did not print: ${[...missingLines].join('; ')}`);
+  return contractExitCode;
 }

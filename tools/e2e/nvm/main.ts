@@ -1,9 +1,11 @@
-// `npm run e2e -- nvm`: servers keep their logs on an emulated NVDIMM, on ext4 and xfs with DAX.
-// The virtual machine is killed under load, and no acknowledged write may be lost. `--smoke` uses
-// one server, ext4 and one kill.
-// The emulated NVDIMM is the host's page cache, which keeps every store, so this suite cannot find
-// a missing flush. `npm run check -- nvm-model` does.
-// Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+/**
+ * `npm run e2e -- nvm`: runs servers with logs on an emulated NVDIMM, on ext4 and xfs with DAX.
+ * The virtual machine is killed under load, and no acknowledged write may be lost. `--smoke` uses
+ * one server, ext4 and one kill. Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+ *
+ * The emulated NVDIMM is backed by the host's page cache, which retains unflushed stores, so this
+ * suite cannot detect a missing flush. `npm run check -- nvm-model` covers that.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,8 +27,9 @@ import { runKillTrial } from './kill-trial.ts';
 const { values } = parseArgs({
   options: { kills: { type: 'string' }, smoke: { type: 'boolean', default: false } },
 });
-if (values.smoke && values.kills !== undefined)
+if (values.smoke && values.kills !== undefined) {
   exitWithUsageError('Use either --smoke or --kills.');
+}
 const kills = values.smoke ? 1 : parseIntegerOption('kills', values.kills ?? '3', 1);
 const replicas = values.smoke ? 1 : 3;
 const fileSystems = values.smoke ? (['ext4'] as const) : (['ext4', 'xfs'] as const);
@@ -40,18 +43,18 @@ const programs = {
 const folder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 const granularity = join(folder, 'granularity');
-const whyNot = describeMissingPrograms(programs) ?? whyNotCompiled(granularity);
-if (whyNot !== undefined) skipSuite('nvm', whyNot);
+const skipReason = describeMissingPrograms(programs) ?? tryCompileProbe(granularity);
+if (skipReason !== undefined) skipSuite('nvm', skipReason);
 
 const guest = await bundleGuest();
 const counts = { passed: 0, failed: 0 };
 for (const fileSystem of fileSystems) {
   const startMs = performance.now();
-  const outcome = await runKillTrial({ fileSystem, folder, guest, granularity, kills, replicas });
+  const result = await runKillTrial({ fileSystem, folder, guest, granularity, kills, replicas });
   const seconds = Math.round((performance.now() - startMs) / 1_000);
-  console.log(JSON.stringify({ ...outcome, seconds }));
-  counts[outcome.code === 0 ? 'passed' : 'failed'] += 1;
-  process.exitCode ||= outcome.code;
+  console.log(JSON.stringify({ ...result, seconds }));
+  counts[result.code === 0 ? 'passed' : 'failed'] += 1;
+  process.exitCode ||= result.code;
 }
 printCounts(counts);
 
@@ -73,8 +76,8 @@ async function bundleGuest(): Promise<string> {
   return join(folder, 'guest.mjs');
 }
 
-/** Compiles what asks the system about its memory. */
-function whyNotCompiled(output: string): string | undefined {
+/** Compiles granularity.cc. Returns the reason if this machine lacks the tools to do so. */
+function tryCompileProbe(output: string): string | undefined {
   const sources = [fileURLToPath(new URL('granularity.cc', import.meta.url))];
   const headers = { 'libpmem2.h': 'libpmem2-dev' };
   try {

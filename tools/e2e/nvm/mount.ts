@@ -1,27 +1,28 @@
+/** Formats and mounts the NVDIMM with DAX, which bypasses the page cache. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 
 const device = '/dev/pmem0';
 
-/** How to make each so that files can be mapped without a page cache between (dax). */
-const make = {
-  // On a small device its blocks would be smaller than a page, and dax refused.
+/** The command that creates each file system with DAX support. */
+const mkfsCommands = {
+  // On a small device the default block size is less than a page, which DAX rejects.
   ext4: ['mkfs.ext4', '-q', '-b', '4096', device],
-  // Linux 6.1 cannot share blocks between files and have dax.
+  // Linux 6.1 does not support reflink together with DAX.
   xfs: ['mkfs.xfs', '-q', '-f', '-m', 'reflink=0', device],
 } as const;
 
-export type FileSystem = keyof typeof make;
+export type FileSystem = keyof typeof mkfsCommands;
 
 export function isFileSystem(name: string): name is FileSystem {
-  return Object.hasOwn(make, name);
+  return Object.hasOwn(mkfsCommands, name);
 }
 
-/** Mounts the NVDIMM; a new one gets its file system first. */
+/** Mounts the NVDIMM, formatting it first if `isNew` is true. */
 export function mountNvdimm(fileSystem: FileSystem, mountPoint: string, isNew: boolean): void {
-  const [command, ...args] = make[fileSystem];
+  const [command, ...args] = mkfsCommands[fileSystem];
   if (isNew) execFileSync(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   mkdirSync(mountPoint, { recursive: true });
-  const options = ['-t', fileSystem, '-o', 'dax=always', device, mountPoint];
-  execFileSync('mount', options, { stdio: ['ignore', 'ignore', 'inherit'] });
+  const mountArgs = ['-t', fileSystem, '-o', 'dax=always', device, mountPoint];
+  execFileSync('mount', mountArgs, { stdio: ['ignore', 'ignore', 'inherit'] });
 }

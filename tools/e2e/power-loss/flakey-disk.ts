@@ -1,72 +1,73 @@
+/** Simulates power loss on disks with the dm-flakey device-mapper target. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 
 const sectorBytes = 512;
-const secondsForEver = 180;
+/** dm-flakey cycles between an up and a down interval. With one at 0, the other repeats forever. */
+const intervalSeconds = 180;
 
 /**
- * Disks whose power can be cut: files in memory, under dm-flakey, with ext4. What has reached the
- * file is on the medium; what the system still holds in its cache is lost. Needs root, and a
- * machine of its own.
+ * ext4 file systems on dm-flakey, backed by in-memory files. A power cut retains the data that has
+ * reached the backing file and loses the page cache. Needs root and a dedicated machine.
  */
 export class FlakeyDisks {
   readonly mountPoints: readonly string[];
   readonly #names: readonly string[];
-  readonly #loops: readonly string[];
+  readonly #loopDevices: readonly string[];
   readonly #sectors: number;
 
-  constructor(count: number, bytesEach: number) {
+  constructor(count: number, diskBytes: number) {
     this.#names = Array.from({ length: count }, (_, i) => `disk${i + 1}`);
-    this.#sectors = bytesEach / sectorBytes;
+    this.#sectors = diskBytes / sectorBytes;
     this.mountPoints = this.#names.map((name) => `/mnt/${name}`);
-    // Nothing is written back by the clock: who does not sync has nothing on the medium.
+    // Disable periodic writeback, so that unsynced data does not reach the disk by luck.
     writeFileSync('/proc/sys/vm/dirty_writeback_centisecs', '0');
-    this.#loops = this.#names.map((name) => {
+    this.#loopDevices = this.#names.map((name) => {
       const file = `/dev/shm/${name}`;
       writeFileSync(file, '');
-      truncateSync(file, bytesEach);
-      const loop = run('losetup', '--find', '--show', file).trim();
-      const atOnce = 'lazy_itable_init=0,lazy_journal_init=0';
-      run('mkfs.ext4', '-q', '-b', '4096', '-E', atOnce, loop);
-      return loop;
+      truncateSync(file, diskBytes);
+      const loopDevice = run('losetup', '--find', '--show', file).trim();
+      const noLazyInit = 'lazy_itable_init=0,lazy_journal_init=0';
+      run('mkfs.ext4', '-q', '-b', '4096', '-E', noLazyInit, loopDevice);
+      return loopDevice;
     });
   }
 
-  /** The power is on: file systems recover what is on the medium. */
+  /** Mounts the file systems, which recover from the data on disk. */
   powerOn(): void {
     for (const [i, name] of this.#names.entries()) {
       const mountPoint = this.mountPoints[i] ?? '';
-      dmsetup('create', name, '--table', this.#table(i, 'works'));
+      dmsetup('create', name, '--table', this.#formatTable(i, 'works'));
       mkdirSync(mountPoint, { recursive: true });
       // No periodic journal commit may make data durable, however long a round takes.
       run('mount', '-o', 'commit=86400', `/dev/mapper/${name}`, mountPoint);
     }
   }
 
-  /** From now on whoever writes or syncs waits; nothing is told that it is durable. */
+  /** Blocks all writes and syncs, so that no further write is reported as durable. */
   freeze(): void {
     dmsetup('suspend', '--noflush', '--nolockfs', ...this.#names);
   }
 
-  /** What waits, and all that comes later, goes nowhere, and says that it is well. */
+  /** Discards the blocked writes and all later ones, while reporting success. */
   dropWrites(): void {
     for (const [i, name] of this.#names.entries()) {
-      dmsetup('load', name, '--table', this.#table(i, 'drops writes'));
+      dmsetup('load', name, '--table', this.#formatTable(i, 'drops writes'));
     }
     dmsetup('resume', ...this.#names);
   }
 
-  /** Nobody uses them any more. With the file systems and the devices go all their caches. */
+  /** Removes the file systems and devices, and with them their caches. They must not be in use. */
   powerOff(): void {
     for (const mountPoint of this.mountPoints) run('umount', mountPoint);
     dmsetup('remove', ...this.#names);
   }
 
-  #table(i: number, how: 'works' | 'drops writes'): string {
-    const target = `0 ${this.#sectors} flakey ${this.#loops[i]} 0`;
-    return how === 'works'
-      ? `${target} ${secondsForEver} 0`
-      : `${target} 0 ${secondsForEver} 1 drop_writes`;
+  #formatTable(i: number, mode: 'works' | 'drops writes'): string {
+    const target = `0 ${this.#sectors} flakey ${this.#loopDevices[i]} 0`;
+    return mode === 'works'
+      ? `${target} ${intervalSeconds} 0`
+      : `${target} 0 ${intervalSeconds} 1 drop_writes`;
   }
 }
 
@@ -74,7 +75,7 @@ function run(command: string, ...args: readonly string[]): string {
   return execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
-/** There is no udev in the guest: dmsetup makes the device nodes itself. */
+/** The guest has no udev, so dmsetup has to create the device nodes itself. */
 function dmsetup(...args: readonly string[]): void {
   const env = { ...process.env, DM_DISABLE_UDEV: '1' };
   execFileSync('dmsetup', args, { env, stdio: ['ignore', 'ignore', 'pipe'] });

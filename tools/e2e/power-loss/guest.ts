@@ -1,6 +1,8 @@
-// Inside the virtual machine: three servers under load lose their power, all at once, again and
-// again. Each time every acknowledged write must be there, and all replicas equal. The last line is
-// JSON. Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+/**
+ * Runs inside the virtual machine and repeatedly cuts the power of three servers under load. After
+ * each cut, every acknowledged write must be present and all replicas must be identical. Prints a
+ * JSON summary as the last line. Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
@@ -14,19 +16,19 @@ const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '1' },
     seed: { type: 'string', default: '1' },
-    /** A library that makes every sync of the servers a no-op. */
+    /** The path of a library to preload into the servers, which turns every sync into a no-op. */
     'no-sync': { type: 'string', default: '' },
   },
 });
 const rounds = Number(values.rounds);
 const seed = Number(values.seed);
-const noSync = values['no-sync'];
+const noSyncLibrary = values['no-sync'];
 
-/** So long at least, until so many commands are acknowledged, is there load before a cut. */
+/** The load runs for at least this long, and until a random number of commands is acknowledged. */
 const loadMsMin = 1_000;
 const acknowledgedMin = 50;
 const acknowledgedMax = 400;
-/** Emulation is slow, and its clock may be fast; whoever starts the machine has a bound, too. */
+/** The timeouts are long because emulation is slow and the guest's clock may run fast. */
 const options = {
   seed,
   clientsPerReplica: 2,
@@ -41,64 +43,64 @@ const options = {
 };
 const exitCodes = { contract: 127, liveness: 128, safety: 129 } as const;
 
-const group = new PowerLossCluster(noSync === '' ? {} : { LD_PRELOAD: noSync });
+const cluster = new PowerLossCluster(noSyncLibrary === '' ? {} : { LD_PRELOAD: noSyncLibrary });
 const history = new History();
 const random = createRandom(seed, 'power');
 const startMs = performance.now();
 const servingAfterMs: number[] = [];
 
 try {
-  for (let round = 1; round <= rounds; round += 1) await play(round);
-  await group.close();
+  for (let round = 1; round <= rounds; round += 1) await runRound(round);
+  await cluster.close();
   summarize('ok');
 } catch (error) {
   const kind = error instanceof TortureFailure ? error.kind : 'contract';
   console.log(`${kind}: ${error instanceof Error ? (error.stack ?? '') : String(error)}`);
-  if (noSync === '') console.log(group.logs());
-  await group.close();
+  if (noSyncLibrary === '') console.log(cluster.logs());
+  await cluster.close();
   summarize(kind);
   process.exitCode = exitCodes[kind];
 }
 
-async function play(round: number): Promise<void> {
-  const before = history.acknowledged;
-  const enough = acknowledgedMin + random.nextInt(acknowledgedMax - acknowledgedMin);
-  let atStake = 0;
+async function runRound(round: number): Promise<void> {
+  const acknowledgedBefore = history.acknowledged;
+  const acknowledgedTarget = acknowledgedMin + random.nextInt(acknowledgedMax - acknowledgedMin);
+  let acknowledgedInRound = 0;
   const name = `round ${round}`;
   console.log(`${name}: starting the servers`);
-  const report = await runTorture(group, { ...options, name }, history, async () => {
-    // Without syncs the group itself would be lost, and with it the question.
-    if (noSync !== '') group.sync();
-    console.log(`${name}: waiting for ${enough} acknowledged commands`);
+  const report = await runTorture(cluster, { ...options, name }, history, async () => {
+    // Make the bootstrap durable. If the whole group were lost, no history could be checked.
+    if (noSyncLibrary !== '') cluster.sync();
+    console.log(`${name}: waiting for ${acknowledgedTarget} acknowledged commands`);
     await delay(loadMsMin);
-    const waiting = waitOptions(`${enough} acknowledged commands`, 1);
-    await pWaitFor(() => history.acknowledged >= before + enough, waiting);
-    atStake = history.acknowledged - before;
-    await group.cutPower();
+    const wait = waitOptions(`${acknowledgedTarget} acknowledged commands`, 1);
+    await pWaitFor(() => history.acknowledged >= acknowledgedBefore + acknowledgedTarget, wait);
+    acknowledgedInRound = history.acknowledged - acknowledgedBefore;
+    await cluster.cutPower();
     console.log(`${name}: the power was cut; restarting the servers and checking their data`);
   });
   servingAfterMs.push(report.servingAfterMs);
   console.log(
-    `round ${round}: power cut after ${atStake} acknowledged commands; ` +
-      `serves again after ${report.servingAfterMs} ms, ${report.keys} keys are as they must be`,
+    `round ${round}: power cut after ${acknowledgedInRound} acknowledged commands; ` +
+      `serving again after ${report.servingAfterMs} ms, ${report.keys} keys verified`,
   );
 }
 
 function summarize(verdict: keyof typeof exitCodes | 'ok'): void {
   const seconds = Math.round((performance.now() - startMs) / 1_000);
   const { acknowledged, operations } = history;
-  const cuts = servingAfterMs.length;
+  const completedRounds = servingAfterMs.length;
   const checkedOperations = operations.length;
-  const worst = Math.max(0, ...servingAfterMs);
+  const worstMs = Math.max(0, ...servingAfterMs);
   console.log(
     JSON.stringify({
       seed,
       verdict,
-      rounds: cuts,
+      rounds: completedRounds,
       seconds,
       acknowledged,
       checkedOperations,
-      worstMs: worst,
+      worstMs,
     }),
   );
 }

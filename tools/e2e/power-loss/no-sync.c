@@ -1,5 +1,5 @@
-// A disk that lies, for the control run: nothing is durable when it says so. Loaded before libc,
-// it makes every sync a no-op and takes O_SYNC, O_DSYNC and O_DIRECT away from every open.
+// Preloaded into the servers for the control run, so that no write is durable. It turns every sync
+// into a no-op and removes O_SYNC, O_DSYNC and O_DIRECT from every open.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+/** The cluster of the power-loss suite. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { localHosts } from '../../cluster/hosts.ts';
@@ -9,7 +10,7 @@ import { FlakeyDisks } from './flakey-disk.ts';
 const diskBytes = 512 * 1024 * 1024;
 const replicas = 3;
 
-/** A group of three, each with a disk of its own, and one power supply for all. */
+/** Three servers with separate disks that all lose power at the same moment. */
 export class PowerLossCluster implements ClusterUnderTest {
   readonly endpoints: readonly Endpoint[];
   readonly sessionAddresses: readonly string[] = [];
@@ -49,20 +50,20 @@ export class PowerLossCluster implements ClusterUnderTest {
     return Promise.resolve();
   }
 
-  /** What is there now will survive, whatever the servers do. */
+  /** Makes everything written so far durable, even if the servers do not sync. */
   sync(): void {
     execFileSync('sync');
   }
 
   /**
-   * All at once. The disks stand still before the servers die, and drop what waits only then: no
-   * server can take a lost write for a durable one and tell a client.
+   * Freezes the disks, kills the servers, and only then drops the pending writes. In this order, no
+   * server can mistake a dropped write for a durable one and acknowledge it to a client.
    */
   async cutPower(): Promise<void> {
     this.#disks.freeze();
-    const gone = this.#servers.map((server) => server.kill());
+    const exits = this.#servers.map((server) => server.kill());
     this.#disks.dropWrites();
-    await Promise.all(gone);
+    await Promise.all(exits);
     this.#disks.powerOff();
     this.#hasPower = false;
   }
@@ -71,7 +72,7 @@ export class PowerLossCluster implements ClusterUnderTest {
     await Promise.all(this.#servers.map((server) => server.kill()));
   }
 
-  /** The end of each server's log, for whoever has to find out why. */
+  /** Returns the last lines of each server's log, for diagnosing a failure. */
   logs(): string {
     return this.#servers
       .map(({ options }) =>

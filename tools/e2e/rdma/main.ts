@@ -1,9 +1,12 @@
-// `npm run e2e -- rdma`: runs the parts in packages/transport-rdma/test/guest in virtual machines
-// with Soft-RoCE, a software RDMA device. Timings there say nothing about real hardware.
-//   (no option)  every part except the slow ones: servers, partition and bench
-//   --smoke      only `replicas`: three replicas replicate over the device
-//   --all        every part except bench
-//   <part>...    the named parts
+/**
+ * `npm run e2e -- rdma`: runs the tests in packages/transport-rdma/test/guest in virtual machines
+ * with Soft-RoCE, a software RDMA device. Its timings are not representative of real hardware.
+ *
+ *     (no option)  every test except the slow ones: servers, partition and bench
+ *     --smoke      only `replicas`, in which three replicas replicate over the device
+ *     --all        every test except bench
+ *     <test>...    the named tests
+ */
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +30,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 if ([values.smoke, values.all, positionals.length > 0].filter(Boolean).length > 1) {
-  exitWithUsageError('Use only one of --smoke, --all and a list of parts.');
+  exitWithUsageError('Use only one of --smoke, --all and a list of tests.');
 }
 
 const programs = {
@@ -35,22 +38,22 @@ const programs = {
   rping: 'rdmacm-utils',
   ibv_rc_pingpong: 'ibverbs-utils',
 };
-const folder = fileURLToPath(new URL('../../../packages/transport-rdma', import.meta.url));
-const parts = join(folder, 'prebuilds/guest.js');
-const servers = join(folder, 'prebuilds/servers.js');
+const packageFolder = fileURLToPath(new URL('../../../packages/transport-rdma', import.meta.url));
+const guestProgram = join(packageFolder, 'prebuilds/guest.js');
+const serversProgram = join(packageFolder, 'prebuilds/servers.js');
 
-const whyNot = describeMissingPrograms(programs) ?? ensureAddonBuilt(folder);
-if (whyNot !== undefined) skipSuite('rdma', whyNot);
+const skipReason = describeMissingPrograms(programs) ?? ensureAddonBuilt(packageFolder);
+if (skipReason !== undefined) skipSuite('rdma', skipReason);
 
 const counts = { passed: 0, failed: 0 };
 const missedTargets: string[] = [];
 // Everything is built on the host, because compiling under emulation takes minutes.
-execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: folder });
-if (values.smoke) await play(['replicas']);
+execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
+if (values.smoke) await runTests(['replicas']);
 else {
   compileTestPrograms();
-  await play(positionals);
-  if (values.all) await play(['servers', 'partition']);
+  await runTests(positionals);
+  if (values.all) await runTests(['servers', 'partition']);
 }
 if (counts.failed > 0) process.exitCode = 1;
 if (values['check-speed']) for (const target of missedTargets) reportMissedSpeedTarget(target);
@@ -59,37 +62,48 @@ printCounts(counts);
 function compileTestPrograms(): void {
   const sources = ['test/fuzz.cc', 'endpoint.cc', 'endpoint-open.cc'];
   compile({
-    sources: sources.map((source) => join(folder, 'native', source)),
-    output: join(folder, 'prebuilds/fuzz'),
+    sources: sources.map((source) => join(packageFolder, 'native', source)),
+    output: join(packageFolder, 'prebuilds/fuzz'),
     flags: ['-ldl', '-pthread'],
   });
-  const breakable = join(folder, 'prebuilds/breakable');
+  const breakableFolder = join(packageFolder, 'prebuilds/breakable');
   compile({
-    sources: [join(folder, 'test/guest/breakable-verbs.cc')],
-    output: join(breakable, 'libibverbs.so.1'),
-    flags: [...addonFlags({ folder }), '-Wl,--no-as-needed', '-lrdmacm', '-libverbs'],
+    sources: [join(packageFolder, 'test/guest/breakable-verbs.cc')],
+    output: join(breakableFolder, 'libibverbs.so.1'),
+    flags: [
+      ...addonFlags({ folder: packageFolder }),
+      '-Wl,--no-as-needed',
+      '-lrdmacm',
+      '-libverbs',
+    ],
   });
-  rmSync(join(breakable, 'librdmacm.so.1'), { force: true });
-  symlinkSync('libibverbs.so.1', join(breakable, 'librdmacm.so.1'));
+  rmSync(join(breakableFolder, 'librdmacm.so.1'), { force: true });
+  symlinkSync('libibverbs.so.1', join(breakableFolder, 'librdmacm.so.1'));
 }
 
-async function play(named: readonly string[]): Promise<void> {
-  const others = named.filter((part) => part !== 'servers' && part !== 'partition');
-  // Without names it plays all that do not take long.
-  if (named.length === 0 || others.length > 0) await playOn('', [parts, ...others]);
-  if (named.includes('servers')) await playOn('', [servers]);
-  if (!named.includes('partition')) return;
-  // Machines that are started with the same port share a network; other runs have another one.
+async function runTests(testNames: readonly string[]): Promise<void> {
+  const singleMachineTests = testNames.filter(
+    (testName) => testName !== 'servers' && testName !== 'partition',
+  );
+  // Without arguments, the guest runs all of its fast tests.
+  if (testNames.length === 0 || singleMachineTests.length > 0) {
+    await runInVm('', [guestProgram, ...singleMachineTests]);
+  }
+  if (testNames.includes('servers')) await runInVm('', [serversProgram]);
+  if (!testNames.includes('partition')) return;
+  // Machines with the same port share a network. Concurrent runs must use different ports.
   const port = 40_000 + (process.pid % 20_000);
   const machines = [1, 2].map((host) =>
-    playOn(`machine ${host}: `, [parts, 'partition'], { VM_NET: `10.9.0.${host}/24@${port}` }),
+    runInVm(`machine ${host}: `, [guestProgram, 'partition'], {
+      VM_NET: `10.9.0.${host}/24@${port}`,
+    }),
   );
   await Promise.all(machines);
 }
 
-/** Runs a program on a machine of its own, and counts what has passed and failed. */
-async function playOn(
-  name: string,
+/** Runs a program in a new virtual machine and counts its passed and failed tests. */
+async function runInVm(
+  outputPrefix: string,
   guestArgs: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Promise<void> {
@@ -99,7 +113,7 @@ async function playOn(
     guestArgs,
     environment,
     onLine(line) {
-      console.log(`${name}${line}`);
+      console.log(`${outputPrefix}${line}`);
       if (line.startsWith('passed ')) counts.passed += 1;
       if (line.startsWith('FAILED ')) failures += 1;
       if (line.startsWith('slow ')) missedTargets.push(line.slice('slow '.length));
@@ -107,7 +121,7 @@ async function playOn(
   });
   const code = await machine.exitCode;
   if (code !== 0 && failures === 0) {
-    console.log(`${name}FAILED: it ended with ${code}`);
+    console.log(`${outputPrefix}FAILED: the guest exited with code ${code}`);
     failures = 1;
   }
   counts.failed += failures;

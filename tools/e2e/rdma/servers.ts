@@ -1,7 +1,8 @@
-// Inside the virtual machine: three `rsl-server` that reach each other over its RDMA device only.
-// The one that leads is killed under load; another one goes on, and the first comes back. Then all
-// three have all that was acknowledged. Each step is printed with the time since the beginning; the
-// last line says `passed` or `FAILED`.
+/**
+ * Runs three rsl-server processes over the virtual machine's RDMA device, kills and restarts the
+ * leader under load, and checks that every server has every acknowledged key. The last line of
+ * output starts with `passed` or `FAILED`.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,10 +12,10 @@ import { waitOptions } from '../../cluster/deadline.ts';
 import { waitForLeader, ServerProcess, createServers } from '../../cluster/servers.ts';
 
 const address = '10.9.0.1';
-const keysEach = 50;
-/** Three processes share two emulated processors: whoever looks often takes what they need. */
+const keysPerPhase = 50;
+/** Three servers share two emulated CPUs, so frequent polling would starve them. */
 const pollMs = 250;
-/** There a heartbeat may take seconds. */
+/** Under emulation a heartbeat can take seconds. */
 const electionTimeoutMs = 10_000;
 const directory = '/run/servers';
 const keyFile = `${directory}/key`;
@@ -27,7 +28,7 @@ const servers = createServers({ hosts, directory, firstPort: 27_900 }).map(({ op
   const members = options.members.replaceAll('=', '=rdma:');
   const extraArgs = ['--transport', 'rdma', '--shared-key-file', keyFile];
   extraArgs.push('--election-timeout-ms', `${electionTimeoutMs}`);
-  // Built beside this program.
+  // rsl-server.js is bundled into the same folder as this program.
   return new ServerProcess({
     ...options,
     program: join(dirname(program), 'rsl-server.js'),
@@ -38,10 +39,11 @@ const servers = createServers({ hosts, directory, firstPort: 27_900 }).map(({ op
 const clients = new Map<ServerProcess, Redis>();
 
 try {
-  console.log(`passed servers: ${await play()}`);
+  console.log(`passed servers: ${await runScenario()}`);
 } catch (error) {
-  for (const { options } of servers)
+  for (const { options } of servers) {
     console.log(readFileSync(options.logFile, 'utf8').slice(-2_000));
+  }
   console.log(`FAILED servers: ${String(error)}`);
   process.exitCode = 1;
 } finally {
@@ -49,41 +51,44 @@ try {
   await Promise.all(servers.map((server) => server.kill()));
 }
 
-async function play(): Promise<string> {
+async function runScenario(): Promise<string> {
   const steps: string[] = [];
-  const say = (step: string): void => {
+  const logStep = (step: string): void => {
     console.log(`${Math.round(performance.now() / 1_000)} s: ${step}`);
     steps.push(step);
   };
-  await Promise.all(servers.map(start));
-  say('three are ready');
-  const first = await leader(servers);
-  say(`replica ${first.id} leads`);
+  await Promise.all(servers.map(startServer));
+  logStep('all servers are ready');
+  const oldLeader = await findLeader(servers);
+  logStep(`replica ${oldLeader.id} is the leader`);
   await write('before', servers);
-  const others = servers.filter((server) => server !== first);
-  const writing = write('meanwhile', others);
-  await first.kill();
-  say('served, and it was killed');
+  const followers = servers.filter((server) => server !== oldLeader);
+  const writing = write('meanwhile', followers);
+  await oldLeader.kill();
+  logStep('killed the leader under load');
   await writing;
-  const second = await leader(others);
-  say(`replica ${second.id} leads, and serves`);
-  await start(first);
-  say(`replica ${first.id} is back`);
+  const newLeader = await findLeader(followers);
+  logStep(`replica ${newLeader.id} is the new leader and accepts writes`);
+  await startServer(oldLeader);
+  logStep(`replica ${oldLeader.id} has restarted`);
   await write('after', servers);
-  for (const server of servers) await hasAll(server);
-  assert.equal(receiversNotReady(), 0, 'a message found its receiver without a slot');
-  say('all have all keys');
+  for (const server of servers) await assertHasAllKeys(server);
+  assert.equal(readRnrErrorCount(), 0, 'a message arrived with no receive buffer posted (RNR)');
+  logStep('every server has every key');
   return steps.join('; ');
 }
 
-/** Resolves when it serves clients: one that tried before would be in its way. */
-async function start(server: ServerProcess): Promise<void> {
-  const readies = (): number =>
+/** Connects only once the server is ready, because connection retries would slow its startup. */
+async function startServer(server: ServerProcess): Promise<void> {
+  const countReadyEvents = (): number =>
     readFileSync(server.options.logFile, 'utf8').split('"ready"').length;
   writeFileSync(server.options.logFile, '', { flag: 'a' });
-  const before = readies();
+  const readyEventsBefore = countReadyEvents();
   server.start();
-  await pWaitFor(() => readies() > before, waitOptions(`server ${server.id} to start`, pollMs));
+  await pWaitFor(
+    () => countReadyEvents() > readyEventsBefore,
+    waitOptions(`server ${server.id} to start`, pollMs),
+  );
   clients.get(server)?.disconnect();
   clients.set(server, server.createClient());
 }
@@ -94,27 +99,27 @@ function clientOf(server: ServerProcess): Redis {
   return client;
 }
 
-/** Whom these agree on, once it is one of them. */
-async function leader(among: readonly ServerProcess[]): Promise<ServerProcess> {
-  let found: ServerProcess | undefined;
+/** Waits until these servers agree on a leader that is one of them. */
+async function findLeader(candidates: readonly ServerProcess[]): Promise<ServerProcess> {
+  let leader: ServerProcess | undefined;
   const isFound = async (): Promise<boolean> => {
-    const id = await waitForLeader(among.map(clientOf), pollMs);
-    found = among.find((server) => server.id === id);
-    return found !== undefined;
+    const id = await waitForLeader(candidates.map(clientOf), pollMs);
+    leader = candidates.find((server) => server.id === id);
+    return leader !== undefined;
   };
   await pWaitFor(isFound, waitOptions('a running server to become leader', pollMs));
-  assert.ok(found !== undefined);
-  return found;
+  assert.ok(leader !== undefined);
+  return leader;
 }
 
-function keysOf(text: string): readonly string[] {
-  return Array.from({ length: keysEach }, (_, i) => `${text} ${i}`);
+function keysOf(phase: string): readonly string[] {
+  return Array.from({ length: keysPerPhase }, (_, i) => `${phase} ${i}`);
 }
 
-/** Each key at one of these servers; a command that was not acknowledged is sent again. */
-async function write(text: string, to: readonly ServerProcess[]): Promise<void> {
-  const written = keysOf(text).map((key, i) => {
-    const server = to[i % to.length];
+/** Spreads the writes over `targets`, and retries each until it is acknowledged. */
+async function write(phase: string, targets: readonly ServerProcess[]): Promise<void> {
+  const writes = keysOf(phase).map((key, i) => {
+    const server = targets[i % targets.length];
     assert.ok(server !== undefined);
     const isWritten = async (): Promise<boolean> => (await clientOf(server).set(key, key)) === 'OK';
     return pWaitFor(
@@ -122,15 +127,15 @@ async function write(text: string, to: readonly ServerProcess[]): Promise<void> 
       waitOptions(`the write of "${key}"`, pollMs),
     );
   });
-  await Promise.all(written);
+  await Promise.all(writes);
 }
 
-async function hasAll(server: ServerProcess): Promise<void> {
+async function assertHasAllKeys(server: ServerProcess): Promise<void> {
   const keys = ['before', 'meanwhile', 'after'].flatMap(keysOf);
-  assert.deepEqual(await clientOf(server).mget([...keys]), keys, `all keys at ${server.id}`);
+  assert.deepEqual(await clientOf(server).mget([...keys]), keys, `keys on server ${server.id}`);
 }
 
-function receiversNotReady(): number {
+function readRnrErrorCount(): number {
   const counters = '/sys/class/infiniband/rxe0/ports/1/hw_counters';
   return Number(readFileSync(`${counters}/rcvd_rnr_err`, 'utf8'));
 }

@@ -1,8 +1,8 @@
-// All three members of a group are replaced, one after the other, under load of Redis clients that
-// know all six addresses: no command may fail, or be missing at a new member. Says how much slower
-// the group was meanwhile, and for how long nobody was answered. Everything is on one machine,
-// where a process that starts takes the processors of those that serve: so the new servers follow
-// the group before anything is measured. The last line is JSON.
+/**
+ * Replaces all three members of a group, one at a time, under load from Redis clients that know all
+ * six addresses. No command may fail or be missing on a new member. The last line is a JSON summary
+ * with the drop in throughput and the longest pause.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,16 +23,16 @@ const { values } = parseArgs({
 const perSecond = parseIntegerOption('per-second', values['per-second'], 1);
 
 const clients = 24;
-const calmMs = 8_000;
+const baselineMs = 8_000;
 /** Enforced only with --check-speed. */
 const dipPercentMax = 5;
-/** What it should be where nothing else runs; a busy machine pauses by itself. */
+/** Only reported. It assumes an idle machine, because a busy one causes pauses by itself. */
 const pauseMsTarget = 100;
 
-/** The longest time in which nobody was answered, by what went on. */
+/** The longest gap between replies in each phase of one replacement. */
 interface Pauses {
-  readonly changingMs: number;
-  readonly leavingMs: number;
+  readonly duringChangeMs: number;
+  readonly duringExitMs: number;
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-replace-'));
@@ -49,7 +49,7 @@ try {
   for (const server of servers.slice(0, 3)) server.start();
   await pWaitFor(
     async () => (await operator.fetchMembership())?.number === 1,
-    waitOptions('the group to form'),
+    waitOptions('the group to bootstrap'),
   );
   await replaceAll();
 } finally {
@@ -58,78 +58,87 @@ try {
 }
 
 async function replaceAll(): Promise<void> {
+  // Start the new servers before measuring, because their startup takes CPU time from the others.
   for (const server of servers.slice(3)) server.start();
   await pWaitFor(async () => {
-    const known = (await operator.fetchMembership())?.members.map(({ id }) => id) ?? [];
-    return servers.every(({ id }) => known.includes(id));
+    const knownIds = (await operator.fetchMembership())?.members.map(({ id }) => id) ?? [];
+    return servers.every(({ id }) => knownIds.includes(id));
   }, waitOptions('the new servers to follow the group'));
   const endpoints = servers.map(({ endpoint }) => endpoint);
   const load = new FixedRateLoad(endpoints, { clients, perSecond });
   await pWaitFor(() => load.acknowledged.length > 0, waitOptions('the first write'));
   await wait(2_000);
   load.collectStats(performance.now());
-  const calmFromMs = performance.now();
-  await wait(calmMs);
-  const baseline = load.collectStats(calmFromMs);
-  const fromMs = performance.now();
+  const baselineStartMs = performance.now();
+  await wait(baselineMs);
+  const baseline = load.collectStats(baselineStartMs);
+  const replacementStartMs = performance.now();
   const members = [1, 2, 3];
   const pauses: Pauses[] = [];
-  for (const old of [1, 2, 3]) pauses.push(await replaceOne(old, members, load));
-  const duringReplacement = load.collectStats(fromMs);
+  for (const oldId of [1, 2, 3]) pauses.push(await replaceMember(oldId, members, load));
+  const duringReplacement = load.collectStats(replacementStartMs);
   await load.stop();
   const dip = 100 * (1 - duringReplacement.perSecond / baseline.perSecond);
   const exitCodes = servers.slice(0, 3).map(({ exitCode }) => exitCode);
   const { acknowledged, errors, reconnects } = load;
   const missing = await Promise.all(
-    servers.slice(3).map((one) => countMissingKeys(one, acknowledged)),
+    servers.slice(3).map((server) => countMissingKeys(server, acknowledged)),
   );
-  const kept = { acknowledged: acknowledged.length, missing };
-  const failed = {
-    ...kept,
+  const correctness = {
+    acknowledged: acknowledged.length,
+    missing,
     failed: errors.length,
     errors: errors.slice(0, 3),
     reconnects,
     exitCodes,
   };
-  const dips = { dipPercent: Number(dip.toFixed(1)), dipPercentMax };
+  const dipPercent = Number(dip.toFixed(1));
   const { longestPauseMs } = duringReplacement;
   console.log(
     JSON.stringify({
       baseline,
       duringReplacement,
       pauses,
-      ...failed,
-      ...dips,
+      ...correctness,
+      dipPercent,
+      dipPercentMax,
       longestPauseMs,
       pauseMsTarget,
     }),
   );
-  const isWell = [errors.length, ...missing, ...exitCodes].every((count) => count === 0);
-  if (!isWell) process.exitCode = 1;
+  const isCorrect = [errors.length, ...missing, ...exitCodes].every((count) => count === 0);
+  if (!isCorrect) process.exitCode = 1;
   if (values['check-speed'] && dip > dipPercentMax) {
-    reportMissedSpeedTarget(
-      `throughput fell by ${dips.dipPercent} %, more than ${dipPercentMax} %`,
-    );
+    reportMissedSpeedTarget(`throughput fell by ${dipPercent}%, more than ${dipPercentMax}%`);
   }
 }
 
-/** Gives its place to another one, and waits until it has ended by itself. */
-async function replaceOne(old: number, members: number[], load: FixedRateLoad): Promise<Pauses> {
-  const [from, to] = [servers[old - 1], servers[old + 2]] as [ServerProcess, ServerProcess];
+/** Replaces one member with a new server, and waits until the removed server exits. */
+async function replaceMember(
+  oldId: number,
+  members: number[],
+  load: FixedRateLoad,
+): Promise<Pauses> {
+  const [oldServer, newServer] = [servers[oldId - 1], servers[oldId + 2]] as [
+    ServerProcess,
+    ServerProcess,
+  ];
   let sinceMs = performance.now();
-  const pauseMs = (): number => {
+  const measurePauseMs = (): number => {
     const ms = load.longestPauseSince(sinceMs);
     sinceMs = performance.now();
     return ms;
   };
-  members.splice(members.indexOf(old), 1, to.id);
-  const changeFromMs = sinceMs;
+  members.splice(members.indexOf(oldId), 1, newServer.id);
+  const changeStartMs = sinceMs;
   await operator.changeMembers(members);
-  const tookMs = Math.round(performance.now() - changeFromMs);
-  const changingMs = pauseMs();
-  await pWaitFor(() => !from.isRunning, waitOptions(`removed server ${old} to exit`));
-  const pauses = { changingMs, leavingMs: pauseMs() };
-  console.log(`${to.id} in place of ${old}: in ${tookMs} ms; pauses ${JSON.stringify(pauses)}`);
+  const tookMs = Math.round(performance.now() - changeStartMs);
+  const duringChangeMs = measurePauseMs();
+  await pWaitFor(() => !oldServer.isRunning, waitOptions(`removed server ${oldId} to exit`));
+  const pauses = { duringChangeMs, duringExitMs: measurePauseMs() };
+  console.log(
+    `replaced ${oldId} with ${newServer.id} in ${tookMs} ms; pauses ${JSON.stringify(pauses)}`,
+  );
   return pauses;
 }
 

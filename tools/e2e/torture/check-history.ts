@@ -1,3 +1,4 @@
+/** Checks the recorded history of a torture run for linearizability and lost writes. */
 import { checkLinearizability, explainViolation } from '@rsl/core/simulator';
 import type { RedisOperation } from './history.ts';
 import { redisModel } from './redis-model.ts';
@@ -5,7 +6,7 @@ import { keyFamilyOf } from './workload.ts';
 
 export type FailureKind = 'safety' | 'liveness' | 'contract';
 
-/** A run that showed what must not be; the kind says how bad it is. */
+/** A failed torture run. `kind` determines the exit code. */
 export class TortureFailure extends Error {
   override readonly name = 'TortureFailure';
   readonly kind: FailureKind;
@@ -17,39 +18,43 @@ export class TortureFailure extends Error {
 }
 
 /**
- * Every key's history, the last reads through each replica included, must be linearizable: nothing
- * acknowledged is missing, nothing happened twice, no read was stale.
+ * Checks that every key's history is linearizable, including the final reads from each replica.
+ * This rules out lost writes, duplicate execution and stale reads.
  */
 export function checkHistory(operations: readonly RedisOperation[]): { keys: number } {
   const byKey = operationsByKey(operations);
-  const undecided: string[] = [];
-  for (const [key, ofKey] of byKey) {
-    assertNothingMissing(key, ofKey);
-    if (holdsWithoutUnseen(ofKey)) continue;
-    const found = checkLinearizability(redisModel, ofKey, { objectOf: () => key });
-    if (found.verdict === 'violation') throw new TortureFailure('safety', explainViolation(found));
-    if (found.verdict === 'unknown') undecided.push(key);
+  const inconclusiveKeys: string[] = [];
+  for (const [key, keyOperations] of byKey) {
+    assertNothingMissing(key, keyOperations);
+    if (isLinearizableWithoutUnobservedWrites(keyOperations)) continue;
+    const result = checkLinearizability(redisModel, keyOperations, { objectOf: () => key });
+    if (result.verdict === 'violation') {
+      throw new TortureFailure('safety', explainViolation(result));
+    }
+    if (result.verdict === 'unknown') inconclusiveKeys.push(key);
   }
-  if (undecided.length > 0) {
-    const which = undecided.join(', ');
-    throw new TortureFailure('contract', `too much work to judge the history of ${which}`);
+  if (inconclusiveKeys.length > 0) {
+    const keys = inconclusiveKeys.join(', ');
+    throw new TortureFailure('contract', `the checker exceeded its step limit on ${keys}`);
   }
   return { keys: byKey.size };
 }
 
-const firstTryStepsMax = 200_000;
+const fastPathStepsMax = 200_000;
 
 /**
- * A write of unknown outcome whose value nobody saw has most likely never happened, and each one
- * multiplies the orders to try. An order without them is one of the whole history; that there is
- * none says nothing.
+ * A fast path. A write with an unknown outcome whose value was never read probably did not happen,
+ * and each such write multiplies the orders to try. If the history is linearizable without these
+ * writes, so is the full history. A result of false is inconclusive.
  */
-function holdsWithoutUnseen(operations: readonly RedisOperation[]): boolean {
-  const seen = operations.map(({ output }) => String(output)).join();
-  const likely = operations.filter(
-    ({ input, output }) => output !== undefined || seen.includes(input.value ?? ''),
+function isLinearizableWithoutUnobservedWrites(operations: readonly RedisOperation[]): boolean {
+  const observedOutput = operations.map(({ output }) => String(output)).join();
+  const likelyOperations = operations.filter(
+    ({ input, output }) => output !== undefined || observedOutput.includes(input.value ?? ''),
   );
-  const { verdict } = checkLinearizability(redisModel, likely, { stepsMax: firstTryStepsMax });
+  const { verdict } = checkLinearizability(redisModel, likelyOperations, {
+    stepsMax: fastPathStepsMax,
+  });
   return verdict === 'linearizable';
 }
 
@@ -59,40 +64,40 @@ function operationsByKey(
   const byKey = new Map<string, RedisOperation[]>();
   for (const operation of operations) {
     const { key } = operation.input;
-    const others = byKey.get(key);
-    if (others === undefined) byKey.set(key, [operation]);
-    else others.push(operation);
+    const keyOperations = byKey.get(key);
+    if (keyOperations === undefined) byKey.set(key, [operation]);
+    else keyOperations.push(operation);
   }
   return byKey;
 }
 
 /**
- * Not by the checker, so that a mistake in one does not hide in both: in a text or a list that only
- * grows, each acknowledged value is there once in the end, and each other at most once.
+ * In a string or list that only grows, the last read must contain each acknowledged value exactly
+ * once and any other value at most once. This cross-checks the linearizability checker.
  */
 function assertNothingMissing(key: string, operations: readonly RedisOperation[]): void {
   const family = keyFamilyOf(key);
   if (family !== 'text' && family !== 'list') return;
-  const last = operations.findLast(
+  const lastRead = operations.findLast(
     ({ input, output }) =>
       output !== undefined && (input.command === 'GET' || input.command === 'LRANGE'),
   );
-  if (last === undefined) return;
-  const found = partsOf(last.output);
+  if (lastRead === undefined) return;
+  const occurrences = countValues(lastRead.output);
   for (const { input, output, endMs = 0 } of operations) {
-    if (input.value === undefined || endMs >= last.startMs) continue;
-    const times = found.get(input.value) ?? 0;
+    if (input.value === undefined || endMs >= lastRead.startMs) continue;
+    const times = occurrences.get(input.value) ?? 0;
     const isAcknowledged = output !== undefined;
     if (times > 1 || (isAcknowledged && times === 0)) {
-      const what = isAcknowledged ? 'was acknowledged' : 'was tried once';
-      const why = `${input.command} ${key} ${input.value} ${what}, and is there ${times} times`;
-      throw new TortureFailure('safety', why);
+      const outcome = isAcknowledged ? 'was acknowledged' : 'was sent once';
+      const write = `${input.command} ${key} ${input.value}`;
+      throw new TortureFailure('safety', `${write} ${outcome}, but appears ${times} times`);
     }
   }
 }
 
-/** How often each value is there. */
-function partsOf(output: RedisOperation['output']): ReadonlyMap<string, number> {
+/** Counts the occurrences of each value in a list or an appended string. */
+function countValues(output: RedisOperation['output']): ReadonlyMap<string, number> {
   const values = Array.isArray(output) ? output : (String(output ?? '').match(/<[^>]*>/g) ?? []);
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);

@@ -1,13 +1,14 @@
+/** The interface through which a torture run controls a real or fake cluster. */
 import type { Endpoint } from '../../cluster/connection.ts';
 
-/** What is tortured: replicas that clients reach at these places. */
 export interface ClusterUnderTest {
+  /** The Redis endpoint of each replica. */
   readonly endpoints: readonly Endpoint[];
-  /** Where the same replicas take clients with sessions; none if they do not. */
+  /** The session address of each replica. Empty if the cluster does not accept session clients. */
   readonly sessionAddresses: readonly string[];
-  /** Processes that ended and should not have. */
+  /** A description of each process that crashed. */
   readonly unexpectedExits: readonly string[];
   start(): void;
-  /** Everything runs and everything is connected again. */
+  /** Restarts and resumes all replicas after the faults. */
   heal(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-// A fake cluster with deliberate bugs, for testing the torture suite itself.
+/** A fake cluster with deliberate bugs, for testing the torture suite itself. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -12,61 +12,61 @@ import {
   type RedisState,
 } from './redis-model.ts';
 
-/** What a fake does wrong, now and then. */
+/** Most of these bugs affect only every `bugInterval`th command. */
 export type InjectedBug =
-  | 'does nothing wrong'
-  | 'loses a write that it acknowledged'
+  | 'has no bug'
+  | 'loses an acknowledged write'
   | 'serves a stale read'
-  | 'executes twice'
-  | 'executes what it rejected'
-  | 'has another state on one replica'
-  | 'has another snapshot on one replica'
+  | 'executes a write twice'
+  | 'executes a rejected write'
+  | 'has a different state on one replica'
+  | 'has a different snapshot on one replica'
   | 'raises an alarm'
-  | 'falls silent when it is healed'
-  | 'serves a stale read and falls silent'
-  | 'sends what is no reply'
-  | 'gives an error that clients may not get';
+  | 'hangs after the faults'
+  | 'serves a stale read and hangs'
+  | 'sends a malformed reply'
+  | 'returns an unexpected error';
 
-const everyCommands = 15;
+const bugInterval = 15;
 
-/** One state behind three ports, without replication: torture has to see what it does wrong. */
+/** Serves one shared state on several ports, without replication. */
 export class FakeCluster implements ClusterUnderTest {
   readonly unexpectedExits: readonly string[] = [];
   endpoints: readonly Endpoint[] = [];
   readonly sessionAddresses: readonly string[] = [];
-  readonly #misdeed: InjectedBug;
+  readonly #bug: InjectedBug;
   readonly #state = new Map<string, RedisState>();
-  /** What each key was before its last write. */
-  readonly #before = new Map<string, RedisState>();
+  /** The value of each key before its last write. */
+  readonly #previousValues = new Map<string, RedisState>();
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
-  #commands = 0;
-  #isSilent = false;
+  #commandCount = 0;
+  #isHanging = false;
 
-  static async create(misdeed: InjectedBug, replicas = 3): Promise<FakeCluster> {
-    const group = new FakeCluster(misdeed);
+  static async create(bug: InjectedBug, replicas = 3): Promise<FakeCluster> {
+    const cluster = new FakeCluster(bug);
     for (let i = 0; i < replicas; i += 1) {
-      const server = createServer({ noDelay: true }, (socket) => group.#serve(socket, i));
+      const server = createServer({ noDelay: true }, (socket) => cluster.#serve(socket, i));
       server.listen(0, '127.0.0.1');
-      group.#servers.push(server);
+      cluster.#servers.push(server);
       await once(server, 'listening');
     }
-    group.endpoints = group.#servers.map((server) => {
+    cluster.endpoints = cluster.#servers.map((server) => {
       const address = server.address();
-      if (address === null || typeof address === 'string') throw new Error('no port');
+      if (address === null || typeof address === 'string') throw new Error('expected a TCP port');
       return { host: '127.0.0.1', port: address.port };
     });
-    return group;
+    return cluster;
   }
 
-  private constructor(misdeed: InjectedBug) {
-    this.#misdeed = misdeed;
+  private constructor(bug: InjectedBug) {
+    this.#bug = bug;
   }
 
   start(): void {}
 
   heal(): Promise<void> {
-    this.#isSilent = this.#misdeed.includes('falls silent');
+    this.#isHanging = this.#bug.includes('hangs');
     return Promise.resolve();
   }
 
@@ -78,16 +78,16 @@ export class FakeCluster implements ClusterUnderTest {
   #serve(socket: Socket, replica: number): void {
     this.#sockets.add(socket);
     socket.on('error', () => {});
-    // A command is `*count` and then `$length` and a word for each; no word has a line break.
+    // A request is `*count`, then `$length` and a value per argument. No value has a line break.
     let lines: string[] = [];
     const reader = createInterface({ input: socket, crlfDelay: Number.POSITIVE_INFINITY });
     reader.on('error', () => {});
     reader.on('line', (line) => {
       lines.push(line);
       if (lines.length <= 2 * Number(lines[0]?.slice(1))) return;
-      const words = lines.filter((_, i) => i > 0 && i % 2 === 0);
+      const args = lines.filter((_, i) => i > 0 && i % 2 === 0);
       lines = [];
-      if (!this.#isSilent) socket.write(this.#reply(words, replica));
+      if (!this.#isHanging) socket.write(this.#reply(args, replica));
     });
   }
 
@@ -96,39 +96,38 @@ export class FakeCluster implements ClusterUnderTest {
     if (command === 'RSL.SNAPSHOT') return this.#snapshot(replica);
     const input = { command, key, ...(value === undefined ? {} : { value }) } as RedisInput;
     const state = this.#state.get(key) ?? null;
-    const isOdd = ++this.#commands % everyCommands === 0;
-    if (isRead(input)) return encode(this.#read(input, state, { isOdd, replica }));
-    const first = applyCommand(state, input);
-    if (isOdd && this.#misdeed === 'loses a write that it acknowledged')
-      return encode(first.output);
-    this.#before.set(key, state);
-    const isTwice = isOdd && this.#misdeed === 'executes twice';
-    this.#state.set(key, isTwice ? applyCommand(first.state, input).state : first.state);
-    if (isOdd && this.#misdeed === 'executes what it rejected') return '-RSL_NOT_LEADER nobody\r\n';
-    if (isOdd && this.#misdeed === 'gives an error that clients may not get') return '-ERR no\r\n';
-    if (isOdd && this.#misdeed === 'sends what is no reply') return 'what?\r\n';
-    return encode(first.output);
+    const isBuggy = ++this.#commandCount % bugInterval === 0;
+    if (isRead(input)) return encode(this.#read(input, state, { isBuggy, replica }));
+    const result = applyCommand(state, input);
+    if (isBuggy && this.#bug === 'loses an acknowledged write') return encode(result.output);
+    this.#previousValues.set(key, state);
+    const executesTwice = isBuggy && this.#bug === 'executes a write twice';
+    this.#state.set(key, executesTwice ? applyCommand(result.state, input).state : result.state);
+    if (isBuggy && this.#bug === 'executes a rejected write') return '-RSL_NOT_LEADER retry\r\n';
+    if (isBuggy && this.#bug === 'returns an unexpected error') return '-ERR no\r\n';
+    if (isBuggy && this.#bug === 'sends a malformed reply') return 'what?\r\n';
+    return encode(result.output);
   }
 
   #read(
     input: RedisInput,
     state: RedisState,
-    at: { isOdd: boolean; replica: number },
+    { isBuggy, replica }: { isBuggy: boolean; replica: number },
   ): RedisOutput {
-    const isStale = at.isOdd && this.#misdeed.startsWith('serves a stale read');
-    if (isStale) return applyCommand(this.#before.get(input.key) ?? null, input).output;
-    const isOther = at.replica === 2 && this.#misdeed === 'has another state on one replica';
-    if (isOther && input.key.endsWith('7')) return applyCommand(null, input).output;
+    const isStale = isBuggy && this.#bug.startsWith('serves a stale read');
+    if (isStale) return applyCommand(this.#previousValues.get(input.key) ?? null, input).output;
+    const hasDiverged = replica === 2 && this.#bug === 'has a different state on one replica';
+    if (hasDiverged && input.key.endsWith('7')) return applyCommand(null, input).output;
     return applyCommand(state, input).output;
   }
 
   #snapshot(replica: number): string {
-    const isOther = replica === 2 && this.#misdeed === 'has another snapshot on one replica';
-    return encode(JSON.stringify({ meta: { slot: 1, digest: isOther ? 'b' : 'a' } }));
+    const hasDiverged = replica === 2 && this.#bug === 'has a different snapshot on one replica';
+    return encode(JSON.stringify({ meta: { slot: 1, digest: hasDiverged ? 'b' : 'a' } }));
   }
 
   #status(): string {
-    const alarms = this.#misdeed === 'raises an alarm' ? 1 : 0;
+    const alarms = this.#bug === 'raises an alarm' ? 1 : 0;
     return encode(
       JSON.stringify({ self: 1, pendingCommands: 0, executedThrough: 1, counters: { alarms } }),
     );

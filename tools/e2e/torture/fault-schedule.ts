@@ -1,4 +1,4 @@
-// Draws the faults of a torture run from a seed, and performs them.
+/** Generates the fault schedule of a torture run from a seed, and runs it. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@rsl/core/testing';
 
@@ -12,7 +12,7 @@ export type FaultKind =
   | 'partition-outbound'
   | 'partition-pair';
 
-/** What happens to these replicas (from 0) for a while. */
+/** A fault that affects `replicas` (zero-based indexes) from `fromMs` until `untilMs`. */
 export interface Fault {
   readonly kind: FaultKind;
   readonly replicas: readonly number[];
@@ -20,10 +20,10 @@ export interface Fault {
   readonly untilMs: number;
 }
 
-/** Only where hosts have networks of their own. */
+/** Partitions need each replica to run in a separate network namespace. */
 export const isPartition = ({ kind }: Fault): boolean => kind.startsWith('partition');
 
-const kinds: readonly FaultKind[] = [
+const weightedKinds: readonly FaultKind[] = [
   'kill',
   'kill',
   'kill',
@@ -38,11 +38,11 @@ const kinds: readonly FaultKind[] = [
 ];
 
 const firstFaultMs = 500;
-const pauseMsMax = 2_500;
+const faultGapMsMax = 2_500;
 const durationMsMin = 50;
 const durationMsMax = 3_500;
-const allPercent = 12;
-const severalPercent = 30;
+const allReplicasPercent = 12;
+const severalReplicasPercent = 30;
 
 export interface ScheduleOptions {
   readonly replicas: number;
@@ -50,39 +50,39 @@ export interface ScheduleOptions {
 }
 
 /**
- * All faults of a run, from the seed alone. They overlap: while one replica is down, another may be
- * stopped, and both cut off from the third. No fault takes what is on a disk.
+ * Generates all faults of a run from the seed. Faults overlap: one replica may be down while a
+ * second is paused and both are partitioned from the third. No fault destroys data on disk.
  */
 export function generateSchedule(random: SeededRandom, options: ScheduleOptions): Fault[] {
   const { replicas, durationMs } = options;
   const faults: Fault[] = [];
   let atMs = firstFaultMs;
   while (atMs < durationMs) {
-    const kind = random.pick(kinds);
+    const kind = random.pick(weightedKinds);
     const duration = durationMsMin + random.nextInt(durationMsMax - durationMsMin);
     faults.push({
       kind,
-      replicas: drawReplicas(random, replicas, kind),
+      replicas: pickReplicas(random, replicas, kind),
       fromMs: atMs,
       untilMs: Math.min(durationMs, atMs + duration),
     });
-    atMs += random.nextInt(pauseMsMax);
+    atMs += random.nextInt(faultGapMsMax);
   }
   return faults;
 }
 
-function drawReplicas(random: SeededRandom, count: number, kind: FaultKind): number[] {
-  const all = Array.from({ length: count }, (_, i) => i);
-  if (kind === 'partition-pair') return shuffled(random, all).slice(0, 2);
+function pickReplicas(random: SeededRandom, count: number, kind: FaultKind): number[] {
+  const allReplicas = Array.from({ length: count }, (_, i) => i);
+  if (kind === 'partition-pair') return shuffle(random, allReplicas).slice(0, 2);
   const canBeAll = kind === 'partition' || !kind.startsWith('partition');
-  if (canBeAll && random.chance(allPercent)) return all;
-  const several = random.chance(severalPercent) ? 1 + random.nextInt(count - 1) : 1;
-  return shuffled(random, all).slice(0, several);
+  if (canBeAll && random.chance(allReplicasPercent)) return allReplicas;
+  const affectedCount = random.chance(severalReplicasPercent) ? 1 + random.nextInt(count - 1) : 1;
+  return shuffle(random, allReplicas).slice(0, affectedCount);
 }
 
-function shuffled(random: SeededRandom, from: readonly number[]): number[] {
-  const left = [...from];
-  return from.map(() => left.splice(random.nextInt(left.length), 1)[0] ?? 0);
+function shuffle(random: SeededRandom, items: readonly number[]): number[] {
+  const remaining = [...items];
+  return items.map(() => remaining.splice(random.nextInt(remaining.length), 1)[0] ?? 0);
 }
 
 export interface FaultInjector {
@@ -91,24 +91,24 @@ export interface FaultInjector {
 }
 
 /**
- * Performs the faults. Whenever none is active, the schedule pauses until `progress` resolves.
- * Otherwise a slow machine could spend the whole run restarting, and leave nothing to check.
+ * Injects and reverts the faults. Whenever none is active, waits for `waitForProgress` first.
+ * Otherwise a slow machine could spend the whole run restarting and record nothing to check.
  */
 export async function runSchedule(
   faults: readonly Fault[],
-  group: FaultInjector,
-  progress: () => Promise<void>,
+  injector: FaultInjector,
+  waitForProgress: () => Promise<void>,
 ): Promise<void> {
   const events = faults.flatMap((fault) => [
-    { atMs: fault.fromMs, change: 1, perform: () => group.inject(fault) },
-    { atMs: fault.untilMs, change: -1, perform: () => group.revert(fault) },
+    { atMs: fault.fromMs, change: 1, perform: () => injector.inject(fault) },
+    { atMs: fault.untilMs, change: -1, perform: () => injector.revert(fault) },
   ]);
   let startMs = performance.now();
   let active = 0;
   for (const { atMs, change, perform } of events.toSorted((a, b) => a.atMs - b.atMs)) {
     await delay(Math.max(0, startMs + atMs - performance.now()));
     if (active === 0) {
-      await progress();
+      await waitForProgress();
       startMs = performance.now() - atMs;
     }
     perform();

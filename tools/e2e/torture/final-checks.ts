@@ -1,4 +1,4 @@
-// The checks after the faults: every replica serves, and all replicas have the same state.
+/** The checks after the faults: every replica accepts writes, and all have the same state. */
 import { crc32 } from 'node:zlib';
 import type { ReplicaStatus } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
@@ -19,16 +19,16 @@ import { TortureFailure } from './check-history.ts';
 import { type RedisInput, argsOf } from './redis-model.ts';
 import { isListKey } from './workload.ts';
 
-const askAgainMs = 100;
-const readsUnderWayMax = 64;
+const pollIntervalMs = 100;
+const concurrentReadsMax = 64;
 
-/** Every replica acknowledges a write; gives how long that took. */
-export async function assertServing(group: ClusterUnderTest, withinMs: number): Promise<number> {
+/** Waits until every replica acknowledges a write. Returns the elapsed time in milliseconds. */
+export async function assertServing(cluster: ClusterUnderTest, timeoutMs: number): Promise<number> {
   const startMs = performance.now();
   await Promise.all(
-    group.endpoints.map((endpoint, i) =>
-      assertEventually(`a write through replica ${i + 1}`, withinMs, async () => {
-        const reply = await askOrThrow(endpoint, ['SET', `serving:${i + 1}`, 'yes'], withinMs);
+    cluster.endpoints.map((endpoint, i) =>
+      assertEventually(`a write through replica ${i + 1}`, timeoutMs, async () => {
+        const reply = await sendOrThrow(endpoint, ['SET', `serving:${i + 1}`, 'yes'], timeoutMs);
         return reply === 'OK' ? true : undefined;
       }),
     ),
@@ -37,77 +37,79 @@ export async function assertServing(group: ClusterUnderTest, withinMs: number): 
 }
 
 /**
- * Once nothing is pending, every replica must be at the same position and tell the same values.
- * The reads join the history, so that they are also judged against all that was acknowledged.
+ * Once no command is pending, all replicas must be at the same slot and return the same values.
+ * The reads are added to the history, so they are also checked against the acknowledged writes.
  */
 export async function assertEqualStates(
-  group: ClusterUnderTest,
+  cluster: ClusterUnderTest,
   history: History,
-  withinMs: number,
+  timeoutMs: number,
 ): Promise<{ digest: string; executedThrough: number }> {
   const keys = [...new Set(history.operations.map(({ input }) => input.key))].toSorted();
-  return await assertEventually('all replicas to rest at the same slot', withinMs, async () => {
-    const before = await restingPosition(group);
-    if (before === undefined) return undefined;
+  return await assertEventually('all replicas to be idle at the same slot', timeoutMs, async () => {
+    const slot = await fetchIdleSlot(cluster);
+    if (slot === undefined) return undefined;
     const digests = await Promise.all(
-      group.endpoints.map((endpoint, i) => digestOf(endpoint, `last.${i + 1}`, keys, history)),
+      cluster.endpoints.map((endpoint, i) =>
+        fetchStateDigest(endpoint, `last.${i + 1}`, keys, history),
+      ),
     );
-    if (digests.includes(undefined) || (await restingPosition(group)) !== before) return undefined;
+    if (digests.includes(undefined) || (await fetchIdleSlot(cluster)) !== slot) return undefined;
     if (new Set(digests).size > 1) {
-      const all = digests.join(', ');
-      throw new TortureFailure('safety', `states differ after slot ${before}: digests ${all}`);
+      const digestList = digests.join(', ');
+      throw new TortureFailure('safety', `states differ after slot ${slot}: digests ${digestList}`);
     }
-    if (!(await areSnapshotsEqual(group))) return undefined;
-    return { digest: digests[0] ?? '', executedThrough: before };
+    if (!(await areSnapshotsEqual(cluster))) return undefined;
+    return { digest: digests[0] ?? '', executedThrough: slot };
   });
 }
 
 /**
- * Each replica saves what it has: everything that is replicated, down to the results that sessions
- * keep, as bytes. False if they were not at one slot; equal slots have equal bytes (P7).
+ * Saves a snapshot on each replica, which covers all replicated state including session results.
+ * Returns false if their slots differ. Throws if snapshots of the same slot have different bytes.
  */
 async function areSnapshotsEqual({ endpoints }: ClusterUnderTest): Promise<boolean> {
-  const saved = await Promise.all(endpoints.map(savedAt));
-  const slots = new Set(saved.map(({ slot }) => slot));
+  const snapshots = await Promise.all(endpoints.map(saveSnapshot));
+  const slots = new Set(snapshots.map(({ slot }) => slot));
   if (slots.size > 1) return false;
-  const digests = saved.map(({ digest }) => digest);
+  const digests = snapshots.map(({ digest }) => digest);
   if (new Set(digests).size === 1) return true;
-  const all = digests.join(', ');
-  throw new TortureFailure('safety', `snapshots of slot ${[...slots][0]} differ: ${all}`);
+  const digestList = digests.join(', ');
+  throw new TortureFailure('safety', `snapshots of slot ${[...slots][0]} differ: ${digestList}`);
 }
 
-async function savedAt(endpoint: Endpoint): Promise<SnapshotMeta> {
-  const reply = await askOrThrow(endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
-  if (typeof reply !== 'string') throw new Error('RSL.SNAPSHOT SAVE is no text');
+async function saveSnapshot(endpoint: Endpoint): Promise<SnapshotMeta> {
+  const reply = await sendOrThrow(endpoint, ['RSL.SNAPSHOT', 'SAVE'], hangTimeoutMs);
+  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.SNAPSHOT SAVE');
   return (JSON.parse(reply) as { meta: SnapshotMeta }).meta;
 }
 
-const keysAtOnce = 500;
+const keysPerRequest = 500;
 
-/** What every replica says of every increment; a reply that is no number is none of INCR's. */
+/** Reads counter and marker keys from one replica. A missing key counts as 0. */
 export async function fetchValues(
   endpoint: Endpoint,
   keys: readonly string[],
 ): Promise<ValueLookup> {
   const values = new Map<string, number>();
-  for (let at = 0; at < keys.length; at += keysAtOnce) {
-    const some = keys.slice(at, at + keysAtOnce);
-    const reply = await askOrThrow(endpoint, ['MGET', ...some], hangTimeoutMs);
-    if (!Array.isArray(reply)) throw new TortureFailure('contract', 'MGET gives no array');
-    for (const [i, key] of some.entries()) values.set(key, Number(reply[i] ?? 0));
+  for (let offset = 0; offset < keys.length; offset += keysPerRequest) {
+    const batch = keys.slice(offset, offset + keysPerRequest);
+    const reply = await sendOrThrow(endpoint, ['MGET', ...batch], hangTimeoutMs);
+    if (!Array.isArray(reply)) throw new TortureFailure('contract', 'MGET did not return an array');
+    for (const [i, key] of batch.entries()) values.set(key, Number(reply[i] ?? 0));
   }
   return (key) => values.get(key) ?? 0;
 }
 
-/** Where all replicas are, if they are in one place and have nothing to do. */
-async function restingPosition({ endpoints }: ClusterUnderTest): Promise<number | undefined> {
-  const statuses = await Promise.all(endpoints.map(statusAt));
+/** Returns the last executed slot if all replicas are idle at that slot, or else undefined. */
+async function fetchIdleSlot({ endpoints }: ClusterUnderTest): Promise<number | undefined> {
+  const statuses = await Promise.all(endpoints.map(fetchStatus));
   for (const status of statuses) assertNoAlarm(status);
   const [first] = statuses;
-  const isResting = statuses.every(
+  const areIdle = statuses.every(
     (status) => status.pendingCommands === 0 && status.executedThrough === first?.executedThrough,
   );
-  return isResting ? first?.executedThrough : undefined;
+  return areIdle ? first?.executedThrough : undefined;
 }
 
 function assertNoAlarm({ self, counters, reason }: ReplicaStatus): void {
@@ -119,14 +121,14 @@ function assertNoAlarm({ self, counters, reason }: ReplicaStatus): void {
   }
 }
 
-async function statusAt(endpoint: Endpoint): Promise<ReplicaStatus> {
-  const reply = await askOrThrow(endpoint, ['RSL.STATUS'], hangTimeoutMs);
-  if (typeof reply !== 'string') throw new Error('RSL.STATUS is no text');
+async function fetchStatus(endpoint: Endpoint): Promise<ReplicaStatus> {
+  const reply = await sendOrThrow(endpoint, ['RSL.STATUS'], hangTimeoutMs);
+  if (typeof reply !== 'string') throw new Error('expected a string reply to RSL.STATUS');
   return JSON.parse(reply) as ReplicaStatus;
 }
 
-/** A checksum of all keys with what they hold; undefined if one could not be read. */
-async function digestOf(
+/** Returns a checksum of all keys and their values, or undefined if a read failed. */
+async function fetchStateDigest(
   endpoint: Endpoint,
   client: string,
   keys: readonly string[],
@@ -135,9 +137,9 @@ async function digestOf(
   const connection = await connect(endpoint, hangTimeoutMs);
   try {
     let digest = 0;
-    for (let at = 0; at < keys.length; at += readsUnderWayMax) {
+    for (let offset = 0; offset < keys.length; offset += concurrentReadsMax) {
       const outputs = await Promise.all(
-        keys.slice(at, at + readsUnderWayMax).map(async (key) => {
+        keys.slice(offset, offset + concurrentReadsMax).map(async (key) => {
           const input: RedisInput = { command: isListKey(key) ? 'LRANGE' : 'GET', key };
           const read = (): Promise<Reply> => send(connection, argsOf(input), hangTimeoutMs);
           return { key, output: await history.record(client, input, read) };
@@ -152,38 +154,38 @@ async function digestOf(
   }
 }
 
-async function askOrThrow(
+async function sendOrThrow(
   endpoint: Endpoint,
-  words: readonly string[],
+  args: readonly string[],
   timeoutMs: number,
 ): Promise<Reply> {
-  const reply = await connectAndSend(endpoint, words, timeoutMs);
+  const reply = await connectAndSend(endpoint, args, timeoutMs);
   if (reply instanceof ErrorReply) throw new Error(reply.text);
   return reply;
 }
 
 /**
- * Waits until `find` returns a value, and reports a liveness failure if it never does. Errors other
- * than TortureFailure are expected while replicas restart.
+ * Polls until `poll` returns a value, and throws a liveness failure on timeout. Errors other than
+ * TortureFailure are expected while replicas restart, and are retried.
  */
 export async function assertEventually<T>(
-  what: string,
-  withinMs: number,
-  find: () => Promise<T | undefined>,
+  description: string,
+  timeoutMs: number,
+  poll: () => Promise<T | undefined>,
 ): Promise<T> {
   let lastError = '';
   const attempt = async () => {
-    const found = await find().catch((error: unknown) => {
+    const result = await poll().catch((error: unknown) => {
       if (error instanceof TortureFailure) throw error;
       lastError = ` Last error: ${String(error)}`;
       return undefined;
     });
-    return found === undefined ? false : pWaitFor.resolveWith(found);
+    return result === undefined ? false : pWaitFor.resolveWith(result);
   };
   const fallback = (): never => {
-    const message = `Timed out after ${withinMs} ms waiting for ${what}.${lastError}`;
+    const message = `Timed out after ${timeoutMs} ms waiting for ${description}.${lastError}`;
     throw new TortureFailure('liveness', message);
   };
-  const timeout = { milliseconds: withinMs, fallback };
-  return await pWaitFor<T>(attempt, { interval: askAgainMs, timeout });
+  const timeout = { milliseconds: timeoutMs, fallback };
+  return await pWaitFor<T>(attempt, { interval: pollIntervalMs, timeout });
 }

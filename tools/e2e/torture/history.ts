@@ -1,4 +1,4 @@
-// Records the commands of the torture clients and their outcomes, for the checker.
+/** Records the commands of the torture clients and their outcomes, for the checker. */
 import { errorCodes } from '@rsl/core';
 import type { Operation } from '@rsl/core/simulator';
 import { ErrorReply, NotSentError, ReplyLostError, type Reply } from '../../cluster/connection.ts';
@@ -8,18 +8,17 @@ export type RedisOperation = Operation<RedisInput, RedisOutput>;
 
 interface Counts {
   acknowledged: number;
-  /** Perhaps executed: the connection went, or the server said that it does not know. */
+  /** May have been executed: the connection was lost, or the server reported an unknown outcome. */
   unknown: number;
-  /** Said not to be executed; if one of these is seen all the same, no order explains it. */
+  /** Reported as not executed. Omitted from the history, so any visible effect is a violation. */
   rejected: number;
 }
 
-/** What clients did and were told. */
 export class History {
   readonly #operations: RedisOperation[] = [];
   readonly #counts = new Map<string, Counts>();
   readonly #unknownWrites = new Map<string, number>();
-  /** Replies that no client may ever get. */
+  /** Replies that a correct server never sends. */
   readonly unexpectedReplies: string[] = [];
   acknowledged = 0;
 
@@ -35,7 +34,7 @@ export class History {
     return Object.fromEntries([...this.#counts].toSorted(([a], [b]) => a.localeCompare(b)));
   }
 
-  /** Sends it and records what came of it; gives the output, undefined if there is none. */
+  /** Calls `send` and records the outcome. Returns the output, or undefined if there is none. */
   async record(
     client: string,
     input: RedisInput,
@@ -53,7 +52,7 @@ export class History {
     }
     const endMs = performance.now();
     if (reply instanceof ErrorReply) {
-      if (this.#isDenied(reply, input)) counts.rejected += 1;
+      if (this.#isRejection(reply, input)) counts.rejected += 1;
       else this.#addUnknown({ client, input, startMs }, counts);
       return undefined;
     }
@@ -75,11 +74,12 @@ export class History {
     this.#operations.push({ ...operation, output: undefined, endMs: undefined });
   }
 
-  #isDenied(reply: ErrorReply, input: RedisInput): boolean {
-    const known = Object.entries(errorCodes).find(([code]) => code === reply.code);
-    if (known === undefined)
+  #isRejection(reply: ErrorReply, input: RedisInput): boolean {
+    const entry = Object.entries(errorCodes).find(([code]) => code === reply.code);
+    if (entry === undefined) {
       this.unexpectedReplies.push(`${input.command} ${input.key}: ${reply.text}`);
-    return known?.[1].outcome === 'not-executed';
+    }
+    return entry?.[1].outcome === 'not-executed';
   }
 
   #countsOf(command: string): Counts {

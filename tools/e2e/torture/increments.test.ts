@@ -1,3 +1,4 @@
+/** Tests the exactly-once check for session clients against a simulated lossy server. */
 import { SeededRandom } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import {
@@ -8,22 +9,21 @@ import {
   type IncrementOutcome,
 } from './increments.ts';
 
-/** What a server does that remembers what it has executed, or does not. */
-type Memory = 'remembers' | 'forgets';
+type ServerKind = 'with deduplication' | 'without deduplication';
 
 /**
- * Clients that send an increment again while they hear nothing; requests and answers are lost.
- * Gives what they were told, and what the server has in the end.
+ * Simulates clients that send each increment up to three times while requests and replies get lost.
+ * Returns the outcomes that the clients saw and the server's final state.
  */
-function play(memory: Memory, seed: number) {
+function simulate(server: ServerKind, seed: number) {
   const random = new SeededRandom(seed);
   const increments = new IncrementLog();
   const state = new Map<string, number>();
   const results = new Map<string, number>();
   const valueOf = (key: string): number => state.get(key) ?? 0;
   const execute = ({ counterKey, markerKey }: Increment): number => {
-    const known = results.get(markerKey);
-    if (memory === 'remembers' && known !== undefined) return known;
+    const cachedResult = results.get(markerKey);
+    if (server === 'with deduplication' && cachedResult !== undefined) return cachedResult;
     for (const key of [counterKey, markerKey]) state.set(key, valueOf(key) + 1);
     results.set(markerKey, valueOf(counterKey));
     return valueOf(counterKey);
@@ -41,9 +41,9 @@ function play(memory: Memory, seed: number) {
   return { increments, state, valueOf };
 }
 
-test('a server that remembers what it has executed is well, whatever is lost', () => {
+test('accepts a server that deduplicates retries, despite lost requests and replies', () => {
   for (let seed = 1; seed <= 20; seed += 1) {
-    const { increments, valueOf } = play('remembers', seed);
+    const { increments, valueOf } = simulate('with deduplication', seed);
     const counts = checkIncrements(increments.all, valueOf);
     expect(counts.acknowledged + counts.unknown).toBe(2_000);
     expect(counts.unknownExecuted).toBeGreaterThan(0);
@@ -56,20 +56,20 @@ test('a server that remembers what it has executed is well, whatever is lost', (
   }
 });
 
-test('without the memory of a session what is sent again is executed twice, and found', () => {
+test('detects duplicate execution by a server that does not deduplicate retries', () => {
   for (let seed = 1; seed <= 20; seed += 1) {
-    const { increments, valueOf } = play('forgets', seed);
+    const { increments, valueOf } = simulate('without deduplication', seed);
     expect(() => checkIncrements(increments.all, valueOf)).toThrow(/was executed [23] times/);
   }
 });
 
-/** One increment: what its client was told, how often it was executed, what the counter is. */
-function verdictOn(told: IncrementOutcome, times: number, counter = times): string {
+/** Checks one increment that was executed `times` times. Returns 'ok' or the error message. */
+function checkSingleIncrement(outcome: IncrementOutcome, times: number, counter = times): string {
   const increments = new IncrementLog();
-  const one = increments.begin('client', 'counter');
-  one.outcome = told;
-  if (told === 'acknowledged') one.reply = 1;
-  const values: Record<string, number> = { counter, [one.markerKey]: times };
+  const increment = increments.begin('client', 'counter');
+  increment.outcome = outcome;
+  if (outcome === 'acknowledged') increment.reply = 1;
+  const values: Record<string, number> = { counter, [increment.markerKey]: times };
   try {
     checkIncrements(increments.all, (key) => values[key] ?? 0);
     return 'ok';
@@ -78,29 +78,35 @@ function verdictOn(told: IncrementOutcome, times: number, counter = times): stri
   }
 }
 
-test('each increment is judged by what its client was told', () => {
-  for (const [told, allowed] of [
+test('allows only the execution counts that match the outcome reported to the client', () => {
+  for (const [outcome, allowed] of [
     ['acknowledged', [1]],
     ['executed, no result', [1]],
     ['not executed', [0]],
     ['unknown', [0, 1]],
   ] as const) {
     for (const times of [0, 1, 2]) {
-      const isWell = (allowed as readonly number[]).includes(times);
-      expect([told, times, verdictOn(told, times) === 'ok']).toEqual([told, times, isWell]);
+      const isAllowed = (allowed as readonly number[]).includes(times);
+      expect([outcome, times, checkSingleIncrement(outcome, times) === 'ok']).toEqual([
+        outcome,
+        times,
+        isAllowed,
+      ]);
     }
   }
 });
 
-test('a counter that is not the sum of its increments is found, and one result for two', () => {
-  expect(verdictOn('acknowledged', 1, 2)).toBe('counter is 2, by its marks it must be 1');
-  expect(verdictOn('unknown', 1, 0)).toBe('counter is 0, by its marks it must be 1');
-  const { increments, valueOf } = play('remembers', 1);
+test('detects a wrong counter total, a duplicate reply and an invalid reply', () => {
+  expect(checkSingleIncrement('acknowledged', 1, 2)).toBe(
+    'counter is 2, but its markers add up to 1',
+  );
+  expect(checkSingleIncrement('unknown', 1, 0)).toBe('counter is 0, but its markers add up to 1');
+  const { increments, valueOf } = simulate('with deduplication', 1);
   const [first, second] = increments.all.filter(({ outcome, counterKey }) => {
     return outcome === 'acknowledged' && counterKey === 'counter 1';
   }) as [Increment, Increment];
   second.reply = first.reply as number;
-  expect(() => checkIncrements(increments.all, valueOf)).toThrow('counter 1 was 1 twice');
+  expect(() => checkIncrements(increments.all, valueOf)).toThrow('counter 1 returned 1 twice');
   second.reply = Number.NaN;
-  expect(() => checkIncrements(increments.all, valueOf)).toThrow('and was NaN for mark:');
+  expect(() => checkIncrements(increments.all, valueOf)).toThrow('but returned NaN for mark:');
 });

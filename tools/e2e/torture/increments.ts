@@ -1,32 +1,33 @@
+/** Checks that commands sent through sessions are executed at most once, despite retries. */
 import { TortureFailure } from './check-history.ts';
 
-/** What a client was told of an increment. */
+/** The outcome of an increment as reported to its client. */
 export type IncrementOutcome = 'acknowledged' | 'not executed' | 'executed, no result' | 'unknown';
 
 /**
- * One INCR of a counter that all share, together with one INCR of a mark of its own: one command of
- * the log, so the mark says how often it was executed, whatever its client was told.
+ * A single atomic command that increments a shared counter and a marker key unique to the command.
+ * The marker's final value is the number of times the command was executed.
  */
 export interface Increment {
   readonly counterKey: string;
   readonly markerKey: string;
   outcome: IncrementOutcome;
-  /** Of the counter, if it was acknowledged. */
+  /** The counter's new value, if the increment was acknowledged. */
   reply?: number;
 }
 
 export interface IncrementCounts {
   readonly acknowledged: number;
-  /** Said not to be executed, and not executed. */
+  /** Reported as not executed, and confirmed by the marker. */
   readonly rejected: number;
   readonly unknown: number;
   readonly unknownExecuted: number;
 }
 
-/** The value of a counter or a mark in the end; 0 if it is not there. */
+/** Returns the final value of a counter or marker key, or 0 if the key does not exist. */
 export type ValueLookup = (key: string) => number;
 
-/** Every increment that clients with sessions have tried. */
+/** Every increment that the session clients have attempted. */
 export class IncrementLog {
   readonly all: Increment[] = [];
 
@@ -37,7 +38,7 @@ export class IncrementLog {
     return increment;
   }
 
-  /** Every key that has to be read in the end. */
+  /** The keys to read for the final check. */
   get keys(): string[] {
     const counters = new Set(this.all.map(({ counterKey }) => counterKey));
     return [...counters, ...this.all.map(({ markerKey }) => markerKey)];
@@ -45,51 +46,55 @@ export class IncrementLog {
 }
 
 /**
- * Every increment one by one: nothing twice, nothing missing, nothing that was rejected; and each
- * counter is the sum of its increments that were executed, each of which had a reply of its own.
+ * Checks that no increment was executed twice, lost, or executed after being rejected. Also checks
+ * that each counter equals the number of its executed increments, and that replies are unique.
  */
-export function checkIncrements(all: readonly Increment[], valueOf: ValueLookup): IncrementCounts {
+export function checkIncrements(
+  increments: readonly Increment[],
+  valueOf: ValueLookup,
+): IncrementCounts {
   const counts = { acknowledged: 0, rejected: 0, unknown: 0, unknownExecuted: 0 };
-  const executedOf = new Map<string, number>();
+  const executionsByCounter = new Map<string, number>();
   const replies = new Set<string>();
-  for (const increment of all) {
+  for (const increment of increments) {
     const { counterKey, markerKey, outcome } = increment;
     const times = valueOf(markerKey);
-    judgeOne(increment, times);
-    executedOf.set(counterKey, (executedOf.get(counterKey) ?? 0) + times);
+    checkExecutionCount(increment, times);
+    executionsByCounter.set(counterKey, (executionsByCounter.get(counterKey) ?? 0) + times);
     if (outcome === 'not executed') counts.rejected += 1;
     else if (outcome === 'unknown') counts.unknown += 1;
     else counts.acknowledged += 1;
     if (outcome === 'unknown') counts.unknownExecuted += times;
-    if (outcome === 'acknowledged') judgeReply(increment, valueOf(counterKey), replies);
+    if (outcome === 'acknowledged') checkReply(increment, valueOf(counterKey), replies);
   }
-  for (const [counter, executed] of executedOf) {
+  for (const [counter, executed] of executionsByCounter) {
     const value = valueOf(counter);
-    if (value !== executed) fail(`${counter} is ${value}, by its marks it must be ${executed}`);
+    if (value !== executed) fail(`${counter} is ${value}, but its markers add up to ${executed}`);
   }
   return counts;
 }
 
-function judgeOne({ counterKey, markerKey, outcome }: Increment, times: number): void {
-  const what = `an INCR of ${counterKey}, ${outcome} to its client (${markerKey}),`;
-  if (times > 1) fail(`${what} was executed ${times} times`);
-  const mustBe = outcome === 'acknowledged' || outcome === 'executed, no result';
-  if (mustBe && times === 0) fail(`${what} is missing`);
-  if (outcome === 'not executed' && times > 0) fail(`${what} was executed`);
+function checkExecutionCount({ counterKey, markerKey, outcome }: Increment, times: number): void {
+  const subject = `INCR ${counterKey} (${markerKey}, outcome: ${outcome})`;
+  if (times > 1) fail(`${subject} was executed ${times} times`);
+  const mustBeExecuted = outcome === 'acknowledged' || outcome === 'executed, no result';
+  if (mustBeExecuted && times === 0) fail(`${subject} is missing`);
+  if (outcome === 'not executed' && times > 0) fail(`${subject} was executed`);
 }
 
-/** Two results from one place in the order would be a result of something else. */
-function judgeReply(increment: Increment, value: number, replies: Set<string>): void {
+/** Each increment returns a distinct value, so a duplicate is another command's result. */
+function checkReply(increment: Increment, value: number, replies: Set<string>): void {
   const { counterKey, markerKey, reply = 0 } = increment;
-  const place = `${counterKey} ${reply}`;
-  if (!(reply >= 1 && reply <= value))
-    fail(`${counterKey} is ${value} and was ${reply} for ${markerKey}`);
-  if (replies.has(place)) fail(`${counterKey} was ${reply} twice, once for ${markerKey}`);
-  replies.add(place);
+  const replyKey = `${counterKey} ${reply}`;
+  if (!(reply >= 1 && reply <= value)) {
+    fail(`${counterKey} is ${value}, but returned ${reply} for ${markerKey}`);
+  }
+  if (replies.has(replyKey)) fail(`${counterKey} returned ${reply} twice, once for ${markerKey}`);
+  replies.add(replyKey);
 }
 
-function fail(why: string): never {
-  throw new TortureFailure('safety', why);
+function fail(message: string): never {
+  throw new TortureFailure('safety', message);
 }
 
 export function formatIncrementCounts({
@@ -97,9 +102,9 @@ export function formatIncrementCounts({
   unknown,
   unknownExecuted,
 }: IncrementCounts): string {
-  const fates = `${unknownExecuted} executed, ${unknown - unknownExecuted} not`;
+  const breakdown = `${unknownExecuted} executed, ${unknown - unknownExecuted} not`;
   return (
-    `sessions: ${acknowledged} acknowledged, ${unknown} unknown (${fates}), ` +
+    `sessions: ${acknowledged} acknowledged, ${unknown} unknown (${breakdown}), ` +
     '0 executed twice, 0 missing'
   );
 }

@@ -1,7 +1,9 @@
-// Real server processes on real files under concurrent clients, while they are killed, stopped and
-// cut off as a seed says. Afterwards the group must serve, all replicas must be equal, and the
-// history of every key linearizable. The last line is JSON.
-// Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+/**
+ * `npm run e2e -- torture`: kills, pauses and partitions real server processes under concurrent
+ * load, following a seeded schedule. Afterwards the group must accept writes, all replicas must be
+ * identical, and every key's history must be linearizable. Prints a JSON summary as the last line.
+ * Exit codes: 127 crash or contract, 128 liveness, 129 safety.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,15 +27,15 @@ import { ProcessCluster } from './process-cluster.ts';
 import { generateSchedule, runSchedule } from './fault-schedule.ts';
 import { defaultOptions, createRandom, runTorture, type TortureReport } from './torture.ts';
 
-const text = { type: 'string' } as const;
+const stringOption = { type: 'string' } as const;
 const { values } = parseArgs({
   options: {
-    seconds: { ...text, default: '30' },
-    seed: { ...text, default: '1' },
-    replicas: { ...text, default: '3' },
-    build: { ...text, default: 'production' },
-    lease: text,
-    'snapshot-every-slots': { ...text, default: '50' },
+    seconds: { ...stringOption, default: '30' },
+    seed: { ...stringOption, default: '1' },
+    replicas: { ...stringOption, default: '3' },
+    build: { ...stringOption, default: 'production' },
+    lease: stringOption,
+    'snapshot-every-slots': { ...stringOption, default: '50' },
     'no-partitions': { type: 'boolean', default: false },
     'retries-as-new': { type: 'boolean', default: false },
     ...checkSpeedOption,
@@ -49,8 +51,9 @@ const snapshotEverySlots = parseIntegerOption(
 );
 const firstPort = await freePortRange(replicas * portsPerServer);
 const build = values.build === 'development' ? 'development' : 'production';
-if (build !== values.build)
-  exitWithUsageError(`--build must be production or development, but is "${values.build}".`);
+if (build !== values.build) {
+  exitWithUsageError(`--build must be production or development, got "${values.build}".`);
+}
 
 const exitCodes: Readonly<Record<FailureKind, number>> = {
   contract: 127,
@@ -60,17 +63,17 @@ const exitCodes: Readonly<Record<FailureKind, number>> = {
 
 /** Enforced only with --check-speed. */
 const speedTargetsMs = { servingAfterMs: 30_000, convergedAfterMs: 60_000 } as const;
-/** Acknowledged commands between two moments at which no fault is active. */
+/** The commands that must be acknowledged between consecutive fault-free periods. */
 const progressMin = 100;
 
-const whyNoCuts = values['no-partitions'] ? undefined : namespacesUnavailableReason();
-if (whyNoCuts !== undefined) skipPart('network partitions', whyNoCuts);
+const noPartitionsReason = values['no-partitions'] ? undefined : namespacesUnavailableReason();
+if (noPartitionsReason !== undefined) skipPart('network partitions', noPartitionsReason);
 console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build`);
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-torture-'));
-const useNamespaces = !values['no-partitions'] && whyNoCuts === undefined;
+const useNamespaces = !values['no-partitions'] && noPartitionsReason === undefined;
 const { lease } = values;
-const group = new ProcessCluster({
+const cluster = new ProcessCluster({
   replicas,
   directory,
   firstPort,
@@ -87,32 +90,32 @@ const history = new History();
 let acknowledgedBefore = 0;
 const startMs = performance.now();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => void group.close().then(() => process.exit(130)));
+  process.once(signal, () => void cluster.close().then(() => process.exit(130)));
 }
 
 try {
   const retriesAsNew = values['retries-as-new'];
-  const report = await runTorture(group, { ...defaultOptions, seed, retriesAsNew }, history, () =>
-    runSchedule(faults, group, progress),
+  const report = await runTorture(cluster, { ...defaultOptions, seed, retriesAsNew }, history, () =>
+    runSchedule(faults, cluster, waitForProgress),
   );
-  await group.close();
+  await cluster.close();
   console.log(formatIncrementCounts(report.increments));
   if (values['check-speed']) checkSpeed(report);
   summarize('ok', report);
   rmSync(directory, { recursive: true, force: true });
 } catch (error) {
-  await group.close();
+  await cluster.close();
   const kind = error instanceof TortureFailure ? error.kind : 'contract';
   console.error(`seed ${seed}: ${kind}: ${error instanceof TortureFailure ? error.message : ''}`);
   if (!(error instanceof TortureFailure)) console.error(error);
   writeFileSync(join(directory, 'history.json'), JSON.stringify(history.operations));
-  console.error(`data, logs and history are kept in ${directory}`);
+  console.error(`The data, logs and history are in ${directory}`);
   console.error(`To repeat the run: npm run e2e -- torture ${process.argv.slice(2).join(' ')}`);
   summarize(kind, { directory });
   process.exitCode = exitCodes[kind];
 }
 
-async function progress(): Promise<void> {
+async function waitForProgress(): Promise<void> {
   await assertEventually(
     `${progressMin} acknowledged commands between faults`,
     hangTimeoutMs,
@@ -130,21 +133,21 @@ function checkSpeed(report: TortureReport): void {
 
 function summarize(
   verdict: FailureKind | 'ok',
-  rest: TortureReport | { readonly directory: string },
+  details: TortureReport | { readonly directory: string },
 ): void {
-  const took = Math.round((performance.now() - startMs) / 1_000);
+  const elapsedSeconds = Math.round((performance.now() - startMs) / 1_000);
   const { acknowledged, operations } = history;
   console.log(
     JSON.stringify({
       seed,
       verdict,
       replicas,
-      seconds: took,
-      ...rest,
+      seconds: elapsedSeconds,
+      ...details,
       acknowledged,
       checkedOperations: operations.length,
-      faults: group.faultCounts,
-      snapshots: group.snapshotCounts,
+      faults: cluster.faultCounts,
+      snapshots: cluster.snapshotCounts,
       commands: history.countsByCommand(),
     }),
   );

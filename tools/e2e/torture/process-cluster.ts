@@ -1,3 +1,4 @@
+/** A cluster of real server processes, with fault injection by signals and network namespaces. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { localHosts, NamespaceHosts } from '../../cluster/hosts.ts';
 import type { Endpoint } from '../../cluster/connection.ts';
@@ -10,22 +11,21 @@ export interface ProcessClusterOptions {
   readonly directory: string;
   readonly firstPort: number;
   readonly build: Build;
-  /** As `--lease` of the server says it; none unless given. */
+  /** The value of the server's `--lease` option. Defaults to no lease. */
   readonly lease?: string;
   readonly snapshotEverySlots: number;
-  /** Each with a network of its own, so that it can be cut off. */
+  /** Runs each replica in a separate network namespace, which partitions require. */
   readonly useNamespaces: boolean;
 }
 
-/** Server processes on real files, and everything that is done to them. */
 export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   readonly endpoints: readonly Endpoint[];
   readonly sessionAddresses: readonly string[];
   readonly faultCounts: Record<string, number> = {};
   readonly #servers: readonly ServerProcess[];
   readonly #namespaces: NamespaceHosts | undefined;
-  /** How many faults do the same just now: the last of them to end undoes it. */
-  readonly #active = new Map<string, number>();
+  /** Reference counts of overlapping faults with the same effect. The last to end reverts it. */
+  readonly #refCounts = new Map<string, number>();
 
   constructor(options: ProcessClusterOptions) {
     const { replicas, directory, firstPort, build, lease, useNamespaces } = options;
@@ -54,14 +54,14 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     return this.#servers.flatMap(({ unexpectedExits }) => unexpectedExits);
   }
 
-  /** How often each happened to snapshots, by what the replicas wrote into their logs. */
+  /** Counts the snapshot events in the servers' logs. */
   get snapshotCounts(): Readonly<Record<'saved' | 'copied' | 'loaded', number>> {
-    const all = this.#servers.map(({ options }) => readFileSync(options.logFile, 'utf8')).join();
-    const times = (what: string): number => all.split(`"msg":"${what}"`).length - 1;
+    const logs = this.#servers.map(({ options }) => readFileSync(options.logFile, 'utf8')).join();
+    const countMessages = (message: string): number => logs.split(`"msg":"${message}"`).length - 1;
     return {
-      saved: times('a snapshot was saved'),
-      copied: times('a snapshot was copied from another replica'),
-      loaded: times('a snapshot was loaded'),
+      saved: countMessages('snapshot saved'),
+      copied: countMessages('snapshot copied from a peer'),
+      loaded: countMessages('snapshot loaded'),
     };
   }
 
@@ -74,8 +74,8 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
 
   inject(fault: Fault): void {
     if (isPartition(fault) && this.#namespaces === undefined) return;
-    const isOfAll = fault.replicas.length === this.#servers.length;
-    const name = isOfAll ? `${fault.kind} all` : fault.kind;
+    const affectsAll = fault.replicas.length === this.#servers.length;
+    const name = affectsAll ? `${fault.kind} all` : fault.kind;
     this.faultCounts[name] = (this.faultCounts[name] ?? 0) + 1;
     switch (fault.kind) {
       case 'kill':
@@ -85,24 +85,24 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
       case 'terminate':
         return this.#signal(fault, 'SIGTERM');
       default:
-        return this.#cut(fault, 1);
+        return this.#updatePartition(fault, 1);
     }
   }
 
   revert(fault: Fault): void {
     if (isPartition(fault)) {
-      if (this.#namespaces !== undefined) this.#cut(fault, -1);
+      if (this.#namespaces !== undefined) this.#updatePartition(fault, -1);
       return;
     }
     for (const i of fault.replicas) {
-      const isLast = this.#count(`${fault.kind} ${i}`, -1) === 0;
+      const isLast = this.#updateRefCount(`${fault.kind} ${i}`, -1) === 0;
       if (!isLast) continue;
       if (fault.kind === 'pause') this.#servers[i]?.signal('SIGCONT');
       else void this.#restart(i);
     }
   }
 
-  /** Every fault has ended; whatever is not running by now is started. */
+  /** Resumes paused servers and restarts stopped ones. The schedule has reverted all partitions. */
   async heal(): Promise<void> {
     for (const server of this.#servers) server.signal('SIGCONT');
     await Promise.all(this.#servers.map((_, i) => this.#restart(i)));
@@ -115,12 +115,12 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
 
   #signal(fault: Fault, signal: NodeJS.Signals): void {
     for (const i of fault.replicas) {
-      this.#count(`${fault.kind} ${i}`, 1);
+      this.#updateRefCount(`${fault.kind} ${i}`, 1);
       this.#servers[i]?.signal(signal);
     }
   }
 
-  /** One that has been told to end but has not yet is killed: its time was up. */
+  /** Kills the server first if it has been signalled but has not exited yet. */
   async #restart(i: number): Promise<void> {
     const server = this.#servers[i];
     if (server === undefined) return;
@@ -128,49 +128,51 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     if (!server.isRunning) server.start();
   }
 
-  #cut({ kind, replicas }: Fault, by: 1 | -1): void {
+  #updatePartition({ kind, replicas }: Fault, delta: 1 | -1): void {
     if (kind === 'partition') {
-      for (const i of replicas) this.#link(i, by);
+      for (const i of replicas) this.#updateIsolation(i, delta);
       return;
     }
-    const inside = new Set(replicas);
+    const affected = new Set(replicas);
     for (const a of this.#servers.keys()) {
       for (const b of this.#servers.keys()) {
-        if (a !== b && isDropped(kind, inside.has(a), inside.has(b))) this.#drop(a, b, by);
+        if (a !== b && isDropped(kind, affected.has(a), affected.has(b))) {
+          this.#updateTrafficBlock(a, b, delta);
+        }
       }
     }
   }
 
-  #link(i: number, by: 1 | -1): void {
-    const count = this.#count(`cut ${i}`, by);
-    if (by === 1 && count === 1) this.#namespaces?.isolate(i);
-    if (by === -1 && count === 0) this.#namespaces?.reconnect(i);
+  #updateIsolation(i: number, delta: 1 | -1): void {
+    const count = this.#updateRefCount(`isolate ${i}`, delta);
+    if (delta === 1 && count === 1) this.#namespaces?.isolate(i);
+    if (delta === -1 && count === 0) this.#namespaces?.reconnect(i);
   }
 
-  #drop(from: number, to: number, by: 1 | -1): void {
-    const count = this.#count(`drop ${from} to ${to}`, by);
-    if (by === 1 && count === 1) this.#namespaces?.blockTraffic(from, to);
-    if (by === -1 && count === 0) this.#namespaces?.unblockTraffic(from, to);
+  #updateTrafficBlock(from: number, to: number, delta: 1 | -1): void {
+    const count = this.#updateRefCount(`drop ${from} to ${to}`, delta);
+    if (delta === 1 && count === 1) this.#namespaces?.blockTraffic(from, to);
+    if (delta === -1 && count === 0) this.#namespaces?.unblockTraffic(from, to);
   }
 
-  #count(what: string, by: 1 | -1): number {
-    const count = (this.#active.get(what) ?? 0) + by;
-    this.#active.set(what, count);
+  #updateRefCount(effect: string, delta: 1 | -1): number {
+    const count = (this.#refCounts.get(effect) ?? 0) + delta;
+    this.#refCounts.set(effect, count);
     return count;
   }
 }
 
-/** Whether this kind of cut drops what goes from one to another, given who is meant by it. */
-function isDropped(kind: Fault['kind'], isFrom: boolean, isTo: boolean): boolean {
+/** Whether a partition drops traffic, given whether it affects the sender and the receiver. */
+function isDropped(kind: Fault['kind'], affectsSender: boolean, affectsReceiver: boolean): boolean {
   switch (kind) {
     case 'partition-peers':
-      return isFrom !== isTo;
+      return affectsSender !== affectsReceiver;
     case 'partition-inbound':
-      return !isFrom && isTo;
+      return !affectsSender && affectsReceiver;
     case 'partition-outbound':
-      return isFrom && !isTo;
+      return affectsSender && !affectsReceiver;
     case 'partition-pair':
-      return isFrom && isTo;
+      return affectsSender && affectsReceiver;
     default:
       return false;
   }

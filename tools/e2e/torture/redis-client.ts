@@ -1,4 +1,4 @@
-// A Redis client of the torture suite. It records every command in the history.
+/** A Redis client of the torture suite. It records every command in the history. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '@rsl/core/testing';
 import type { Redis } from 'ioredis';
@@ -13,15 +13,15 @@ export interface RedisClientOptions {
   readonly workload: Workload;
   readonly history: History;
   readonly random: SeededRandom;
-  /** Commands under way at a time. */
+  /** The number of commands in flight. */
   readonly depth: number;
-  /** Between the reply to one command and the next, at most. */
+  /** The maximum delay between a reply and the next command. */
   readonly pauseMsMax: number;
   readonly replyTimeoutMs: number;
   readonly reconnectDelayMs: number;
 }
 
-/** One connection to one replica, opened again whenever it goes; commands are never repeated. */
+/** Holds one connection to one replica and reconnects when it closes. Never resends a command. */
 export class RedisClient {
   readonly #options: RedisClientOptions;
   #isStopping = false;
@@ -33,7 +33,7 @@ export class RedisClient {
     this.#running = this.#run();
   }
 
-  /** Sends nothing more, and waits for the replies that are due. */
+  /** Stops sending and waits for the outstanding replies. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
@@ -56,11 +56,11 @@ export class RedisClient {
         continue;
       }
       const connection = this.#connection;
-      await Promise.all(Array.from({ length: depth }, () => this.#use(connection)));
+      await Promise.all(Array.from({ length: depth }, () => this.#sendCommands(connection)));
     }
   }
 
-  async #use(connection: Redis): Promise<void> {
+  async #sendCommands(connection: Redis): Promise<void> {
     const { name, workload, history, random, pauseMsMax, replyTimeoutMs } = this.#options;
     while (!this.#isStopping && isOpen(connection)) {
       const input = workload.next(name);

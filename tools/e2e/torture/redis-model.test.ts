@@ -1,3 +1,4 @@
+/** Tests the Redis model, in particular that its pruning never changes a verdict. */
 import { checkLinearizability, type Operation } from '@rsl/core/simulator';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -11,65 +12,86 @@ import {
 
 type RedisOperation = Operation<RedisInput, RedisOutput>;
 
-const withoutForesight = { ...redisModel, isDeadEnd: () => false };
+const modelWithoutPruning = { ...redisModel, isDeadEnd: () => false };
 
-const ofLists = ['LPUSH', 'RPUSH', 'LPOP', 'LRANGE', 'LLEN', 'DEL'] as const;
-const ofTexts = ['APPEND', 'APPEND', 'GET', 'STRLEN', 'GET', 'SET', 'GETSET', 'DEL'] as const;
+const listCommands = ['LPUSH', 'RPUSH', 'LPOP', 'LRANGE', 'LLEN', 'DEL'] as const;
+const stringCommands = [
+  'APPEND',
+  'APPEND',
+  'GET',
+  'STRLEN',
+  'GET',
+  'SET',
+  'GETSET',
+  'DEL',
+] as const;
 
-/** One key's life: what really happened, when each call began and ended, and who never heard. */
-const livesOf = (commands: readonly RedisInput['command'][]): fc.Arbitrary<RedisOperation[]> =>
+/** Generates the history of a correct server for one key. Some requests and replies are lost. */
+const validHistoriesOf = (
+  commands: readonly RedisInput['command'][],
+): fc.Arbitrary<RedisOperation[]> =>
   fc
     .array(
       fc.record({
         command: fc.constantFrom(...commands),
-        earlier: fc.nat(30),
-        later: fc.nat(30),
-        fate: fc.constantFrom('heard', 'heard', 'heard', 'executed', 'lost'),
+        msBefore: fc.nat(30),
+        msAfter: fc.nat(30),
+        delivery: fc.constantFrom('replied', 'replied', 'replied', 'reply lost', 'request lost'),
       }),
       { maxLength: 14 },
     )
     .map((calls) => {
       let state: RedisState = null;
-      return calls.map(({ command, earlier, later, fate }, i): RedisOperation => {
+      return calls.map(({ command, msBefore, msAfter, delivery }, i): RedisOperation => {
         const value = /PUSH|APPEND|SET/.test(command) ? { value: `v${i}` } : {};
         const input = { command, key: 'queue', ...value } as RedisInput;
-        const times = { client: i, input, startMs: 10 * i - earlier };
-        if (fate === 'lost') return { ...times, output: undefined, endMs: undefined };
-        const { output, state: after } = applyCommand(state, input);
-        state = after;
-        if (fate === 'executed') return { ...times, output: undefined, endMs: undefined };
-        return { ...times, output, endMs: 10 * i + later };
+        const call = { client: i, input, startMs: 10 * i - msBefore };
+        if (delivery === 'request lost') return { ...call, output: undefined, endMs: undefined };
+        const { output, state: nextState } = applyCommand(state, input);
+        state = nextState;
+        if (delivery === 'reply lost') return { ...call, output: undefined, endMs: undefined };
+        return { ...call, output, endMs: 10 * i + msAfter };
       });
     });
 
-const lives = fc.oneof(livesOf(ofLists), livesOf(ofTexts));
+const validHistories = fc.oneof(validHistoriesOf(listCommands), validHistoriesOf(stringCommands));
 
-test('what really happened to a key is linearizable', () => {
+test('accepts every history of a correct server', () => {
   fc.assert(
-    fc.property(lives, (life) => {
-      expect(checkLinearizability(redisModel, life).verdict).toBe('linearizable');
+    fc.property(validHistories, (validHistory) => {
+      expect(checkLinearizability(redisModel, validHistory).verdict).toBe('linearizable');
     }),
   );
 });
 
-test('to see early that nothing can come of a state changes no verdict', () => {
+test('reaches the same verdict with and without dead-end pruning', () => {
   let violations = 0;
-  const property = fc.property(lives, fc.nat(), fc.nat(), (life, at, from) => {
-    // Somebody is told what somebody else was told: possible now and then.
-    const told = life.filter(({ output }) => output !== undefined);
-    const [one, other] = [told[at % told.length], told[from % told.length]];
-    const history = life.map((operation) =>
-      operation === one && other !== undefined ? { ...one, output: other.output } : operation,
-    );
-    const expected = checkLinearizability(withoutForesight, history).verdict;
-    if (expected === 'violation') violations += 1;
-    expect(checkLinearizability(redisModel, history).verdict).toBe(expected);
-  });
+  const property = fc.property(
+    validHistories,
+    fc.nat(),
+    fc.nat(),
+    (validHistory, targetIndex, sourceIndex) => {
+      // Copy one operation's output to another. The result is sometimes still linearizable.
+      const completed = validHistory.filter(({ output }) => output !== undefined);
+      const [target, source] = [
+        completed[targetIndex % completed.length],
+        completed[sourceIndex % completed.length],
+      ];
+      const history = validHistory.map((operation) =>
+        operation === target && source !== undefined
+          ? { ...target, output: source.output }
+          : operation,
+      );
+      const expected = checkLinearizability(modelWithoutPruning, history).verdict;
+      if (expected === 'violation') violations += 1;
+      expect(checkLinearizability(redisModel, history).verdict).toBe(expected);
+    },
+  );
   fc.assert(property, { numRuns: 1_000 });
   expect(violations).toBeGreaterThan(100);
 });
 
-test('a list with many pushes that nobody heard of is judged in few steps', () => {
+test('checks a list with many pushes of unknown outcome in few steps', () => {
   const unknown = Array.from({ length: 16 }, (__, i): RedisOperation => {
     const command = i % 2 === 0 ? 'RPUSH' : 'LPUSH';
     const input: RedisInput = { command, key: 'queue', value: `u${i}` };
@@ -89,11 +111,11 @@ test('a list with many pushes that nobody heard of is judged in few steps', () =
   const items = ['u13', 'u7', 'u3', 'u0', 'u8', 'u4', 'u14'];
   const history = [...unknown, read(items, 20), pop, read(items.slice(1), 40)];
   const stepsMax = 20_000;
-  expect(checkLinearizability(withoutForesight, history, { stepsMax }).verdict).toBe('unknown');
+  expect(checkLinearizability(modelWithoutPruning, history, { stepsMax }).verdict).toBe('unknown');
   expect(checkLinearizability(redisModel, history, { stepsMax }).verdict).toBe('linearizable');
 });
 
-test('a text with many appends that nobody heard of is judged in few steps', () => {
+test('checks a string with many appends of unknown outcome in few steps', () => {
   const unknown = Array.from({ length: 16 }, (__, i): RedisOperation => {
     const input: RedisInput = { command: 'APPEND', key: 'text', value: `<${i}>` };
     return { client: i, input, output: undefined, startMs: i, endMs: undefined };
@@ -108,6 +130,6 @@ test('a text with many appends that nobody heard of is judged in few steps', () 
   const text = '<13><7><3><0><8><4><14><11>';
   const history = [...unknown, read('STRLEN', text.length), read('GET', text)];
   const stepsMax = 20_000;
-  expect(checkLinearizability(withoutForesight, history, { stepsMax }).verdict).toBe('unknown');
+  expect(checkLinearizability(modelWithoutPruning, history, { stepsMax }).verdict).toBe('unknown');
   expect(checkLinearizability(redisModel, history, { stepsMax }).verdict).toBe('linearizable');
 });

@@ -1,3 +1,4 @@
+/** A sequential model of one Redis key, for the linearizability checker. */
 import type { RemainingOperations, SequentialModel } from '@rsl/core/simulator';
 
 /** One command on one key. */
@@ -21,22 +22,22 @@ export const writeCommands = [
 ] as const;
 export type RedisCommand = (typeof readCommands)[number] | (typeof writeCommands)[number];
 
-/** Null is Redis' nil; errors are no outputs, they are outcomes. */
+/** Null is Redis' nil. An error reply is recorded as an outcome, not as an output. */
 export type RedisOutput = string | number | null | readonly string[];
 
-/** A string, a list, or nothing. */
+/** A string, a list, or null if the key does not exist. */
 export type RedisState = string | readonly string[] | null;
 
 export const isRead = ({ command }: RedisInput): boolean =>
   (readCommands as readonly string[]).includes(command);
 
-/** The words of the command as they are sent. */
+/** Returns the command name and arguments to send. */
 export function argsOf({ command, key, value }: RedisInput): string[] {
   if (command === 'LRANGE') return [command, key, '0', '-1'];
   return value === undefined ? [command, key] : [command, key, value];
 }
 
-/** What a single Redis does to one key, for commands that fit the key's type. */
+/** Supports only commands that match the key's type. */
 export const redisModel: SequentialModel<RedisState, RedisInput, RedisOutput> = {
   initial: null,
   step(state, input, output) {
@@ -47,26 +48,28 @@ export const redisModel: SequentialModel<RedisState, RedisInput, RedisOutput> = 
   isRead: (input, output) =>
     isRead(input) || ((input.command === 'SETNX' || input.command === 'DEL') && output === 0),
   overwrites: ({ command }) => command === 'SET',
-  isDeadEnd: (state, left) =>
-    typeof state === 'string' ? isHopelessText(state, left) : isHopelessList(state ?? [], left),
+  isDeadEnd: (state, remaining) =>
+    typeof state === 'string'
+      ? isDeadEndString(state, remaining)
+      : isDeadEndList(state ?? [], remaining),
   key: (state) => (typeof state === 'string' || state === null ? state : state.join('\n') + '\n'),
   inputKey: ({ command, value }) => `${command} ${value ?? ''}`,
 };
 
-interface Executed {
+interface CommandResult {
   readonly state: RedisState;
   readonly output: RedisOutput;
 }
 
-/** The command on its own: what it replies, and what is there then. */
-export function applyCommand(state: RedisState, input: RedisInput): Executed {
-  if (Array.isArray(state)) return onList(state, input);
-  const isOfList = /^(LPUSH|RPUSH|LPOP|LLEN|LRANGE)$/.test(input.command);
-  if (state === null && isOfList) return onList([], input);
-  return onString(state as string | null, input);
+/** Returns the command's reply and the key's new state. */
+export function applyCommand(state: RedisState, input: RedisInput): CommandResult {
+  if (Array.isArray(state)) return applyToList(state, input);
+  const isListCommand = /^(LPUSH|RPUSH|LPOP|LLEN|LRANGE)$/.test(input.command);
+  if (state === null && isListCommand) return applyToList([], input);
+  return applyToString(state as string | null, input);
 }
 
-function onString(state: string | null, { command, value = '' }: RedisInput): Executed {
+function applyToString(state: string | null, { command, value = '' }: RedisInput): CommandResult {
   switch (command) {
     case 'GET':
       return { state, output: state };
@@ -89,11 +92,11 @@ function onString(state: string | null, { command, value = '' }: RedisInput): Ex
       return { state: next, output: next.length };
     }
     default:
-      throw new RangeError(`${command} is for lists`);
+      throw new RangeError(`${command} is not a string command`);
   }
 }
 
-function onList(items: readonly string[], { command, value = '' }: RedisInput): Executed {
+function applyToList(items: readonly string[], { command, value = '' }: RedisInput): CommandResult {
   switch (command) {
     case 'LPUSH':
       return { state: [value, ...items], output: items.length + 1 };
@@ -104,78 +107,78 @@ function onList(items: readonly string[], { command, value = '' }: RedisInput): 
       return { state: rest.length === 0 ? null : rest, output: first };
     }
     case 'LLEN':
-      return { state: listOrNothing(items), output: items.length };
+      return { state: listOrNull(items), output: items.length };
     case 'LRANGE':
-      return { state: listOrNothing(items), output: items };
+      return { state: listOrNull(items), output: items };
     case 'DEL':
       return { state: null, output: items.length === 0 ? 0 : 1 };
     default:
-      throw new RangeError(`${command} is for strings`);
+      throw new RangeError(`${command} is not a list command`);
   }
 }
 
-const textOnlyGrowsBy: ReadonlySet<RedisCommand> = new Set(['APPEND', 'GET', 'STRLEN']);
+const appendOnlyCommands: ReadonlySet<RedisCommand> = new Set(['APPEND', 'GET', 'STRLEN']);
 
-/** What is read later begins with what is there now, where nothing but appends comes between. */
-function isHopelessText(
+/** If only appends can precede the next GET, its result must start with the current value. */
+function isDeadEndString(
   state: string,
   { known, unknown }: RemainingOperations<RedisInput, RedisOutput>,
 ): boolean {
-  let read: RedisOutput | undefined;
+  let readOutput: RedisOutput | undefined;
   let endMs = Infinity;
-  for (const { endMs: itsEndMs, input, output, startMs } of known) {
+  for (const { endMs: operationEndMs, input, output, startMs } of known) {
     if (startMs > endMs) break;
-    if (!textOnlyGrowsBy.has(input.command)) return false;
-    if (read !== undefined || input.command !== 'GET') continue;
-    read = output;
-    endMs = itsEndMs ?? Infinity;
+    if (!appendOnlyCommands.has(input.command)) return false;
+    if (readOutput !== undefined || input.command !== 'GET') continue;
+    readOutput = output;
+    endMs = operationEndMs ?? Infinity;
   }
-  if (read === undefined) return false;
+  if (readOutput === undefined) return false;
   for (const { input, startMs } of unknown) {
     if (startMs > endMs) break;
-    if (!textOnlyGrowsBy.has(input.command)) return false;
+    if (!appendOnlyCommands.has(input.command)) return false;
   }
-  return typeof read !== 'string' || !read.startsWith(state);
+  return typeof readOutput !== 'string' || !readOutput.startsWith(state);
 }
 
 /**
- * A list that is read whole later still has then, in one piece, all of its items but those that
- * were popped from its front; and so many pops are not left.
+ * The next LRANGE must contain the current items contiguously, except those popped from the front.
+ * The state is a dead end if the pops that can precede that read cannot account for the difference.
  */
-function isHopelessList(
+function isDeadEndList(
   items: readonly string[],
   { known, unknown }: RemainingOperations<RedisInput, RedisOutput>,
 ): boolean {
-  let read: readonly string[] | undefined;
+  let readOutput: readonly string[] | undefined;
   let endMs = Infinity;
   let pops = 0;
-  const count = ({ command }: RedisInput): void => {
+  const countPops = ({ command }: RedisInput): void => {
     pops += command === 'LPOP' ? 1 : command === 'DEL' ? Infinity : 0;
   };
   for (const operation of known) {
     if (operation.startMs > endMs) break;
-    count(operation.input);
-    if (read !== undefined || !Array.isArray(operation.output)) continue;
-    read = operation.output as readonly string[];
+    countPops(operation.input);
+    if (readOutput !== undefined || !Array.isArray(operation.output)) continue;
+    readOutput = operation.output as readonly string[];
     endMs = operation.endMs ?? Infinity;
   }
-  if (read === undefined) return false;
+  if (readOutput === undefined) return false;
   for (const operation of unknown) {
     if (operation.startMs > endMs) break;
-    count(operation.input);
+    countPops(operation.input);
   }
-  return pops < items.length && !hasAllBut(pops, items, `\n${read.join('\n')}\n`);
+  return pops < items.length && !containsAfterPops(pops, items, `\n${readOutput.join('\n')}\n`);
 }
 
-/** Are all items but at most so many of the first ones there, in one piece? */
-function hasAllBut(pops: number, items: readonly string[], found: string): boolean {
-  for (let from = 0; from <= pops; from += 1) {
-    if (found.includes(`\n${items.slice(from).join('\n')}\n`)) return true;
+/** Whether `result` contains `items` contiguously, after at most `pops` pops from the front. */
+function containsAfterPops(pops: number, items: readonly string[], result: string): boolean {
+  for (let popped = 0; popped <= pops; popped += 1) {
+    if (result.includes(`\n${items.slice(popped).join('\n')}\n`)) return true;
   }
   return false;
 }
 
-const listOrNothing = (items: readonly string[]): RedisState => (items.length === 0 ? null : items);
+const listOrNull = (items: readonly string[]): RedisState => (items.length === 0 ? null : items);
 
 function isSame(output: RedisOutput, expected: RedisOutput): boolean {
   if (!Array.isArray(output) || !Array.isArray(expected)) return output === expected;

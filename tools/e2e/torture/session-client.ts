@@ -1,3 +1,4 @@
+/** A torture client that sends increments through an @rsl/core/client session. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { RslError } from '@rsl/core';
 import { type Client, connectClient } from '@rsl/core/client';
@@ -12,25 +13,25 @@ export interface SessionClientOptions {
   readonly increments: IncrementLog;
   readonly random: SeededRandom;
   readonly pauseMsMax: number;
-  /** Increments under way at a time. */
+  /** The number of increments in flight. */
   readonly depth: number;
-  /** Errors that nobody may get. */
+  /** Collects errors and replies that a correct server never sends. */
   readonly unexpectedReplies: string[];
   /**
-   * What is of unknown outcome is proposed anew, as somebody without a session would: then it is
-   * executed twice now and then, and the check has to say so.
+   * Retries a command with an unknown outcome as a new command, which bypasses deduplication. Some
+   * commands are then executed twice, and the increment check must fail.
    */
   readonly retriesAsNew: boolean;
 }
 
-const counters = 8;
-/** Some wait for less than an election takes, and never know. */
+const counterCount = 8;
+/** The short timeouts expire during an election, which produces unknown outcomes. */
 const timeoutsMs = [250, 1_000, 4_000, 15_000];
-/** Some sessions end while their client is cut off. */
+/** The short TTLs expire while the client is partitioned. */
 const ttlsMs = [1_500, 10_000, 60_000];
-const newAttemptsMax = 50;
+const attemptsMax = 50;
 
-/** A client of @rsl/core/client that increments, and is told what came of it. */
+/** Sends increments until stopped, and records the outcome of each. */
 export class SessionClient {
   readonly #options: SessionClientOptions;
   readonly #client: Client<Command, Reply>;
@@ -50,7 +51,7 @@ export class SessionClient {
     this.#running = Promise.all(Array.from({ length: depth }, () => this.#run())).then(() => {});
   }
 
-  /** Tries nothing more, waits for what is under way, and ends the session. */
+  /** Stops sending, waits for the increments in flight, and closes the session. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
@@ -60,7 +61,7 @@ export class SessionClient {
   async #run(): Promise<void> {
     const { increments, name, pauseMsMax, random } = this.#options;
     while (!this.#isStopping) {
-      const increment = increments.begin(name, `increments:${random.nextInt(counters)}`);
+      const increment = increments.begin(name, `increments:${random.nextInt(counterCount)}`);
       await this.#increment(increment, random.pick(timeoutsMs));
       await delay(random.nextInt(pauseMsMax + 1));
     }
@@ -68,7 +69,7 @@ export class SessionClient {
 
   async #increment(increment: Increment, timeoutMs: number): Promise<void> {
     const { retriesAsNew } = this.#options;
-    for (let left = retriesAsNew ? newAttemptsMax : 1; left > 0; left -= 1) {
+    for (let attemptsLeft = retriesAsNew ? attemptsMax : 1; attemptsLeft > 0; attemptsLeft -= 1) {
       increment.outcome = await this.#propose(increment, timeoutMs);
       if (increment.outcome !== 'unknown') return;
     }
@@ -87,12 +88,12 @@ export class SessionClient {
       else this.#options.unexpectedReplies.push(`INCR ${counterKey}: ${JSON.stringify(reply)}`);
       return 'acknowledged';
     } catch (error) {
-      return this.#told(error);
+      return this.#classifyError(error);
     }
   }
 
-  #told(error: unknown): IncrementOutcome {
-    if (!(error instanceof RslError) || !expected.has(error.code)) {
+  #classifyError(error: unknown): IncrementOutcome {
+    if (!(error instanceof RslError) || !expectedErrorCodes.has(error.code)) {
       this.#options.unexpectedReplies.push(String(error));
       return 'unknown';
     }
@@ -101,8 +102,8 @@ export class SessionClient {
   }
 }
 
-/** What a client with a session may hear while replicas come and go. */
-const expected: ReadonlySet<string> = new Set([
+/** The errors that a session client may receive while replicas fail and restart. */
+const expectedErrorCodes: ReadonlySet<string> = new Set([
   'RSL_NOT_LEADER',
   'RSL_OUTCOME_UNKNOWN',
   'RSL_OVERLOADED',

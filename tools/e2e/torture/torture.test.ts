@@ -1,4 +1,4 @@
-// Checks that the torture suite gives the right verdict on servers with known bugs.
+/** Checks that the torture suite gives the right verdict on servers with known bugs. */
 import pWaitFor from 'p-wait-for';
 import { expect, test } from 'vitest';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
@@ -11,8 +11,8 @@ import { createRandom, runTorture } from './torture.ts';
 import { Workload } from './workload.ts';
 
 const operationsMin = 750;
-/** Used only where the server never answers, so the result is the same for any deadline. */
-const neverMs = 20;
+/** Used only where the server never replies, so the result is the same for any timeout. */
+const shortTimeoutMs = 20;
 const options = {
   seed: 1,
   clientsPerReplica: 2,
@@ -26,65 +26,65 @@ const options = {
   convergeTimeoutMs: hangTimeoutMs,
 };
 
-/** What torture says of a group that does this. */
-async function verdictOn(misdeed: InjectedBug): Promise<FailureKind | 'ok'> {
-  const group = await FakeCluster.create(misdeed);
+/** Runs the torture suite against a fake cluster with this bug. */
+async function runAgainstBug(bug: InjectedBug): Promise<FailureKind | 'ok'> {
+  const cluster = await FakeCluster.create(bug);
   const history = new History();
-  const enough = (): Promise<void> =>
+  const waitForOperations = (): Promise<void> =>
     pWaitFor(() => history.acknowledged >= operationsMin, { interval: 1 });
-  const serveTimeoutMs = misdeed.includes('falls silent') ? neverMs : hangTimeoutMs;
+  const serveTimeoutMs = bug.includes('hangs') ? shortTimeoutMs : hangTimeoutMs;
   try {
-    await runTorture(group, { ...options, serveTimeoutMs }, history, enough);
+    await runTorture(cluster, { ...options, serveTimeoutMs }, history, waitForOperations);
     return 'ok';
   } catch (error) {
     if (error instanceof TortureFailure) return error.kind;
     throw error;
   } finally {
-    group.close();
+    cluster.close();
   }
 }
 
 const verdicts: Readonly<Record<InjectedBug, FailureKind | 'ok'>> = {
-  'sends what is no reply': 'contract',
-  'does nothing wrong': 'ok',
-  'loses a write that it acknowledged': 'safety',
+  'sends a malformed reply': 'contract',
+  'has no bug': 'ok',
+  'loses an acknowledged write': 'safety',
   'serves a stale read': 'safety',
-  'executes twice': 'safety',
-  'executes what it rejected': 'safety',
-  'has another state on one replica': 'safety',
-  'has another snapshot on one replica': 'safety',
+  'executes a write twice': 'safety',
+  'executes a rejected write': 'safety',
+  'has a different state on one replica': 'safety',
+  'has a different snapshot on one replica': 'safety',
   'raises an alarm': 'safety',
-  'falls silent when it is healed': 'liveness',
-  'serves a stale read and falls silent': 'safety',
-  'gives an error that clients may not get': 'contract',
+  'hangs after the faults': 'liveness',
+  'serves a stale read and hangs': 'safety',
+  'returns an unexpected error': 'contract',
 };
 
-for (const [misdeed, verdict] of Object.entries(verdicts)) {
+for (const [bug, verdict] of Object.entries(verdicts)) {
   test(
-    `a server that ${misdeed}: ${verdict}`,
+    `reports "${verdict}" for a server that ${bug}`,
     async () => {
-      expect(await verdictOn(misdeed as InjectedBug)).toBe(verdict);
+      expect(await runAgainstBug(bug as InjectedBug)).toBe(verdict);
     },
     hangTimeoutMs,
   );
 }
 
-test('a process that ended by itself is a crash', async () => {
-  const group = await FakeCluster.create('does nothing wrong');
-  const ended = Object.assign(group, { unexpectedExits: ['replica 1: SIGSEGV'] });
+test('reports an unexpected process exit as a contract failure', async () => {
+  const cluster = await FakeCluster.create('has no bug');
+  const crashedCluster = Object.assign(cluster, { unexpectedExits: ['replica 1: SIGSEGV'] });
   await expect(
-    runTorture(ended, options, new History(), () => Promise.resolve()),
+    runTorture(crashedCluster, options, new History(), () => Promise.resolve()),
   ).rejects.toMatchObject({ kind: 'contract' });
-  Object.assign(group, { endpoints: [{ host: '127.0.0.1', port: 1 }] });
+  Object.assign(cluster, { endpoints: [{ host: '127.0.0.1', port: 1 }] });
   await expect(
-    runTorture(ended, { ...options, startTimeoutMs: neverMs }, new History(), () =>
+    runTorture(crashedCluster, { ...options, startTimeoutMs: shortTimeoutMs }, new History(), () =>
       Promise.resolve(),
     ),
   ).rejects.toMatchObject({ kind: 'contract' });
-  group.close();
+  cluster.close();
 });
 
-test('what is missing or there twice is found without the checker, too', () => {
+test('detects a missing or duplicate value without the linearizability checker', () => {
   const push = (value: string, startMs: number, output: number | undefined) => ({
     client: '1',
     input: { command: 'RPUSH', key: 'list:1', value } satisfies RedisInput,
@@ -102,11 +102,11 @@ test('what is missing or there twice is found without the checker, too', () => {
   const history = [push('a', 0, 1), push('b', 2, undefined)];
   expect(checkHistory([...history, read(['a'])])).toEqual({ keys: 1 });
   expect(checkHistory([...history, read(['a', 'b'])])).toEqual({ keys: 1 });
-  expect(() => checkHistory([...history, read(['b'])])).toThrow('is there 0 times');
-  expect(() => checkHistory([...history, read(['a', 'b', 'b'])])).toThrow('is there 2 times');
+  expect(() => checkHistory([...history, read(['b'])])).toThrow('appears 0 times');
+  expect(() => checkHistory([...history, read(['a', 'b', 'b'])])).toThrow('appears 2 times');
 });
 
-test('a seed means one schedule and one workload', () => {
+test('the seed determines the schedule and the workload', () => {
   const schedule = (seed: number) =>
     generateSchedule(createRandom(seed, 'schedule'), { replicas: 3, durationMs: 60_000 });
   expect(schedule(7)).toEqual(schedule(7));
@@ -118,8 +118,8 @@ test('a seed means one schedule and one workload', () => {
   }
   const kinds = new Set([1, 2, 3].flatMap((seed) => schedule(seed).map(({ kind }) => kind)));
   expect(kinds.size).toBe(8);
-  const first = (seed: number) => new Workload(createRandom(seed, 'workload')).next('1');
-  expect(first(7)).toEqual(first(7));
+  const firstCommand = (seed: number) => new Workload(createRandom(seed, 'workload')).next('1');
+  expect(firstCommand(7)).toEqual(firstCommand(7));
 });
 
 test('the schedule waits for progress only while no fault is active', async () => {
@@ -154,11 +154,11 @@ test('the model replies as Redis does', () => {
     ...inputs: readonly RedisInput[]
   ): void => {
     for (const input of inputs) {
-      const { state: after, output } = applyCommand(state, input);
-      expect(redisModel.step(state, input, output)).toEqual({ ok: true, state: after });
+      const { state: nextState, output } = applyCommand(state, input);
+      expect(redisModel.step(state, input, output)).toEqual({ ok: true, state: nextState });
       expect(redisModel.step(state, input, 'something else').ok).toBe(false);
       replies.push(output);
-      state = after;
+      state = nextState;
     }
   };
   const key = 'k';

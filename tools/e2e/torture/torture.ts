@@ -1,4 +1,4 @@
-// One torture run: clients work during the faults, and then every check must pass.
+/** One torture run: applies load during the faults, then runs every check. */
 import { crc32 } from 'node:zlib';
 import { SeededRandom } from '@rsl/core/testing';
 import { hangTimeoutMs } from '../../cluster/deadline.ts';
@@ -13,22 +13,22 @@ import { Workload } from './workload.ts';
 
 export interface TortureOptions {
   readonly seed: number;
-  /** Of this run, if several share one history. */
+  /** Distinguishes this run's clients when several runs share one history. */
   readonly name?: string;
   readonly clientsPerReplica: number;
-  /** Clients of @rsl/core/client, where the group takes such. */
+  /** The number of @rsl/core/client clients. Ignored if the cluster has no session addresses. */
   readonly sessionClients: number;
-  /** See `SessionClientOptions`: the check of increments has to fail. */
+  /** Makes the increment check fail on purpose; see `SessionClientOptions`. */
   readonly retriesAsNew: boolean;
   readonly pauseMsMax: number;
-  /** Then a client gives up the connection. */
+  /** A client closes its connection after waiting this long for a reply. */
   readonly replyTimeoutMs: number;
   readonly reconnectDelayMs: number;
   /** From the start until a write is acknowledged through every replica. */
   readonly startTimeoutMs: number;
   /** From the end of the faults until a write is acknowledged through every replica. */
   readonly serveTimeoutMs: number;
-  /** And from then on until all states are equal. */
+  /** From the end of the load until all replicas have identical state. */
   readonly convergeTimeoutMs: number;
 }
 
@@ -53,78 +53,80 @@ export interface TortureReport {
   readonly increments: IncrementCounts;
 }
 
-/** Numbers of its own for each purpose, from one seed. */
+/** Derives an independent generator for each purpose from one seed. */
 export const createRandom = (seed: number, purpose: string): SeededRandom =>
   new SeededRandom(crc32(`${purpose} ${seed}`));
 
 /**
- * Clients write and read while `faults` happen; then the group must serve, all states must be
- * equal, and every key's history linearizable. Throws TortureFailure.
+ * Runs clients while `runFaults` runs. Then checks that the cluster accepts writes, all replicas
+ * are identical, and every key's history is linearizable. Throws TortureFailure otherwise.
  */
 export async function runTorture(
-  group: ClusterUnderTest,
+  cluster: ClusterUnderTest,
   options: TortureOptions,
   history: History,
-  faults: () => Promise<void>,
+  runFaults: () => Promise<void>,
 ): Promise<TortureReport> {
   try {
-    return await run(group, options, history, faults);
+    return await runAndCheck(cluster, options, history, runFaults);
   } catch (error) {
     if (!(error instanceof TortureFailure) || error.kind !== 'liveness') throw error;
-    // A group that hangs may have done worse before: that is the news then.
+    // A safety violation or crash before the hang is more serious, so report that instead.
     checkHistory(history.operations);
-    assertNothingStrange(group, history);
+    assertNoUnexpectedEvents(cluster, history);
     throw error;
   }
 }
 
-async function run(
-  group: ClusterUnderTest,
+async function runAndCheck(
+  cluster: ClusterUnderTest,
   options: TortureOptions,
   history: History,
-  faults: () => Promise<void>,
+  runFaults: () => Promise<void>,
 ): Promise<TortureReport> {
-  group.start();
-  await assertServing(group, options.startTimeoutMs);
+  cluster.start();
+  await assertServing(cluster, options.startTimeoutMs);
   const increments = new IncrementLog();
-  const redisClients = startClients(group, options, history);
+  const redisClients = startRedisClients(cluster, options, history);
   const clients = [
     ...redisClients,
-    ...startSessionClients(group, options, increments, history.unexpectedReplies),
+    ...startSessionClients(cluster, options, increments, history.unexpectedReplies),
   ];
   let servingAfterMs: number;
   try {
-    await faults();
-    await group.heal();
-    servingAfterMs = await assertServing(group, options.serveTimeoutMs);
+    await runFaults();
+    await cluster.heal();
+    servingAfterMs = await assertServing(cluster, options.serveTimeoutMs);
   } catch (error) {
     for (const client of redisClients) client.abort();
     throw error;
   } finally {
     await Promise.all(clients.map((client) => client.stop()));
   }
-  assertNothingStrange(group, history);
-  const equalFromMs = performance.now();
-  const states = await assertEqualStates(group, history, options.convergeTimeoutMs);
-  const convergedAfterMs = Math.round(performance.now() - equalFromMs);
-  assertNothingStrange(group, history);
+  assertNoUnexpectedEvents(cluster, history);
+  const convergeStartMs = performance.now();
+  const states = await assertEqualStates(cluster, history, options.convergeTimeoutMs);
+  const convergedAfterMs = Math.round(performance.now() - convergeStartMs);
+  assertNoUnexpectedEvents(cluster, history);
   const { keys } = checkHistory(history.operations);
-  const told = await assertIncrements(group, increments);
+  const incrementCounts = await assertIncrements(cluster, increments);
   return {
     ...states,
     keys,
     servingAfterMs: Math.round(servingAfterMs),
     convergedAfterMs,
-    increments: told,
+    increments: incrementCounts,
   };
 }
 
-/** As every replica has them. */
+/** Checks the increments against the final values on every replica. */
 async function assertIncrements(
-  group: ClusterUnderTest,
+  cluster: ClusterUnderTest,
   { all, keys }: IncrementLog,
 ): Promise<IncrementCounts> {
-  const values = await Promise.all(group.endpoints.map((endpoint) => fetchValues(endpoint, keys)));
+  const values = await Promise.all(
+    cluster.endpoints.map((endpoint) => fetchValues(endpoint, keys)),
+  );
   const counts = values.map((valueOf) => checkIncrements(all, valueOf));
   return counts[0] ?? checkIncrements([], () => 0);
 }
@@ -137,44 +139,51 @@ function startSessionClients(
   increments: IncrementLog,
   unexpectedReplies: string[],
 ): SessionClient[] {
-  const { name: run = '', pauseMsMax, retriesAsNew, seed } = options;
+  const { name: runName = '', pauseMsMax, retriesAsNew, seed } = options;
   const count = addresses.length === 0 ? 0 : options.sessionClients;
   return Array.from({ length: count }, (_, n) => {
-    const name = `${run}${run === '' ? '' : '.'}session-${n + 1}`;
+    const name = `${runName}${runName === '' ? '' : '.'}session-${n + 1}`;
     const random = createRandom(seed, `client ${name}`);
-    const pace = { depth: sessionDepth, pauseMsMax, retriesAsNew };
-    return new SessionClient({ name, addresses, increments, random, unexpectedReplies, ...pace });
+    const settings = { depth: sessionDepth, pauseMsMax, retriesAsNew };
+    return new SessionClient({
+      name,
+      addresses,
+      increments,
+      random,
+      unexpectedReplies,
+      ...settings,
+    });
   });
 }
 
-function startClients(
-  group: ClusterUnderTest,
+function startRedisClients(
+  cluster: ClusterUnderTest,
   options: TortureOptions,
   history: History,
 ): RedisClient[] {
-  const { seed, name: run = '', clientsPerReplica } = options;
+  const { seed, name: runName = '', clientsPerReplica } = options;
   const { pauseMsMax, replyTimeoutMs, reconnectDelayMs } = options;
-  const workload = new Workload(createRandom(seed, `workload ${run}`), (key) =>
+  const workload = new Workload(createRandom(seed, `workload ${runName}`), (key) =>
     history.unknownWritesTo(key),
   );
-  return group.endpoints.flatMap((endpoint, i) =>
+  return cluster.endpoints.flatMap((endpoint, i) =>
     Array.from({ length: clientsPerReplica }, (_, n) => {
-      const name = `${run}${run === '' ? '' : '.'}${i + 1}.${n + 1}`;
+      const name = `${runName}${runName === '' ? '' : '.'}${i + 1}.${n + 1}`;
       const random = createRandom(seed, `client ${name}`);
-      // Every other client has several commands under way, which a server may take as one.
+      // Every second client pipelines commands, which the server may batch into one proposal.
       const depth = n % 2 === 0 ? 1 : 3;
-      const pace = { depth, pauseMsMax, replyTimeoutMs, reconnectDelayMs };
-      return new RedisClient({ name, endpoint, workload, history, random, ...pace });
+      const settings = { depth, pauseMsMax, replyTimeoutMs, reconnectDelayMs };
+      return new RedisClient({ name, endpoint, workload, history, random, ...settings });
     }),
   );
 }
 
-function assertNothingStrange(group: ClusterUnderTest, history: History): void {
-  if (group.unexpectedExits.length > 0) {
-    throw new TortureFailure('contract', `ended by itself: ${group.unexpectedExits.join(', ')}`);
+function assertNoUnexpectedEvents(cluster: ClusterUnderTest, history: History): void {
+  if (cluster.unexpectedExits.length > 0) {
+    throw new TortureFailure('contract', `unexpected exits: ${cluster.unexpectedExits.join(', ')}`);
   }
   if (history.unexpectedReplies.length > 0) {
-    const some = history.unexpectedReplies.slice(0, 5).join('; ');
-    throw new TortureFailure('contract', `replies that nobody may get: ${some}`);
+    const examples = history.unexpectedReplies.slice(0, 5).join('; ');
+    throw new TortureFailure('contract', `unexpected replies: ${examples}`);
   }
 }

@@ -1,8 +1,8 @@
-// Draws the commands that the torture clients send.
+/** Generates the commands that the torture clients send. */
 import type { SeededRandom } from '@rsl/core/testing';
 import type { RedisCommand, RedisInput } from './redis-model.ts';
 
-/** What a key is for; its commands, some more often than others. */
+/** The commands for each family of keys. Repeating a command makes it more likely. */
 const families: Readonly<Record<string, readonly RedisCommand[]>> = {
   register: ['SET', 'SET', 'SET', 'GET', 'GET', 'GET', 'GETSET', 'SETNX', 'DEL'],
   written: ['SET', 'GET'],
@@ -17,8 +17,8 @@ export const keyFamilyOf = (key: string): string => key.slice(0, key.indexOf(':'
 export const isListKey = (key: string): boolean => /^(list|queue):/.test(key);
 
 /**
- * After so many operations a hot key cools: its history must stay short enough to be judged. With
- * a list, of which each unknown push may or may not be there, that takes the most work.
+ * A hot key is replaced after this many operations, so that its history stays short enough to
+ * check. Lists are the most expensive, because each unknown push may or may not have happened.
  */
 const operationsPerHotKeyMax = 250;
 const operationsPerHotListMax = 100;
@@ -30,12 +30,12 @@ const unknownWritesPerHotKeyMax = 10;
 const coldKeys = 2_000;
 const coldPercent = 15;
 
-/** What all clients do, drawn from a seed: each value is unique, and its length too, mostly. */
+/** A seeded command generator shared by all clients. Every written value is unique. */
 export class Workload {
   readonly #random: SeededRandom;
-  readonly #hot = new Map<string, { generation: number; operations: number }>();
+  readonly #hotKeys = new Map<string, { generation: number; operations: number }>();
   readonly #unknownWritesTo: (key: string) => number;
-  #drawn = 0;
+  #commandCount = 0;
 
   constructor(random: SeededRandom, unknownWritesTo: (key: string) => number = () => 0) {
     this.#random = random;
@@ -47,17 +47,17 @@ export class Workload {
     const command = this.#random.pick(families[family] ?? []);
     const key = this.#random.chance(coldPercent)
       ? `${family}:cold-${this.#random.nextInt(coldKeys)}`
-      : this.#hotKey(family);
-    this.#drawn += 1;
-    if (!takesValue.has(command)) return { command, key };
-    // Lengths differ, so that a length alone tells which appends have happened.
+      : this.#nextHotKey(family);
+    this.#commandCount += 1;
+    if (!commandsWithValue.has(command)) return { command, key };
+    // Lengths vary, so that a STRLEN reply narrows down which appends have happened.
     const padding = 'x'.repeat(this.#random.nextInt(24));
-    return { command, key, value: `<${client}.${this.#drawn}${padding}>` };
+    return { command, key, value: `<${client}.${this.#commandCount}${padding}>` };
   }
 
-  #hotKey(family: string): string {
-    const hot = this.#hot.get(family) ?? { generation: 0, operations: 0 };
-    this.#hot.set(family, hot);
+  #nextHotKey(family: string): string {
+    const hot = this.#hotKeys.get(family) ?? { generation: 0, operations: 0 };
+    this.#hotKeys.set(family, hot);
     hot.operations += 1;
     const max = isListKey(`${family}:`) ? operationsPerHotListMax : operationsPerHotKeyMax;
     const unknownWrites = this.#unknownWritesTo(`${family}:hot-${hot.generation}`);
@@ -69,7 +69,7 @@ export class Workload {
   }
 }
 
-const takesValue: ReadonlySet<RedisCommand> = new Set([
+const commandsWithValue: ReadonlySet<RedisCommand> = new Set([
   'SET',
   'SETNX',
   'GETSET',

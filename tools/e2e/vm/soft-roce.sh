@@ -1,9 +1,9 @@
 #!/bin/bash
-# soft-roce.sh COMMAND [ARG...] - runs a command in a throw-away virtual machine
-# (run-in-vm.sh) that has an RDMA device: rxe0, which is Soft-RoCE. With VM_NET it
-# is on eth0 and reaches other machines; else it is on a dummy interface with the
-# address 10.9.0.1, and everything that it sends comes back to it.
-# Its performance says nothing about that of hardware.
+# soft-roce.sh COMMAND [ARG...] - runs a command in a temporary virtual machine
+# (run-in-vm.sh) with a Soft-RoCE RDMA device, rxe0. With VM_NET, the device is on
+# eth0 and can reach other machines. Otherwise it is on a dummy interface with the
+# address 10.9.0.1 and can only reach itself.
+# Its performance is not representative of real hardware.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 set_up='
@@ -17,6 +17,6 @@ set_up='
   fi
   rdma link add rxe0 type rxe netdev "$interface"
   exec "$@"'
-# crc32_generic first: without it the device cannot be added.
+# Load crc32_generic first, because adding the device fails without it.
 VM_MODULES="crc32_generic rdma_rxe rdma_ucm dummy${VM_MODULES:+ $VM_MODULES}" \
   exec "$here/run-in-vm.sh" bash -c "$set_up" soft-roce "$@"

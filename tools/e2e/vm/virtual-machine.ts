@@ -1,17 +1,17 @@
-// Runs a Node program in a temporary QEMU virtual machine.
+/** Runs a Node program in a temporary QEMU virtual machine. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Only detects a hang. Emulation on a busy machine is slow. */
+/** A generous limit that only serves to detect a hang. Emulation on a busy machine is slow. */
 const timeoutSeconds = 3_600;
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 const loader = fileURLToPath(new URL('../../repo/build/run-sources.mjs', import.meta.url));
 
-/** What every virtual machine needs on Debian: programs, and the packages that have them. */
+/** The programs that every virtual machine needs, and the Debian packages that provide them. */
 export const requiredVmPrograms: Readonly<Record<string, string>> = {
   'qemu-system-x86_64': 'qemu-system-x86',
   busybox: 'busybox-static',
@@ -23,38 +23,38 @@ export const requiredVmPrograms: Readonly<Record<string, string>> = {
 };
 
 export interface VirtualMachineOptions {
-  /** What starts it, in this folder; soft-roce.sh gives it an RDMA device. */
+  /** The launcher script in this folder. Defaults to run-in-vm.sh; soft-roce.sh adds RDMA. */
   readonly script?: 'run-in-vm.sh' | 'soft-roce.sh';
-  /** A program for Node, TypeScript against the production build, and its arguments. */
+  /** A Node program and its arguments. A TypeScript file runs against the production build. */
   readonly guestArgs: readonly string[];
-  /** The machine itself: see run-in-vm.sh. */
+  /** The VM_* variables that configure the machine; see run-in-vm.sh. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Each line that the guest says on stdout, in order. */
+  /** Called with each line of the guest's stdout, in order. */
   readonly onLine: (line: string) => void;
 }
 
-/** Runs a command that is asked to end when the one who started it ends, however that was. */
-const endingWithUs = ['setpriv', '--pdeathsig', 'TERM'];
+/** A command prefix that makes the command receive SIGTERM when its parent exits for any reason. */
+const exitWithParent = ['setpriv', '--pdeathsig', 'TERM'];
 
 /**
- * Node's CommonJS lexer is WebAssembly. Under emulation, WebAssembly sometimes failed with "memory
- * access out of bounds", likely when V8 replaced its code from another thread. So compile once.
+ * Node's CommonJS lexer is WebAssembly, which under emulation can fail with "memory access out of
+ * bounds", probably when V8 recompiles it on another thread. --liftoff-only disables recompilation.
  */
-const withLoader = ['--liftoff-only', '--import', loader];
+const loaderArgs = ['--liftoff-only', '--import', loader];
 
 /** A virtual machine that runs one program; it does not outlive this process. */
 export class VirtualMachine {
-  /** The program's exit code; 124 if it took too long, 137 if the machine was killed. */
+  /** The program's exit code; 124 on timeout, 137 if the machine was killed. */
   readonly exitCode: Promise<number>;
   readonly #folder = mkdtempSync(join(tmpdir(), 'rsl-machine-'));
 
   constructor({ script = 'run-in-vm.sh', guestArgs, environment, onLine }: VirtualMachineOptions) {
-    // The emulator writes to pipes of the shell; it refuses the sockets that Node makes of pipes.
-    const throughPipes = ['-o', 'pipefail', '-c', '"$@" 2> >(cat >&2) | cat', 'bash'];
-    const compiling = guestArgs[0]?.endsWith('.ts') === true ? withLoader : [];
-    const machine = [...endingWithUs, join(here, script), 'node', ...compiling, ...guestArgs];
-    const [setpriv = '', ...rest] = [...endingWithUs, 'bash', ...throughPipes, ...machine];
-    const child = spawn(setpriv, rest, {
+    // Node's stdio pipes are sockets, which QEMU rejects, so route the output through real pipes.
+    const pipeArgs = ['-o', 'pipefail', '-c', '"$@" 2> >(cat >&2) | cat', 'bash'];
+    const nodeArgs = guestArgs[0]?.endsWith('.ts') === true ? loaderArgs : [];
+    const vmCommand = [...exitWithParent, join(here, script), 'node', ...nodeArgs, ...guestArgs];
+    const [setpriv = '', ...args] = [...exitWithParent, 'bash', ...pipeArgs, ...vmCommand];
+    const child = spawn(setpriv, args, {
       stdio: ['ignore', 'pipe', 'inherit'],
       env: {
         ...process.env,
@@ -63,10 +63,10 @@ export class VirtualMachine {
         ...environment,
       },
     });
-    let held = '';
+    let partialLine = '';
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
-      const lines = (held + chunk).split('\n');
-      held = lines.pop() ?? '';
+      const lines = (partialLine + chunk).split('\n');
+      partialLine = lines.pop() ?? '';
       for (const line of lines) onLine(line);
     });
     this.exitCode = new Promise((resolve, reject) => {
@@ -78,7 +78,7 @@ export class VirtualMachine {
     });
   }
 
-  /** `kill -9`: to the guest it is a power cut. */
+  /** Sends SIGKILL to QEMU, which the guest experiences as a power cut. */
   kill(): void {
     process.kill(Number(readFileSync(join(this.#folder, 'pid'), 'utf8')), 'SIGKILL');
   }

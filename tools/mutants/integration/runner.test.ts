@@ -7,7 +7,7 @@ import { killingTrials, testMutant, checkControlRun } from '../verdict.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-const ballots: Mutant = {
+const equivalentMutant: Mutant = {
   name: 'equivalent',
   rule: 'none',
   file: 'packages/core/src/paxos/ballot.ts',
@@ -16,43 +16,45 @@ const ballots: Mutant = {
   killers: ['packages/core/src/paxos/ballot.test.ts'],
 };
 
-let lane: MutantRunner;
+let runner: MutantRunner;
 beforeAll(() => {
-  lane = new MutantRunner(root, 60_000);
+  runner = new MutantRunner(root, 60_000);
 });
-afterAll(() => lane.close());
+afterAll(() => runner.close());
 
-test('the runner sees who dies and who does not', async () => {
-  expect((await testMutant(ballots, lane)).outcome).toBe('survived');
+test('distinguishes killed from surviving mutants', async () => {
+  expect((await testMutant(equivalentMutant, runner)).outcome).toBe('survived');
 
-  const deadly = { ...ballots, replace: 'compareBallots(a, b) !== 0' };
-  const verdict = await testMutant(deadly, lane);
+  const brokenMutant = { ...equivalentMutant, replace: 'compareBallots(a, b) !== 0' };
+  const verdict = await testMutant(brokenMutant, runner);
   expect(verdict.outcome).toBe('killed');
-  const [file = ''] = ballots.killers;
+  const [file = ''] = equivalentMutant.killers;
   expect(killingTrials([verdict, verdict])).toEqual([
     { build: 'contracts', file },
     { build: 'plain', file },
   ]);
 
-  // Who has killed it is asked first, and alone; all of them if that one is gone.
+  // The previous killing test runs first and alone. If it was renamed, its whole file runs.
   const only = verdict.contracts?.test ?? '';
   const previous = { killer: file, test: only, plainKiller: file, plainTest: 'renamed (since' };
-  const trials = killingTrials([await testMutant(deadly, lane, { previous, isKillersOnly: true })]);
+  const trials = killingTrials([
+    await testMutant(brokenMutant, runner, { previous, isKillersOnly: true }),
+  ]);
   expect(trials).toEqual([
     { build: 'contracts', file, only },
     { build: 'plain', file },
   ]);
-  expect(await lane.runTrial({ build: 'plain', file, only })).toEqual({ passed: 1 });
+  expect(await runner.runTrial({ build: 'plain', file, only })).toEqual({ passed: 1 });
 
-  // It leaves nothing behind: the next one begins with the sources as they are.
-  for (const trial of trials) expect(await checkControlRun(trial, lane)).toBeUndefined();
+  // The runner restores the sources after each mutant.
+  for (const trial of trials) expect(await checkControlRun(trial, runner)).toBeUndefined();
 });
 
-test('a mutant that matches nothing, or changes nothing, does not apply', async () => {
-  const missing = { ...ballots, find: 'nothing that is there' };
-  expect((await testMutant(missing, lane)).outcome).toBe('does not apply');
-  const same = { ...ballots, replace: ballots.find };
-  expect((await testMutant(same, lane)).outcome).toBe('does not apply');
-  const often = { ...ballots, find: 'Ballot' };
-  expect((await testMutant(often, lane)).outcome).toBe('does not apply');
+test('a mutant does not apply unless it matches exactly once and changes the text', async () => {
+  const missing = { ...equivalentMutant, find: 'nothing that is there' };
+  expect((await testMutant(missing, runner)).outcome).toBe('does not apply');
+  const unchanged = { ...equivalentMutant, replace: equivalentMutant.find };
+  expect((await testMutant(unchanged, runner)).outcome).toBe('does not apply');
+  const ambiguous = { ...equivalentMutant, find: 'Ballot' };
+  expect((await testMutant(ambiguous, runner)).outcome).toBe('does not apply');
 });

@@ -1,273 +1,275 @@
+/** Mutants of the acceptor: promises, votes, and the contents of 1b and 2b. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/acceptor.test.ts';
-const durability = 'packages/core/test/paxos/durability.test.ts';
-const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const phaseOne = 'packages/core/test/paxos/phase1.test.ts';
-const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
-const watermark = 'packages/core/test/paxos/watermark.test.ts';
+const acceptorTest = 'packages/core/src/paxos/acceptor.test.ts';
+const durabilityTest = 'packages/core/test/paxos/durability.test.ts';
+const decidingTest = 'packages/core/test/paxos/deciding.test.ts';
+const phase1Test = 'packages/core/test/paxos/phase1.test.ts';
+const truncationTest = 'packages/core/test/paxos/truncation.test.ts';
+const mutantScenariosTest = 'packages/core/test/paxos/mutant-scenarios.test.ts';
+const watermarkTest = 'packages/core/test/paxos/watermark.test.ts';
 
-/** Promises and votes. */
-const votes = inFile(
+const voting = inFile(
   'packages/core/src/paxos/acceptor.ts',
-  [unit, durability],
+  [acceptorTest, durabilityTest],
   [
     {
-      name: 'promise below the promise',
+      name: 'promises a ballot below the promised one',
       rule: 'P1',
       find: 'if (order < 0) {',
       replace: 'if (order < -Infinity) {',
     },
     {
-      name: 'a repeated 1a is refused',
+      name: 'rejects a repeated 1a for the promised ballot',
       rule: 'P1',
       find: 'if (order < 0) {',
       replace: 'if (order <= 0) {',
     },
     {
-      name: 'a promise is not written',
+      name: 'does not persist a promise',
       rule: 'P2',
       find: "order > 0 ? [{ kind: 'promise', ballot }] : []",
       replace: '[]',
     },
     {
-      name: 'promise not durable before 1b',
+      name: 'sends 1b before the promise is durable',
       rule: 'P2',
-      find: 'out.persist(records, [this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax)]);',
+      find:
+        'out.persist(records, [this.#create1b(ballot, ' +
+        'fromSlot, this.#options.replyValueBytesMax)]);',
       replace: `out.persist(records);
-    const { to, message } = this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax);
+    const { to, message } = this.#create1b(ballot, fromSlot, this.#options.replyValueBytesMax);
     out.send(to, message as never);`,
     },
     {
-      name: 'own ballot not durable before 1a',
+      name: 'sends 1a before the candidate’s own promise is durable',
       rule: 'P2',
       find: "out.persist([{ kind: 'promise', ballot }], then);",
       replace: `out.persist([{ kind: 'promise', ballot }]);
     for (const { to, message } of then) out.send(to, message as never);`,
     },
     {
-      name: 'own ballot is not written, and used again after a restart',
+      name: 'does not persist the candidate’s ballot, so a restart can reuse it',
       rule: 'P1, P2',
       find: "out.persist([{ kind: 'promise', ballot }], then);",
       replace: 'out.persist([], then);',
     },
     {
-      name: 'vote below the promise',
+      name: 'casts a vote below the promised ballot',
       rule: 'P1',
       find: 'if (compareBallots(ballot, this.#promised) < 0) {',
       replace: 'if (compareBallots(ballot, this.#promised) < -Infinity) {',
     },
     {
-      name: 'no vote in the very ballot that was promised',
+      name: 'refuses to vote in the promised ballot',
       rule: 'P1',
       find: 'if (compareBallots(ballot, this.#promised) < 0) {',
       replace: 'if (compareBallots(ballot, this.#promised) <= 0) {',
     },
     {
-      name: 'a vote does not raise the promise',
+      name: 'does not raise the promise when voting',
       rule: 'P1',
       find: `const vote: Vote = { ballot, value };
     this.#promised = ballot;`,
       replace: 'const vote: Vote = { ballot, value };',
     },
     {
-      name: 'second value overwrites at equal ballot',
+      name: 'overwrites a vote with a second value in the same ballot',
       rule: 'P3',
       find: 'if (voted !== undefined && sameBallot(voted.ballot, ballot)) {',
       replace: `if (voted !== undefined && sameBallot(voted.ballot, ballot) &&
       sameValue(voted.value, value)) {`,
     },
     {
-      name: 'a second value in one ballot is acknowledged',
+      name: 'acknowledges a second value in the same ballot',
       rule: 'P3',
       find: 'if (sameValue(voted.value, value)) return this.acknowledge(ballot, base, out);',
       replace: 'return this.acknowledge(ballot, base, out);',
     },
     {
-      name: 'a vote is not written',
+      name: 'does not persist a vote',
       rule: 'P2',
-      find: "out.persist([{ kind: 'vote', slot, vote }], [this.#acknowledgement(ballot, base)]);",
-      replace: 'out.persist([], [this.#acknowledgement(ballot, base)]);',
+      find: "out.persist([{ kind: 'vote', slot, vote }], [this.#create2b(ballot, base)]);",
+      replace: 'out.persist([], [this.#create2b(ballot, base)]);',
     },
     {
-      name: 'vote not durable before 2b',
+      name: 'sends 2b before the vote is durable',
       rule: 'P2',
-      find: "out.persist([{ kind: 'vote', slot, vote }], [this.#acknowledgement(ballot, base)]);",
+      find: "out.persist([{ kind: 'vote', slot, vote }], [this.#create2b(ballot, base)]);",
       replace: `out.persist([{ kind: 'vote', slot, vote }]);
-    const early = this.#acknowledgement(ballot, base);
-    out.send(early.start, early.message as never);`,
+    const early = this.#create2b(ballot, base);
+    out.send(early.to, early.message as never);`,
     },
     {
-      name: 'a repeated 2b overtakes earlier writes',
+      name: 'sends a repeated 2b before earlier writes are durable',
       rule: 'P2',
-      find: 'out.persist([], [this.#acknowledgement(ballot, base)]);',
-      replace: `const early = this.#acknowledgement(ballot, base);
-    out.send(early.start, early.message as never);`,
+      find: 'out.persist([], [this.#create2b(ballot, base)]);',
+      replace: `const early = this.#create2b(ballot, base);
+    out.send(early.to, early.message as never);`,
     },
     {
-      name: 'vote over a decided slot',
+      name: 'votes in a decided slot',
       rule: 'P1',
-      find: 'if (this.#learner.isDecided(slot)) this.#on2aOfDecided(from, message, out);',
-      replace: 'if (slot < 0) this.#on2aOfDecided(from, message, out);',
-      killers: [unit, deciding],
+      find: 'if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);',
+      replace: 'if (slot < 0) this.#handleDecided2a(from, message, out);',
+      killers: [acceptorTest, decidingTest],
     },
     {
-      name: 'vote over a decided slot that waits for an earlier one',
+      name: 'votes in a decided slot that is not dispatched yet',
       rule: 'P1',
-      find: 'if (this.#learner.isDecided(slot)) this.#on2aOfDecided(from, message, out);',
+      find: 'if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);',
       replace: `if (slot <= this.#learner.dispatchedThrough)
-      this.#on2aOfDecided(from, message, out);`,
-      killers: [unit, deciding],
+      this.#handleDecided2a(from, message, out);`,
+      killers: [acceptorTest, decidingTest],
     },
     {
-      name: 'another value than the decided one is acknowledged',
+      name: 'acknowledges a 2a that conflicts with the decided value',
       rule: 'P1',
       find: 'if (decided !== undefined && !sameValue(decided, value)) {',
       replace: 'if (decided === value && !sameValue(decided, value)) {',
-      killers: [unit, deciding],
+      killers: [acceptorTest, decidingTest],
     },
     {
-      name: 'a vote however far ahead',
+      name: 'votes arbitrarily far ahead',
       rule: 'L6',
       find: 'else if (slot <= slotMax) this.vote(ballot, base, slot, value, out);',
       replace: 'else this.vote(ballot, base, slot, value, out);',
     },
     {
-      name: 'what a 2a says to be decided makes no room for its value',
+      name: 'does not advance the voting window by the decided slots in a 2a',
       rule: 'L6',
       find: 'return Math.max(known, next) + voteAheadSlotsMax;',
       replace: 'return known + voteAheadSlotsMax;',
     },
     {
-      name: 'votes of another configuration are kept',
+      name: 'restores votes from an earlier configuration',
       rule: 'R1',
-      find: 'const isOurs = ({ configuration: of }: Ballot): boolean => of === configuration;',
-      replace: 'const isOurs = ({ configuration: of }: Ballot): boolean => of <= configuration;',
-      killers: [stories],
+      find: 'ballot.configuration === options.configuration;',
+      replace: 'ballot.configuration <= options.configuration;',
+      killers: [mutantScenariosTest],
     },
   ],
 );
 
-/** What a 2b and a 1b say. */
-const told = inFile(
+const replies = inFile(
   'packages/core/src/paxos/acceptor.ts',
-  [watermark, unit],
+  [watermarkTest, acceptorTest],
   [
     {
-      name: 'watermark from the first slot received',
+      name: 'starts the watermark at the first slot voted in',
       rule: 'P6',
       find: 'let through = Math.max(base - 1, dispatchedThrough,',
       replace: `let through = Math.max(base - 1, dispatchedThrough,
       ([...this.#votes.keys()][0] ?? 1) - 1,`,
     },
     {
-      name: 'watermark skips a gap',
+      name: 'advances the watermark over a gap',
       rule: 'P6',
       find: 'while (this.#holds(ballot, through + 1)) through += 1;',
       replace: `for (const [slot, vote] of this.#votes)
       if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);`,
     },
     {
-      name: 'watermark of an earlier ballot is remembered',
+      name: 'reuses the cached watermark of an earlier ballot',
       rule: 'P6',
-      find: 'const known = sameBallot(this.#reach.ballot, ballot) && this.#reach.base === base;',
-      replace: 'const known = this.#reach.base === base;',
+      find: `const known =
+      sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;`,
+      replace: 'const known = this.#lastWatermark.base === base;',
     },
     {
-      name: 'watermark counts votes of any ballot',
+      name: 'counts votes of any ballot towards the watermark',
       rule: 'P5, P6',
       find: 'return vote !== undefined && sameBallot(vote.ballot, ballot);',
       replace: 'return vote !== undefined;',
     },
     {
-      name: 'watermark does not count what is decided',
+      name: 'does not count decided slots towards the watermark',
       rule: 'P6',
       find: 'if (this.#learner.isDecided(slot)) return true;',
       replace: '',
-      killers: [stories],
+      killers: [mutantScenariosTest],
     },
     {
-      name: '1b without decided slots',
+      name: 'omits decided slots from a 1b',
       rule: 'P4',
       find: 'for (const [slot, value] of this.#learner.undispatched) {',
       replace: 'for (const [slot, value] of new Map<Slot, Value>()) {',
-      killers: [phaseOne, unit],
+      killers: [phase1Test, acceptorTest],
     },
     {
-      name: '1b without lost votes',
+      name: 'omits lost votes from a 1b',
       rule: 'S3',
       find: 'for (const [slot, ballot] of this.#lost) bySlot',
       replace: 'for (const [slot, ballot] of new Map<Slot, Ballot>()) bySlot',
-      killers: [phaseOne, unit],
+      killers: [phase1Test, acceptorTest],
     },
     {
-      name: 'an older vote stands in for a lost one in a 1b',
+      name: 'reports an older vote in place of a lost one in a 1b',
       rule: 'S3',
-      find: 'if (lost !== undefined && !sameBallot(higherBallot(ballot, lost), ballot)) continue;',
+      find: 'if (lost !== undefined && compareBallots(ballot, lost) < 0) continue;',
       replace: '',
-      killers: [phaseOne, unit],
+      killers: [phase1Test, acceptorTest],
     },
     {
-      name: '1b does not say what is released',
+      name: 'omits the dispatched prefix from a 1b',
       rule: 'P4, R7',
       find: 'decidedThrough: this.#learner.dispatchedThrough,',
       replace: 'decidedThrough: 0,',
-      killers: [phaseOne, unit],
+      killers: [phase1Test, acceptorTest],
     },
     {
-      name: 'a 1b does not say that it leaves something out',
+      name: 'marks a partial 1b as complete',
       rule: 'P4',
       find: 'nextSlot: known[reports.length]?.slot,',
       replace: 'nextSlot: undefined,',
     },
     {
-      name: 'a 1b says that it leaves out one slot less',
+      name: 'skips a slot between two parts of a 1b',
       rule: 'P4',
       find: 'nextSlot: known[reports.length]?.slot,',
       replace: 'nextSlot: known[reports.length + 1]?.slot,',
     },
     {
-      name: 'a 1b is as large as it is',
+      name: 'does not limit the size of a 1b',
       rule: 'bounds',
       find: 'const reports = known.slice(0, countWithin(known, bytesMax));',
       replace: 'const reports = known;',
-      killers: [unit, 'packages/core/test/cluster.test.ts'],
+      killers: [acceptorTest, 'packages/core/test/cluster.test.ts'],
     },
     {
-      name: '1b does not say what was truncated',
+      name: 'omits the truncated prefix from a 1b',
       rule: 'R7',
       find: `firstSlot: this.#firstSlot,
       decidedThrough: this`,
       replace: `firstSlot: 1,
       decidedThrough: this`,
-      killers: [truncation, unit],
+      killers: [truncationTest, acceptorTest],
     },
     {
-      name: 'firstSlot goes back',
+      name: 'lets firstSlot decrease',
       rule: 'P11',
       find: 'this.#firstSlot = Math.max(this.#firstSlot, before);',
       replace: 'this.#firstSlot = before;',
-      killers: [unit, truncation],
+      killers: [acceptorTest, truncationTest],
     },
     {
-      name: 'an installed snapshot forgets the votes beyond it',
+      name: 'discards the votes after an installed snapshot',
       rule: 'P11',
       find: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.forgetDispatched();`,
       replace: `this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.#votes.clear();`,
-      killers: [truncation, unit],
+      killers: [truncationTest, acceptorTest],
     },
     {
-      name: 'a vote leaves what was lost in its slot',
+      name: 'still reports a slot as lost after a new vote in it',
       rule: 'S3',
       find: `this.#lost.delete(slot);
     out.persist(`,
       replace: 'out.persist(',
-      killers: [unit],
+      killers: [acceptorTest],
     },
   ],
 );
 
-export const acceptorMutants: readonly Mutant[] = [...votes, ...told];
+export const acceptorMutants: readonly Mutant[] = [...voting, ...replies];

@@ -1,3 +1,4 @@
+/** All mutants, in the order in which they are reported. */
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
 import { clientMutants } from './clients.ts';

@@ -1,57 +1,57 @@
+/** Mutants of recovery when the log is truncated and no local snapshot is usable. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const bad = 'packages/snapshot/test/service/disk-faults.test.ts';
-const whole = 'packages/snapshot/test/all-snapshots-corrupt.test.ts';
-const start = 'packages/core/src/application/snapshot-source.test.ts';
-const wishes = 'packages/snapshot/test/service/save-triggers.test.ts';
+const diskFaultsTest = 'packages/snapshot/test/service/disk-faults.test.ts';
+const allSnapshotsCorruptTest = 'packages/snapshot/test/all-snapshots-corrupt.test.ts';
+const snapshotSourceTest = 'packages/core/src/application/snapshot-source.test.ts';
+const saveTriggersTest = 'packages/snapshot/test/service/save-triggers.test.ts';
 
-/** In the place of the protocol, while there is no state. */
-const silent = inFile(
+const protocol = inFile(
   'packages/snapshot/src/protocol/awaiting-snapshot.ts',
   ['packages/snapshot/test/protocol/awaiting-snapshot.test.ts'],
   [
     {
-      name: 'the protocol begins before the log is executed behind a state that was found',
+      name: 'starts the protocol without replaying the log after an awaited snapshot',
       rule: 'P4, S6',
       find: 'if (this.#installed === undefined || this.#dispatchedThrough < decidedThrough)',
       replace: 'if (this.#installed === undefined)',
     },
     {
-      name: 'the protocol begins before the state machine has executed its log',
+      name: 'starts the protocol before the replayed slots have executed',
       rule: 'P7',
       find: 'return this.#executedThrough >= this.#dispatchedThrough;',
       replace: 'return true;',
     },
     {
-      name: 'a slot that was read twice is executed twice',
+      name: 'executes a slot twice when a log read is answered twice',
       rule: 'P7',
       find: 'if (this.#installed === undefined || fromSlot !== this.#dispatchedThrough + 1)',
       replace: 'if (this.#installed === undefined)',
     },
     {
-      name: 'the log behind a state that was found is cut too',
+      name: 'also truncates the log after an awaited snapshot',
       rule: 'P11',
-      find: 'const before = slot + 1;',
-      replace: 'const before = this.#parts.restored.decidedThrough + 1;',
+      find: "{ kind: 'truncate-log', before: slot + 1 },",
+      replace: "{ kind: 'truncate-log', before: this.#context.restored.decidedThrough + 1 },",
     },
     {
-      name: 'a read of the log that failed is never repeated',
+      name: 'does not retry a failed log read after an awaited snapshot',
       rule: 'L6',
-      find: 'nowMs - this.#readMs < readAgainMs',
+      find: 'nowMs - this.#readMs < readRetryMs',
       replace: 'this.#readMs > -Infinity',
     },
     {
-      name: 'what came while there was no state is forgotten',
+      name: 'drops the inputs buffered while awaiting a snapshot',
       rule: 'R8',
-      find: '...this.#kept.drain(),',
-      replace: '',
+      find: '[...installed, ...this.#buffered.drain()]',
+      replace: '[...installed]',
     },
   ],
 );
 
-const around: readonly Mutant[] = [
+const startup: readonly Mutant[] = [
   {
-    name: 'the protocol begins without a state',
+    name: 'starts the protocol while awaiting a snapshot',
     rule: 'S6',
     file: 'packages/snapshot/src/protocol/engine-layer.ts',
     killers: ['packages/snapshot/test/protocol/awaiting-snapshot.test.ts'],
@@ -59,15 +59,15 @@ const around: readonly Mutant[] = [
     replace: 'const inner = (restored as unknown) === undefined',
   },
   {
-    name: 'without a state reads are answered',
+    name: 'serves reads while awaiting a snapshot',
     rule: 'S6',
     file: 'packages/core/src/application/replicated-state.ts',
-    killers: [start, whole],
-    find: 'return this.#isLoading || this.#execution.isAwaitingSnapshot;',
+    killers: [snapshotSourceTest, allSnapshotsCorruptTest],
+    find: 'return this.#isLoading || this.#runner.isAwaitingSnapshot;',
     replace: 'return this.#isLoading;',
   },
   {
-    name: 'a log that begins behind the state is gone on with',
+    name: 'ignores a gap between the snapshot and the start of the log',
     rule: 'S6',
     file: 'packages/core/src/engine/recovery.ts',
     killers: ['packages/core/src/engine/recovery.test.ts'],
@@ -75,39 +75,39 @@ const around: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'without a state what is listed here is loaded unverified',
+    name: 'loads a local snapshot unverified while awaiting a snapshot',
     rule: 'S6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [bad],
+    killers: [diskFaultsTest],
     find: "this.#isAwaitingSnapshot ? 'verify' : 'verified'",
     replace: "'verified'",
   },
   {
-    name: 'whoever is in no group waits for a state',
+    name: 'awaits a snapshot without belonging to a group',
     rule: 'S6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [bad],
-    find: "found.kind === 'awaiting-snapshot' && host.group === undefined",
-    replace: "found.kind === 'awaiting-snapshot' && host.group === ''",
+    killers: [diskFaultsTest],
+    find: "result.kind === 'awaiting-snapshot' && replica.group === undefined",
+    replace: "result.kind === 'awaiting-snapshot' && replica.group === ''",
   },
   {
-    name: 'an error of the medium is taken for a lost state',
+    name: 'treats a transient I/O error as a lost state',
     rule: 'S6',
     file: 'packages/snapshot/src/service/snapshot-loader.ts',
-    killers: [bad],
-    find: 'if (why !== undefined && !isCorrupt(why) && !(why instanceof FrameError)) throw why;',
+    killers: [diskFaultsTest],
+    find: 'if (lastError !== undefined && !isPermanent) throw lastError;',
     replace: '',
   },
   {
-    name: 'a group that began with a state may begin empty',
+    name: 'lets a group with an initial state start empty',
     rule: 'S6, S10',
     file: 'packages/core/src/engine/recovery.ts',
     killers: ['packages/core/src/engine/recovery.test.ts'],
-    find: '(seen.membership?.initialState?.slot ?? 0) + 1',
+    find: '(scan.membership?.initialState?.slot ?? 0) + 1',
     replace: '1',
   },
   {
-    name: 'nobody saves what a peer needs and nobody has',
+    name: 'does not save a snapshot when a peer needs a newer one',
     rule: 'S6, L6',
     file: 'packages/snapshot/src/protocol/snapshot-server.ts',
     killers: ['packages/snapshot/test/protocol/snapshot-server.test.ts'],
@@ -115,15 +115,15 @@ const around: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'a snapshot that is gone is offered for ever',
+    name: 'keeps offering a snapshot whose file is missing',
     rule: 'L6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [wishes],
-    find: 'else if (isNewest) await kept.onLost(meta);',
+    killers: [saveTriggersTest],
+    find: 'else if (isNewest) await catalog.onLost(meta);',
     replace: '',
   },
   {
-    name: 'that nobody gives a snapshot is never said',
+    name: 'never reports that no peer has a usable snapshot',
     rule: 'L6',
     file: 'packages/snapshot/src/protocol/snapshot-fetcher.ts',
     killers: ['packages/snapshot/test/protocol/far-behind.test.ts'],
@@ -132,19 +132,17 @@ const around: readonly Mutant[] = [
   },
 ];
 
-/** What a start finds bad, one after the other. */
-const early: Mutant = {
-  name: 'the log is cut behind a snapshot that the start has not tried yet',
+const earlyTruncation: Mutant = {
+  name: 'truncates the log for a snapshot that startup has not loaded yet',
   rule: 'S6',
   file: 'packages/snapshot/src/service/snapshot-service.ts',
   killers: ['packages/snapshot/test/service/disk-faults.test.ts'],
-  find: "if (this.#hasLoaded) this.#answer({ kind: 'snapshots', snapshots });",
-  replace: "this.#answer({ kind: 'snapshots', snapshots });",
+  find: 'if (this.#hasLoaded) this.#respond(',
+  replace: 'this.#respond(',
 };
 
-/** A snapshot is later than the log. */
-const hole: Mutant = {
-  name: 'a start leaves unproved votes below its snapshot in the log',
+const logGap: Mutant = {
+  name: 'leaves unconfirmed votes below the snapshot in the log at startup',
   rule: 'P11',
   file: 'packages/core/src/engine/open-engine.ts',
   killers: ['packages/snapshot/test/log-gap.test.ts'],
@@ -152,5 +150,9 @@ const hole: Mutant = {
   replace: '',
 };
 
-/** All snapshots are bad, and the log was cut. */
-export const awaitingSnapshotMutants: readonly Mutant[] = [...silent, ...around, early, hole];
+export const awaitingSnapshotMutants: readonly Mutant[] = [
+  ...protocol,
+  ...startup,
+  earlyTruncation,
+  logGap,
+];

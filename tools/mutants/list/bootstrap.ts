@@ -1,85 +1,89 @@
+/** Mutants of group bootstrap and of the disk space thresholds. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const stories = 'packages/core/test/engine/bootstrapper.test.ts';
+const bootstrapperTest = 'packages/core/test/engine/bootstrapper.test.ts';
 
-/** How a group begins (S10), and how much room its members need (S5). */
-const forming = inFile(
+const bootstrapper = inFile(
   'packages/core/src/engine/bootstrapper.ts',
-  [stories],
+  [bootstrapperTest],
   [
     {
-      name: 'a group is said to be formed when one disk knows of it',
+      name: 'reports bootstrap as complete before a quorum has persisted it',
       rule: 'S10',
-      find: '|| !new Quorum(membership).isMetBy(knowing)',
+      find: '|| !new Quorum(membership).isMetBy(confirmed)',
       replace: '',
     },
     {
-      name: 'bootstrap by quorum',
+      name: 'bootstraps with a quorum instead of all members',
       rule: 'S10',
       find: 'if (missing.length === 0) this.#adopt(membership);',
       replace: 'if (2 * missing.length < membership.members.length) this.#adopt(membership);',
     },
     {
-      name: 'a set is accepted before that is durable',
+      name: 'accepts a bootstrap membership before persisting it',
       rule: 'S10',
       find: `this.#agree(membership, () =>
-        this.#host.send(from.id, { kind: 'bootstrap-accepted', group }),
+        this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
       );`,
-      replace: `this.#host.send(from.id, { kind: 'bootstrap-accepted', group });
+      replace: `this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
       this.#agree(membership, () => {});`,
     },
     {
-      name: 'a store accepts two sets',
+      name: 'accepts two different bootstrap memberships',
       rule: 'S10',
       find: 'if (current !== undefined && current.group !== membership.group) {',
       replace: 'if (current === undefined && membership.members.length === 0) {',
     },
     {
-      name: 'a set in another name is accepted',
+      name: 'accepts a bootstrap membership with another group name',
       rule: 'S10',
-      find: 'if (!isInitialMembership(this.#host.groupName, membership)) {',
+      find: 'if (!isInitialMembership(this.#context.groupName, membership)) {',
       replace: 'if (membership.members.length === 0) {',
     },
     {
-      name: 'a set that begins with another state is accepted',
+      name: 'accepts a bootstrap membership with another initial state',
       rule: 'S10',
-      find: 'if (current === undefined && !sameInitialState(membership.initialState, this.#founding)) {',
+      find:
+        'if (current === undefined && ' +
+        '!sameInitialState(membership.initialState, this.#initialState)) {',
       replace: 'if (membership.members.length === 0) {',
     },
     {
-      name: 'who has a state of another history joins a group',
+      name: 'joins a group whose initial state differs from the restored backup',
       rule: 'S10',
-      find: 'if (mine !== undefined && !sameInitialState(membership.initialState, mine)) return;',
+      find:
+        'if (restored !== undefined && ' +
+        '!sameInitialState(membership.initialState, restored)) return;',
       replace: '',
     },
     {
-      name: 'a set with another store of this replica is accepted',
+      name: 'accepts a bootstrap membership that names another store for this replica',
       rule: 'S2, S10',
       find: 'if (memberOf(membership, id, store) === undefined) {',
       replace: 'if (membership.members.length === 0) {',
     },
     {
-      name: 'a first set that was not agreed to is taken',
+      name: 'adopts an initial membership that this store never accepted',
       rule: 'S10',
-      find: 'if (isFirst && named && this.#agreed?.group !== membership.group) {',
+      find: 'if (isFirst && isMember && this.#agreed?.group !== membership.group) {',
       replace: 'if (isFirst && membership.members.length === 0) {',
     },
     {
-      name: 'a store that is not in the set accepts it',
+      name: 'counts a bootstrap acceptance from a non-member store',
       rule: 'S2, S10',
       find: 'if (memberOf(membership, from.id, from.store) === undefined) return;',
       replace: '',
     },
     {
-      name: 'a configuration is announced before it is durable',
+      name: 'announces the initial configuration before it is durable',
       rule: 'P2, R4',
-      find: "this.#host.persist({ kind: 'configuration', membership }, () => {",
-      replace: `for (const { id } of this.#host.connectedPeers())
-      this.#host.send(id, { kind: 'bootstrapped', membership });
-    this.#host.persist({ kind: 'configuration', membership }, () => {`,
+      find: "this.#context.persist({ kind: 'configuration', membership }, () => {",
+      replace: `for (const { id } of this.#context.connectedPeers())
+      this.#context.send(id, { kind: 'bootstrapped', membership });
+    this.#context.persist({ kind: 'configuration', membership }, () => {`,
     },
     {
-      name: 'a member that has agreed to another set forms this one',
+      name: 'bootstraps a group after accepting another membership',
       rule: 'S10',
       find: 'if (this.#agreed !== undefined && this.#agreed.group !== membership.group) {',
       replace: 'if (this.#agreed !== undefined && membership.members.length === 0) {',
@@ -87,23 +91,23 @@ const forming = inFile(
   ],
 );
 
-const room = inFile(
+const diskSpace = inFile(
   'packages/core/src/engine/disk-space-monitor.ts',
   ['packages/core/src/engine/disk-space-monitor.test.ts'],
   [
     {
-      name: 'values end before commands do',
+      name: 'reports the disk as exhausted before it is low',
       rule: 'S5',
-      find: '(this.isExhausted ? 0.625 * mark : 0.5 * mark)',
-      replace: '2 * mark',
+      find: '(this.isExhausted ? 0.625 * reserve : 0.5 * reserve)',
+      replace: '2 * reserve',
     },
     {
-      name: 'commands come and go at the mark',
+      name: 'reports low disk space without hysteresis',
       rule: 'S5',
-      find: '(wasLow ? 1.25 * mark : mark)',
-      replace: 'mark',
+      find: '(wasLow ? 1.25 * reserve : reserve)',
+      replace: 'reserve',
     },
   ],
 );
 
-export const bootstrapMutants: readonly Mutant[] = [...forming, ...room];
+export const bootstrapMutants: readonly Mutant[] = [...bootstrapper, ...diskSpace];

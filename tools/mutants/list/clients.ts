@@ -1,65 +1,67 @@
+/** Mutants of the client library and of the gateway that serves it. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const courierTest = 'packages/core/src/client/request-dispatcher.test.ts';
-const elsewhereTest = 'packages/core/src/client/request-dispatcher-failover.test.ts';
-const gatewayTest = 'packages/core/src/client/gateway-connection.test.ts';
-const linkTest = 'packages/core/src/client/replica-connection.test.ts';
-const queueTest = 'packages/core/src/client/result-queue.test.ts';
+const requestDispatcherTest = 'packages/core/src/client/request-dispatcher.test.ts';
+const requestDispatcherFailoverTest =
+  'packages/core/src/client/request-dispatcher-failover.test.ts';
+const gatewayConnectionTest = 'packages/core/src/client/gateway-connection.test.ts';
+const replicaConnectionTest = 'packages/core/src/client/replica-connection.test.ts';
+const resultQueueTest = 'packages/core/src/client/result-queue.test.ts';
 
-const couriers = inFile(
+const requestDispatcher = inFile(
   'packages/core/src/client/request-dispatcher.ts',
-  [courierTest],
+  [requestDispatcherTest],
   [
     {
-      name: 'a client sends nothing again on another connection',
+      name: 'does not resend commands after reconnecting',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#connection);',
+      find: 'this.#proposals.resendBelow(this.#ballot);',
       replace: '',
     },
     {
-      name: 'a client sends again as if nothing had been executed',
+      name: 'treats commands resent after reconnecting as never sent',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#connection);',
-      replace: 'this.#proposals.requeueBelow(this.#connection);',
+      find: 'this.#proposals.resendBelow(this.#ballot);',
+      replace: 'this.#proposals.requeueBelow(this.#ballot);',
     },
     {
-      name: 'a client acknowledges what it has no results of',
+      name: 'acknowledges results that the client has not received',
       rule: 'P9',
-      find: 'this.#under.acknowledged = this.#proposals.doneThrough;',
-      replace: 'this.#under.acknowledged = this.#proposals.nextSequence - 1;',
+      find: 'this.#sessionRef.acknowledged = this.#proposals.doneThrough;',
+      replace: 'this.#sessionRef.acknowledged = this.#proposals.nextSequence - 1;',
     },
     {
-      name: 'questions are not asked again on another connection',
+      name: 'does not resend requests after reconnecting',
       rule: 'L6',
-      find: 'this.#questions.requeueAll();',
+      find: 'this.#requests.requeueAll();',
       replace: '',
     },
     {
-      name: 'an idle client does not keep its session',
+      name: 'sends no keep-alive from an idle client',
       rule: 'P9',
-      find: 'nowMs - this.#usedMs >= this.#options.ttlMs / 3) this.#use();',
-      replace: 'nowMs < 0) this.#use();',
+      find: 'nowMs - this.#lastUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();',
+      replace: 'nowMs < 0) this.#keepAlive();',
     },
     {
-      name: 'what a replica could not do is not tried again',
+      name: 'does not retry a command after a retryable error',
       rule: 'P9, L6',
-      find: 'if (!passing.has(error.code)) {',
+      find: 'if (!retryableCodes.has(error.code)) {',
       replace: 'if (error.code !== undefined) {',
     },
     {
-      name: 'a client does not go to the leader',
+      name: 'ignores the leader hint',
       rule: 'L6',
-      find: 'return this.#link.onLeaderHint(message.address);',
+      find: 'return this.#connection.onLeaderHint(message.address);',
       replace: 'return;',
     },
     {
-      name: 'an answer to what was not sent is believed',
+      name: 'accepts a response to a command that was never sent',
       rule: 'P9',
-      find: 'if (this.#proposals.isUnsent(sequence)) throw',
-      replace: 'if (sequence < 0) throw',
+      find: 'if (!this.#proposals.isUnsent(sequence)) return;',
+      replace: 'if (sequence >= 0) return;',
     },
     {
-      name: 'a client outlives its session without a word',
+      name: 'does not fail sent commands when the client’s session expires',
       rule: 'P9',
       find: 'this.#proposals.rejectSent(error);',
       replace: '',
@@ -67,81 +69,84 @@ const couriers = inFile(
   ],
 );
 
-const waits = inFile(
+const responseTimeout = inFile(
   'packages/core/src/client/response-timeout.ts',
-  [elsewhereTest],
+  [requestDispatcherFailoverTest],
   [
     {
-      name: 'a client waits for ever for a replica that is silent',
+      name: 'never times out an unresponsive replica',
       rule: 'L6',
-      find: 'if (nowMs - this.#sinceMs < this.#waitMs) return false;',
+      find: 'if (nowMs - this.#waitingSinceMs < this.#timeoutMs) return false;',
       replace: 'if (nowMs > 0) return false;',
     },
     {
-      name: 'a client leaves a replica that owes it nothing',
+      name: 'times out a replica when no response is pending',
       rule: 'L6',
-      find: 'isOwed ? Math.min(this.#sinceMs, nowMs) : Infinity;',
-      replace: 'Math.min(this.#sinceMs, nowMs);',
+      find: 'isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : Infinity;',
+      replace: 'Math.min(this.#waitingSinceMs, nowMs);',
     },
     {
-      name: 'a client leaves silent replicas as soon each time',
+      name: 'does not back off the response timeout',
       rule: 'L6',
-      find: 'this.#waitMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#waitMs);',
+      find: 'this.#timeoutMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#timeoutMs);',
       replace: '',
     },
   ],
 );
 
-const rests = inFile(
+const addressBackoff = inFile(
   'packages/core/src/client/address-backoff.ts',
-  [linkTest, 'packages/core/src/client/address-backoff.test.ts'],
+  [replicaConnectionTest, 'packages/core/src/client/address-backoff.test.ts'],
   [
     {
-      name: 'an address that was never reached rests no longer each time',
+      name: 'does not back off the cooldown of an unreachable address',
       rule: 'L6',
-      find: 'Math.min(cooldownMsMax, 2 * last);',
+      find: 'Math.min(cooldownMsMax, 2 * previousMs);',
       replace: 'cooldownMsMin;',
     },
     {
-      name: 'a long stay does not count',
+      name: 'does not reset the cooldown after a long-lived connection',
       rule: 'L6',
-      find: 'last === undefined || stayedMs > longStay * last;',
-      replace: 'last === undefined;',
+      find: 'previousMs === undefined || connectedMs > resetFactor * previousMs;',
+      replace: 'previousMs === undefined;',
     },
     {
-      name: 'any stay is a long one',
+      name: 'resets the cooldown after a short-lived connection',
       rule: 'L6',
-      find: 'stayedMs > longStay * last;',
-      replace: 'stayedMs > last;',
+      find: 'connectedMs > resetFactor * previousMs;',
+      replace: 'connectedMs > previousMs;',
     },
     {
-      name: 'addresses that were left are remembered without a bound',
+      name: 'tracks address cooldowns without a limit',
       rule: 'bounds',
-      find: 'if (this.#left.size > addressesMax) this.#left.delete(oldest);',
+      find: 'if (this.#cooldowns.size > addressesMax) this.#cooldowns.delete(oldest);',
       replace: '',
     },
   ],
 );
 
-const tooLarge = [
+const oversizedRequests = [
   ...inFile(
     'packages/core/src/client/request-dispatcher.ts',
-    [elsewhereTest],
+    [requestDispatcherFailoverTest],
     [
       {
-        name: 'a client does not know what its replica takes',
+        name: 'ignores the replica’s command size limit',
         rule: 'bounds',
-        find: 'Math.min(this.#options.limits.commandBytesMax, commandBytesMax);',
+        find: `Math.min(
+      this.#options.limits.commandBytesMax,
+      commandBytesMax,
+    );`,
         replace: 'this.#options.limits.commandBytesMax + 0 * commandBytesMax;',
       },
       {
-        name: 'a command that was sent before is said not to be executed',
+        name: 'reports an oversized command as not executed after reconnecting',
         rule: 'P9',
-        find: 'if (this.#connections > 1) return new OutcomeUnknownError(why);',
+        find: 'if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);',
         replace: '',
       },
       {
-        name: 'a command that fits in no frame ends the process',
+        name: 'throws an uncaught error for a command too large for a frame',
         rule: 'bounds',
         find: 'if (!(error instanceof RangeError)) throw error;',
         replace: 'throw error;',
@@ -150,10 +155,10 @@ const tooLarge = [
   ),
   ...inFile(
     'packages/core/src/client/pending-requests.ts',
-    [elsewhereTest],
+    [requestDispatcherFailoverTest],
     [
       {
-        name: 'a question that fits in no frame ends the process',
+        name: 'throws an uncaught error for a request too large for a frame',
         rule: 'bounds',
         find: 'if (!(error instanceof RangeError)) throw error;',
         replace: 'throw error;',
@@ -162,99 +167,106 @@ const tooLarge = [
   ),
 ];
 
-const links = inFile(
+const replicaConnection = inFile(
   'packages/core/src/client/replica-connection.ts',
-  [linkTest],
+  [replicaConnectionTest],
   [
     {
-      name: 'a client waits for a welcome for ever',
+      name: 'never times out the client handshake',
       rule: 'L6',
-      find: '} else if (nowMs >= this.#giveUpMs) {',
+      find: '} else if (nowMs >= this.#handshakeDeadlineMs) {',
       replace: '} else if (nowMs < 0) {',
     },
     {
-      name: 'a client tries one address only',
+      name: 'dials only the first address',
       rule: 'L6',
-      find: "if (this.#hint === '') this.#next = (this.#next + 1) % addresses.length;",
+      find:
+        "if (this.#redirect === '') this.#nextIndex = " +
+        '(this.#nextIndex + 1) % addresses.length;',
       replace: '',
     },
     {
-      name: 'a client dials without a pause',
+      name: 'redials without a delay',
       rule: 'L6',
-      find: 'this.#dueMs = nowMs + Math.ceil(waitMs / 2) +',
-      replace: 'this.#dueMs = nowMs + 0 *',
+      find: 'this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) +',
+      replace: 'this.#retryAtMs = nowMs + 0 *',
     },
     {
-      name: 'a client goes to and fro between two leaders',
+      name: 'follows a leader hint during that address’s cooldown',
       rule: 'L6',
-      find: `|| !this.#rests.isAvailable(leader, nowMs))
+      find: `|| !this.#backoff.isAvailable(leader, nowMs))
       return;`,
       replace: ') return;',
     },
     {
-      name: 'a client sends commands before it is welcome',
+      name: 'sends commands before the handshake completes',
       rule: 'P9',
-      find: 'return this.#isUp && (this.#connection?.send(parts) ?? false);',
-      replace: 'return this.#connection?.send(parts) ?? false;',
+      find: 'return this.#isUp && (this.#connection?.send(',
+      replace: 'return (this.#connection?.send(',
     },
     {
-      name: 'an old connection is still heard',
+      name: 'handles events from a replaced connection',
       rule: 'P9',
-      find: 'if (!isOver && this.#connection === connection) run();',
+      find: 'if (!hasClosed && this.#connection === connection) run();',
       replace: 'run();',
     },
   ],
 );
 
-const gateways = inFile(
+const gatewayConnection = inFile(
   'packages/core/src/client/gateway-connection.ts',
-  [gatewayTest],
+  [gatewayConnectionTest],
   [
     {
-      name: 'a client of another group is let in',
+      name: 'accepts a client of another group',
       rule: 'S8',
-      find: 'if (group !== ours || version !== clientProtocolVersion) {',
+      find: 'if (group !== localGroup || version !== clientProtocolVersion) {',
       replace: 'if (version !== clientProtocolVersion) {',
     },
     {
-      name: 'a query does not wait for its level',
+      name: 'runs a query without waiting for its read level',
       rule: 'Q1',
-      find: 'await replica.barrier(levelOf(level), { ...options, signal: this.#gone.signal });',
+      find: 'await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });',
       replace: "await replica.barrier('local', options);",
     },
     {
-      name: 'a client may have any number of commands in a replica',
+      name: 'does not limit a client’s pending commands',
       rule: 'bounds',
-      find: 'this.#waiting >= commandsMax || ',
+      find: 'this.#pendingCount >= commandsMax ||',
       replace: '',
     },
     {
-      name: 'a client that reads nothing is taken more in from',
+      name: 'keeps reading from a client that does not read its messages',
       rule: 'bounds',
-      find: ' || this.#left.length > 0 || this.#isBehind;',
-      replace: ' || this.#isBehind;',
+      find: '|| this.#backlog.length > 0 || this.#hasResultBacklog;',
+      replace: '|| this.#hasResultBacklog;',
     },
     {
-      name: 'a client that takes no results is taken more in from',
+      name: 'keeps reading from a client that does not read its results',
       rule: 'bounds',
-      find: ' || this.#left.length > 0 || this.#isBehind;',
-      replace: ' || this.#left.length > 0;',
+      find: '|| this.#backlog.length > 0 || this.#hasResultBacklog;',
+      replace: '|| this.#backlog.length > 0;',
     },
     {
-      name: 'a client is not told what failed',
+      name: 'does not report a failed command to the client',
       rule: 'P9',
-      find: "this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });",
-      replace: 'toWireError(error);',
+      find:
+        "this.#sendOrQueue({ kind: 'failed', slot, " +
+        'offset, sequence, error: toWireError(error) });\n  }\n\n  async',
+      replace: `toWireError(error);
+  }
+
+  async`,
     },
   ],
 );
 
-const largeAnswers = inFile(
+const oversizedResponses = inFile(
   'packages/core/src/client/gateway-connection.ts',
-  [gatewayTest],
+  [gatewayConnectionTest],
   [
     {
-      name: 'an answer that fits in no frame ends the replica',
+      name: 'throws an uncaught error for a response too large for a frame',
       rule: 'bounds',
       find: "if (!(error instanceof RangeError) || message.kind !== 'response') throw error;",
       replace: 'if (message.kind !== undefined) throw error;',
@@ -262,24 +274,24 @@ const largeAnswers = inFile(
   ],
 );
 
-const queues = inFile(
+const resultQueue = inFile(
   'packages/core/src/client/result-queue.ts',
-  [queueTest],
+  [resultQueueTest],
   [
     {
-      name: 'results that found no room are lost',
+      name: 'drops results when the send queue is full',
       rule: 'P9',
       find: 'this.#runs.splice(0, sent);',
       replace: 'this.#runs = [];',
     },
     {
-      name: 'results of two sessions share a frame',
+      name: 'puts results of two sessions in one frame',
       rule: 'P9',
       find: 'session.slot === slot && session.offset === offset && next === sequence',
       replace: 'next === sequence',
     },
     {
-      name: 'a frame of results has no bound',
+      name: 'does not limit the size of a results frame',
       rule: 'bounds',
       find: `&&
       last.usedBytes + end - start <= frameResultBytesMax;`,
@@ -288,39 +300,39 @@ const queues = inFile(
   ],
 );
 
-const manyQueries = inFile(
+const queryBatch = inFile(
   'packages/core/src/client/query-batch.ts',
   ['packages/core/src/client/query-batch.test.ts'],
   [
     {
-      name: 'questions that had no room in an answer are given up',
+      name: 'drops the queries that did not fit in one response',
       rule: 'Q1',
       find: 'while (next < to) {',
       replace: 'if (next < to) {',
     },
     {
-      name: 'a question that failed takes the place of the next answer',
+      name: 'shifts later results after a failed query',
       rule: 'Q1',
-      find: 'answers.add(nothing, 0, 0);',
+      find: 'results.add(emptyBytes, 0, 0);',
       replace: '',
     },
     {
-      name: 'a frame of answers has no bound',
+      name: 'does not limit the size of a query response',
       rule: 'bounds',
-      find: 'if (answers.count >= answersMax || bytes >= answerBytesMax) break;',
-      replace: 'void bytes;',
+      find: 'if (results.count >= resultsMax || usedBytes >= responseBytesMax) break;',
+      replace: 'void usedBytes;',
     },
   ],
 );
 
 export const clientMutants: readonly Mutant[] = [
-  ...couriers,
-  ...waits,
-  ...rests,
-  ...tooLarge,
-  ...links,
-  ...gateways,
-  ...largeAnswers,
-  ...queues,
-  ...manyQueries,
+  ...requestDispatcher,
+  ...responseTimeout,
+  ...addressBackoff,
+  ...oversizedRequests,
+  ...replicaConnection,
+  ...gatewayConnection,
+  ...oversizedResponses,
+  ...resultQueue,
+  ...queryBatch,
 ];

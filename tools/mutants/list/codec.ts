@@ -1,21 +1,22 @@
+/** Mutants that weaken the validation of frames, messages, segments and batches. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const messages = 'packages/core/src/codec/message-codec.test.ts';
-const guards = 'packages/core/test/codec/frame-guards.test.ts';
-const batches = 'packages/core/test/properties/batch.test.ts';
+const messageCodecTest = 'packages/core/src/codec/message-codec.test.ts';
+const frameGuardsTest = 'packages/core/test/codec/frame-guards.test.ts';
+const batchTest = 'packages/core/test/properties/batch.test.ts';
 
-const checksums = inFile(
+const checksum = inFile(
   'packages/core/src/codec/checksum.ts',
-  [guards, messages],
+  [frameGuardsTest, messageCodecTest],
   [
     {
-      name: 'the checksum of a value is not checked',
+      name: 'does not verify the checksum of a received value',
       rule: 'P12',
       find: 'if (crc32(bytes) !== checksum) throw',
       replace: 'if (checksum < 0) throw',
     },
     {
-      name: 'a value of no known kind is taken',
+      name: 'accepts a value of an unknown kind',
       rule: 'P12',
       find: 'if (first !== batchByte && first !== stopByte && first !== noOpByte) {',
       replace: 'if (first === undefined) {',
@@ -23,93 +24,96 @@ const checksums = inFile(
   ],
 );
 
-const fields = inFile(
+const messageCodec = inFile(
   'packages/core/src/codec/message-codec.ts',
-  [messages],
+  [messageCodecTest],
   [
     {
-      name: 'slots of a 1b in no order are taken',
+      name: 'accepts a 1b whose slots are out of order',
       rule: 'P4, P12',
       find: 'if (slot <= last) throw',
       replace: 'if (slot < 0) throw',
     },
     {
-      name: 'a 1b that leaves out what it has told of is taken',
+      name: 'accepts a 1b whose next slot is not after its reports',
       rule: 'P4, P12',
-      find: 'nextSlot <= last || reported.length === 0',
-      replace: 'reported.length === 0',
+      find: 'nextSlot <= last || reports.length === 0',
+      replace: 'reports.length === 0',
     },
     {
-      name: 'a 1b that tells nothing, and has a rest, is taken',
+      name: 'accepts a partial 1b with no reports',
       rule: 'P4, P12',
-      find: 'nextSlot <= last || reported.length === 0',
+      find: 'nextSlot <= last || reports.length === 0',
       replace: 'nextSlot <= last',
     },
   ],
 );
 
-const frames = inFile(
+const frame = inFile(
   'packages/core/src/codec/frame.ts',
-  [guards, messages],
+  [frameGuardsTest, messageCodecTest],
   [
     {
-      name: 'the checksum of a head is not checked',
+      name: 'does not verify the checksum of a frame head',
       rule: 'P12',
       find: 'if (checksumOf(bytes, headBytes) !== checksum) throw',
       replace: 'if (headBytes < 0) throw',
     },
     {
-      name: 'a frame of another version is read',
+      name: 'accepts a frame of another version',
       rule: 'P12',
       find: 'if (bytes[1] !== frameVersion) throw',
       replace: 'if (bytes[1] === 0) throw',
     },
     {
-      name: 'a frame may be longer than it says',
+      name: 'accepts a frame longer than its declared length',
       rule: 'P12',
       find: 'if (header.u32() !== bytes.length) throw',
       replace: 'if (header.u32() > bytes.length) throw',
     },
     {
-      name: 'a value is a view of the frame',
+      name: 'does not copy a value out of its frame',
       rule: 'P12',
-      find: 'const bytes = copyBytes(this.#bytes, this.#at, this.#at + length);',
-      replace: 'const bytes = this.#bytes.subarray(this.#at, this.#at + length);',
+      find: 'const bytes = copyBytes(this.#bytes, this.#offset, this.#offset + length);',
+      replace: 'const bytes = this.#bytes.subarray(this.#offset, this.#offset + length);',
     },
     {
-      name: 'bytes behind the last value are passed over',
+      name: 'ignores trailing bytes in a frame',
       rule: 'P12',
-      find: 'if (this.#at !== this.#bytes.length) throw',
-      replace: 'if (this.#at > this.#bytes.length) throw',
+      find: 'if (this.#offset !== this.#bytes.length) throw',
+      replace: 'if (this.#offset > this.#bytes.length) throw',
     },
   ],
 );
 
-const segments = inFile(
+const batch = inFile(
   'packages/core/src/codec/batch.ts',
-  [batches],
+  [batchTest],
   [
     {
       file: 'packages/core/src/codec/segment.ts',
-      name: 'commands of a segment overlap',
+      name: 'accepts overlapping commands in a segment',
       rule: 'P12',
-      find: 'if (end < before || end > room) throw',
-      replace: 'if (end > room) throw',
+      find: `if (end < previousEnd || end > commandBytes)
+      throw`,
+      replace: 'if (end > commandBytes) throw',
     },
     {
       file: 'packages/core/src/codec/segment.ts',
-      name: 'a segment has bytes of no command',
+      name: 'ignores trailing bytes in a segment',
       rule: 'P12',
-      find: 'if (before !== room) throw',
-      replace: 'if (before > room) throw',
+      find: `if (previousEnd !== commandBytes)
+    throw`,
+      replace: 'if (previousEnd > commandBytes) throw',
     },
     {
-      name: 'a batch need not add up',
+      name: 'accepts a batch that does not match its header',
       rule: 'P12',
-      find: 'if (i !== count || at !== bytes.length) throw',
-      replace: 'if (at > bytes.length) throw',
+      find: `if (i !== count || offset !== bytes.length)
+      throw`,
+      replace: 'if (offset > bytes.length) throw',
     },
   ],
 );
 
-export const codecMutants: readonly Mutant[] = [...checksums, ...fields, ...frames, ...segments];
+export const codecMutants: readonly Mutant[] = [...checksum, ...messageCodec, ...frame, ...batch];

@@ -1,197 +1,198 @@
+/** Mutants of membership changes and of the transition between configurations. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const goingOn = 'packages/config-change/test/protocol/transition.test.ts';
-const leaving = 'packages/config-change/test/protocol/announcements.test.ts';
-const wishes = 'packages/config-change/test/protocol/pending-changes.test.ts';
-const refusals = 'packages/config-change/test/protocol/refusals.test.ts';
-const rules = 'packages/config-change/src/protocol/change-rules.test.ts';
+const transitionTest = 'packages/config-change/test/protocol/transition.test.ts';
+const announcementsTest = 'packages/config-change/test/protocol/announcements.test.ts';
+const pendingChangesTest = 'packages/config-change/test/protocol/pending-changes.test.ts';
+const refusalsTest = 'packages/config-change/test/protocol/refusals.test.ts';
+const changeRulesTest = 'packages/config-change/src/protocol/change-rules.test.ts';
 
-/** One configuration after the other. */
-const chain = inFile(
+const configurationChain = inFile(
   'packages/config-change/src/protocol/configuration-chain.ts',
-  [goingOn],
+  [transitionTest],
   [
     {
-      name: 'the next configuration begins at its stop',
+      name: 'starts the next configuration at the slot of the stop',
       rule: 'R9',
       find: 'firstSlot: slot + 1,',
       replace: 'firstSlot: slot,',
     },
     {
-      name: 'the next configuration begins one slot late',
+      name: 'starts the next configuration one slot late',
       rule: 'R9',
       find: 'firstSlot: slot + 1,',
       replace: 'firstSlot: slot + 2,',
     },
     {
-      name: 'nobody knows who has what came before',
+      name: 'does not record the previous members in the next configuration',
       rule: 'R5',
       find: '      members,\n      previous,',
       replace: '      members,\n      previous: members,',
     },
     {
-      name: 'void vote under decided-through',
+      name: 'records the void slot after a stop as decided',
       rule: 'R9',
-      find: "{ kind: 'decided-through', slot: released }",
-      replace: "{ kind: 'decided-through', slot: released + 1 }",
+      find: "{ kind: 'decided-through', slot: through }",
+      replace: "{ kind: 'decided-through', slot: through + 1 }",
       killers: ['packages/config-change/test/protocol/restarts.test.ts'],
     },
     {
-      name: 'phase 1 skipped after a stop',
+      name: 'skips phase 1 after a stop',
       rule: 'R10',
-      find: "if (nextLeader === self && (wasLed || isFresh)) this.#give({ kind: 'campaign' }, nowMs);",
-      replace: 'if (nextLeader === self && (wasLed || isFresh)) this.#leads = true;',
+      find: "if (nextLeader === self && isTimely) this.#stepInner({ kind: 'campaign' }, nowMs);",
+      replace: 'if (nextLeader === self && isTimely) this.#isLeader = true;',
     },
     {
-      name: 'an heir that did not lead does not stand',
+      name: 'campaigns after a stop only if the next leader already led',
       rule: 'R10',
-      find: '(wasLed || isFresh)',
-      replace: 'wasLed',
+      find: 'const isTimely = wasLeader || hasRecentLeader;',
+      replace: 'const isTimely = wasLeader;',
     },
     {
-      name: 'an heir stands whenever it comes',
+      name: 'campaigns as the next leader however late the stop is reached',
       rule: 'L1',
-      find: 'nextLeader === self && (wasLed || isFresh)',
-      replace: 'nextLeader === self',
+      find: 'if (nextLeader === self && isTimely)',
+      replace: 'if (nextLeader === self)',
     },
     {
-      name: 'the log does not know the next configuration',
+      name: 'does not persist the next configuration',
       rule: 'R4',
-      killers: [leaving],
-      find: "const records = [...known, { kind: 'configuration', membership: next } as const];",
-      replace: 'const records = known;',
+      killers: [announcementsTest],
+      find: "const records = [...decided, { kind: 'configuration', membership: next } as const];",
+      replace: 'const records = decided;',
     },
     {
-      name: 'open reads are forgotten at a stop',
+      name: 'drops pending reads at a stop',
       rule: 'R9',
-      find: 'for (const input of this.#carried.replay()) this.#give(input, nowMs);',
+      find: 'for (const input of this.#carried.replay()) this.#stepInner(input, nowMs);',
       replace: '',
     },
     {
-      name: 'what a leader says early is forgotten',
+      name: 'drops early messages for the next configuration',
       rule: 'R10',
-      find: 'for (const input of this.#early.drain(next)) this.#give(input, nowMs);',
+      find: 'for (const input of this.#earlyMessages.drain(next)) this.#stepInner(input, nowMs);',
       replace: '',
     },
     {
-      name: 'early words of others than members are taken in',
+      name: 'delivers early messages from non-members',
       rule: 'S2',
       file: 'packages/config-change/src/protocol/early-message-buffer.ts',
-      find: 'return isOfIt && isNamed && input.fingerprint === fingerprint;',
-      replace: 'return isOfIt && input.fingerprint === fingerprint;',
+      find: 'return isCurrent && isMember && input.fingerprint === fingerprint;',
+      replace: 'return isCurrent && input.fingerprint === fingerprint;',
     },
     {
-      name: 'a snapshot takes nobody on to a later configuration',
+      name: 'ignores a later configuration in an installed snapshot',
       rule: 'R8',
-      killers: [leaving],
+      killers: [announcementsTest],
       find: 'if (input.membership.number > this.#membership.number) {',
       replace: 'if (input.membership.number < this.#membership.number) {',
     },
   ],
 );
 
-/** What is said, and when. */
-const saying = inFile(
+const configExchange = inFile(
   'packages/config-change/src/protocol/config-exchange.ts',
-  [leaving],
+  [announcementsTest],
   [
     {
-      name: 'leave a configuration before its stop',
+      name: 'leaves a configuration before its stop',
       rule: 'R2',
-      find: 'if (!isVoter(this.#membership, parts.layerContext)) parts.adoptConfiguration(next, nowMs);',
-      replace: 'parts.adoptConfiguration(next, nowMs);',
+      find:
+        'if (!isVoter(this.#membership, context.layerContext)) ' +
+        'context.adoptConfiguration(next, nowMs);',
+      replace: 'context.adoptConfiguration(next, nowMs);',
     },
     {
-      name: 'who has no vote waits for the stop',
+      name: 'makes a non-voter wait for the stop',
       rule: 'R2',
-      find: 'if (!isVoter(this.#membership, parts.layerContext)) parts.adoptConfiguration(next, nowMs);',
-      replace: 'if (parts.layerContext.self < 0) parts.adoptConfiguration(next, nowMs);',
+      find:
+        'if (!isVoter(this.#membership, context.layerContext)) ' +
+        'context.adoptConfiguration(next, nowMs);',
+      replace: 'if (context.layerContext.self < 0) context.adoptConfiguration(next, nowMs);',
     },
     {
-      name: 'announce a configuration before it is durable',
+      name: 'announces a configuration before it is durable',
       rule: 'R4',
-      find: "this.#parts.outbox.sendWhenDurable(to, { kind: 'announce'",
-      replace: "this.#parts.outbox.send(to, { kind: 'announce'",
+      find: "this.#context.outbox.sendWhenDurable(to, { kind: 'announce'",
+      replace: "this.#context.outbox.send(to, { kind: 'announce'",
     },
     {
-      name: 'status before durable',
+      name: 'sends a status before it is durable',
       rule: 'R5',
-      find: "this.#parts.outbox.sendWhenDurable(to, { kind: 'status'",
-      replace: "this.#parts.outbox.send(to, { kind: 'status'",
+      find: "this.#context.outbox.sendWhenDurable(to, { kind: 'status'",
+      replace: "this.#context.outbox.send(to, { kind: 'status'",
     },
     {
-      name: 'status and announcement go to and fro',
+      name: 'exchanges status and announcement messages endlessly',
       rule: 'L6',
-      find: 'if (next.number <= this.#membership.number) this.#sayStatus(from);',
-      replace: 'this.#sayStatus(from);',
+      find: 'if (next.number <= this.#membership.number) this.#sendStatus(from);',
+      replace: 'this.#sendStatus(from);',
     },
     {
-      name: 'a stray is not told where the group is',
+      name: 'does not inform a peer that is in another configuration',
       rule: 'L7',
-      find: 'if (this.#peers.shouldInform(from, nowMs)) this.#compare(from, configuration);',
+      find: 'if (this.#peers.shouldInform(from, nowMs)) this.#reconcile(from, configuration);',
       replace: '',
     },
     {
-      name: 'a member is told as one who follows',
+      name: 'tracks a member as a non-member after a follow request',
       rule: 'L6',
-      find: `if (memberOf(this.#membership, from, word.store) === undefined)
-          this`,
+      find: 'if (!memberOf(this.#membership, from, message.store)) this',
       replace: 'this',
     },
     {
-      name: 'whoever follows does not ask less often while nobody leads',
+      name: 'sends follow requests without backoff while no leader is known',
       rule: 'L6',
       file: 'packages/config-change/src/protocol/follow-timer.ts',
-      find: 'Math.min(followMs, 2 * this.#searchMs)',
-      replace: 'movingMs',
+      find: 'Math.min(idleIntervalMs, 2 * this.#backoffMs)',
+      replace: 'activeIntervalMs',
     },
     {
-      name: 'whoever was silent for long is taken for gone',
+      name: 'treats a connected but silent peer as down',
       rule: 'R5',
       file: 'packages/config-change/src/protocol/peer-tracker.ts',
       find: 'this.#connected.has(id) || ',
       replace: '',
     },
     {
-      name: 'who was removed takes any answer for a leader',
+      name: 'treats any leader-info reply as naming a leader',
       rule: 'R5',
-      find: 'if (isKnown) this.#following.onLeaderKnown();',
-      replace: 'this.#following.onLeaderKnown();',
+      find: 'if (isKnown) this.#followTimer.onLeaderKnown();',
+      replace: 'this.#followTimer.onLeaderKnown();',
     },
     {
-      name: 'who was removed retires at once',
+      name: 'retires a removed member immediately',
       rule: 'R5',
-      find: 'if (this.#retires && waitingFor.length === 0) {',
-      replace: 'if (this.#retires) {',
+      find: 'if (this.#isRetiring && waitingFor.length === 0) {',
+      replace: 'if (this.#isRetiring) {',
     },
   ],
 );
 
-/** Until when old members are needed. */
-const handingOver = inFile(
+const configAnnouncer = inFile(
   'packages/config-change/src/protocol/config-announcer.ts',
-  [leaving],
+  [announcementsTest],
   [
     {
-      name: 'old members are released before the new ones have everything',
+      name: 'releases old members before the new ones have caught up',
       rule: 'R5',
       find: 'isMember && number >= current && through >= firstSlot - 1;',
       replace: 'isMember && number >= current;',
     },
     {
-      name: 'a new member may forget what it says to have itself',
+      name: 'counts a new member as caught up before its own log is durable',
       rule: 'R5',
-      find: 'membership.members.map(({ id }) => id));',
-      replace: 'membership.members.map(({ id }) => id).filter((id) => id !== self));',
+      find: 'new Set(members.map(({ id }) => id));',
+      replace: 'new Set(members.map(({ id }) => id).filter((id) => id !== self));',
     },
     {
-      name: 'another store has what a lost one is to have',
+      name: 'accepts a status from another store than the member’s',
       rule: 'S2',
-      find: 'const isHolding = isMember && number',
-      replace: 'const isHolding = (isMember || number > 0) && number',
+      find: 'const isCaughtUp = isMember && number',
+      replace: 'const isCaughtUp = (isMember || number > 0) && number',
     },
     {
-      name: 'who starts again does not know that there was a stop',
+      name: 'forgets after a restart that the slots before the configuration are decided',
       rule: 'R4',
       file: 'packages/core/src/paxos/roles.ts',
       find: 'learner.noteDecidedThrough(membership.firstSlot - 1);',
@@ -200,178 +201,177 @@ const handingOver = inFile(
   ],
 );
 
-/** Which change is made, and what its callers are told. */
-const changing: readonly Mutant[] = [
+const changes: readonly Mutant[] = [
   ...inFile(
     'packages/config-change/src/protocol/membership-change.ts',
-    [refusals, wishes],
+    [refusalsTest, pendingChangesTest],
     [
       {
-        name: 'a newcomer counts before it has caught up',
+        name: 'adds a voter before it has caught up',
         rule: 'R3',
         find: "if (role === 'observer' || this.isForced) return true;",
         replace: "if (role === 'observer' || role === 'voter') return true;",
       },
       {
-        name: 'a change may leave no quorum',
+        name: 'allows a change that leaves no live quorum',
         rule: 'R3',
         find: 'if (voters.length - down.length >= size) return undefined;',
         replace: 'if (voters.length >= size) return undefined;',
       },
       {
-        name: 'a store is named that is gone',
+        name: 'resolves a member’s store from a peer that is down',
         rule: 'S2',
         find: 'const store = peers.storeOf(id, nowMs);',
         replace: 'const store = peers.get(id)?.store ?? (nowMs < 0 ? id.toString() : undefined);',
       },
       {
-        name: 'a leader that stays gives its place away',
+        name: 'transfers leadership although the leader remains a voter',
         rule: 'R10',
-        killers: [goingOn],
-        find: 'if (voters.some(({ id }) => id === scene.self)) return scene.self;',
+        killers: [transitionTest],
+        find: 'if (voters.some(({ id }) => id === context.self)) return context.self;',
         replace: '',
       },
       {
-        name: 'a newcomer is the heir, and does not know it yet',
+        name: 'does not prefer an existing voter as the next leader',
         rule: 'R10',
-        killers: [goingOn],
-        find: 'best(hearing) ?? best(up)',
-        replace: 'best(up)',
+        killers: [transitionTest],
+        find: 'mostAdvanced(incumbents) ?? mostAdvanced(up)',
+        replace: 'mostAdvanced(up)',
       },
     ],
   ),
   ...inFile(
     'packages/config-change/src/protocol/change-coordinator.ts',
-    [refusals, wishes],
+    [refusalsTest, pendingChangesTest],
     [
       {
-        name: 'a leader that begins again is silent to those without a vote',
+        name: 'does not notify non-voters again after regaining leadership',
         rule: 'L1',
-        killers: [leaving],
-        find: '      this.#pushed = 0;\n',
+        killers: [announcementsTest],
+        find: 'this.#notifiedThrough = 0;',
         replace: '',
       },
       {
-        name: 'connections with those who were removed end at the next change',
+        name: 'disconnects removed members at the next change',
         rule: 'R5',
-        killers: [leaving],
-        find: 'const before = [...this.#old, ...previous];',
-        replace: 'const before = previous;',
+        killers: [announcementsTest],
+        find: '[...this.#removedPeers, ...previous]',
+        replace: 'previous',
       },
       {
-        name: 'connections with those who were removed end before they do',
+        name: 'disconnects removed members while they are still running',
         rule: 'R5',
-        killers: [leaving],
-        find: 'this.#parts.peers.isConnectedOrUp(id, nowMs)',
-        replace: 'this.#parts.peers.isConnectedOrUp(-id, nowMs)',
+        killers: [announcementsTest],
+        find: 'peers.isConnectedOrUp(id, nowMs)',
+        replace: 'peers.isConnectedOrUp(-id, nowMs)',
       },
       {
-        name: 'a refused change goes on',
+        name: 'continues a refused change',
         rule: 'R3',
-        find: 'why: Refusal, nowMs: number): void {\n    this.#forget();',
-        replace: 'why: Refusal, nowMs: number): void {',
+        find: `refusal: Refusal, nowMs: number): void {
+    this.#abandon();`,
+        replace: 'refusal: Refusal, nowMs: number): void {',
       },
       {
-        name: 'a refused change begins again because it was asked for twice',
+        name: 'restarts a refused change on a duplicate request',
         rule: 'R3',
-        find: 'this.#refusals.get(from, word, nowMs) ?? this.#refusal(word, view)',
-        replace: 'this.#refusal(word, view)',
+        find: 'this.#refusals.get(from, request, nowMs) ?? this.#validate(request, view)',
+        replace: 'this.#validate(request, view)',
       },
       {
-        name: 'a change is refused while its stop is under way',
+        name: 'refuses a change while its stop is in flight',
         rule: 'R9',
-        find: `scene.freeSlots > 0 &&
+        find: `context.freeSlots > 0 &&
       nowMs - Math.max(`,
         replace: 'nowMs - Math.max(',
       },
       {
-        name: 'who slept is taken for dead',
+        name: 'refuses a change based on stale contact times after quiescence',
         rule: 'L1',
-        find: 'Math.max(this.#ledSinceMs, change.firstRequestedMs)',
-        replace: 'this.#ledSinceMs',
+        find: 'Math.max(this.#leaderSinceMs, change.firstRequestedMs)',
+        replace: 'this.#leaderSinceMs',
       },
       {
-        name: 'the next change does not wait for the last one',
+        name: 'starts a change before a quorum has caught up with the last one',
         rule: 'R5',
-        find: 'why === undefined && isHeld && scene.freeSlots > 0',
-        replace: 'why === undefined && scene.freeSlots > 0',
+        find: 'refusal === undefined && isQuorumCaughtUp;',
+        replace: 'refusal === undefined;',
       },
     ],
   ),
   ...inFile(
     'packages/config-change/src/protocol/pending-changes.ts',
-    [refusals, wishes],
+    [refusalsTest, pendingChangesTest],
     [
       {
-        name: 'a later leader refuses what an earlier one has proposed',
+        name: 'reports a change as refused although an earlier leader may have proposed it',
         rule: 'R9',
-        find: 'if (wish.mayCome) this.#tell(',
-        replace: 'if (wish.mayCome && requestId < 0) this.#tell(',
+        find: 'if (hasLeaderChanged) this.#notify(',
+        replace: 'if (hasLeaderChanged && requestId < 0) this.#notify(',
       },
       {
-        name: 'a change that was missed is refused',
+        name: 'reports a change as refused after skipping its configuration',
         rule: 'R2',
-        find: 'if (came === undefined) {',
-        replace: 'if (came === undefined && requestId < 0) {',
+        find: 'if (outcome === undefined) {',
+        replace: 'if (outcome === undefined && requestId < 0) {',
       },
     ],
   ),
   ...inFile(
     'packages/config-change/src/protocol/change-rules.ts',
-    [rules],
+    [changeRulesTest],
     [
       {
-        name: 'a configuration without a vote',
+        name: 'allows a configuration without voters',
         rule: 'P5',
-        find: 'if (votersOf(wanted).length === 0)',
-        replace: 'if (wanted.members.length === 0)',
+        find: 'if (votersOf(target).length === 0)',
+        replace: 'if (target.members.length === 0)',
       },
       {
-        name: 'who comes again keeps its former store',
+        name: 'retains the old store of a renewed member',
         rule: 'S2',
-        find: 'changed(members, edit.renew ?? [], () => ({ store: anyStore }))',
-        replace: 'changed(members, edit.renew ?? [], () => ({}))',
+        find: 'updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }))',
+        replace: 'updateMembers(members, edit.renew ?? [], () => ({}))',
       },
       {
-        name: 'any store is the member that was wanted',
+        name: 'ignores the store when comparing members',
         rule: 'S2',
-        find: 'return one.store === store && places',
-        replace: 'return store.length > 0 && places',
+        find: 'return a.store === b.store && serialize',
+        replace: 'return serialize',
       },
       {
-        name: 'who was to be renewed is renewed when anybody is',
+        name: 'treats a renewal as applied although the store is unchanged',
         rule: 'S2',
-        find: 'store === anyStore && memberOf(current, id, own) === undefined;',
+        find: 'store === anyStore && memberOf(current, id, nextStore) === undefined;',
         replace: 'store === anyStore;',
       },
     ],
   ),
 ];
 
-/** Of core, for the sake of configurations. */
-const around: readonly Mutant[] = [
+const coreSupport: readonly Mutant[] = [
   {
-    name: 'who refuses a read is asked in a circle',
+    name: 'retries a rejected read without a delay',
     rule: 'L6',
     file: 'packages/core/src/paxos/reads/pending-reads.ts',
-    find: ' || nowMs < this.#againMs',
+    find: '|| nowMs < this.#retryAtMs',
     replace: '',
     killers: ['packages/core/src/paxos/reads/pending-reads.test.ts'],
   },
   {
-    name: 'a layer does not hear what it reveals to itself',
+    name: 'does not deliver a layer’s durable message to its own replica',
     rule: 'P2',
-    file: 'packages/core/src/engine/effect-runner.ts',
-    find: 'if (to === this.#parts.self) return this.#parts.deliverLayerMessage(channel, message);',
-    replace: '',
-    killers: ['packages/core/test/engine/effect-runner.test.ts'],
+    file: 'packages/core/src/engine/local-engine.ts',
+    find: 'if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);',
+    replace: 'return this.#sendLayerMessage(channel, to, message);',
+    killers: ['packages/core/src/engine/local-engine.test.ts'],
   },
 ];
 
 export const configChangeMutants: readonly Mutant[] = [
-  ...chain,
-  ...saying,
-  ...handingOver,
-  ...changing,
-  ...around,
+  ...configurationChain,
+  ...configExchange,
+  ...configAnnouncer,
+  ...changes,
+  ...coreSupport,
 ];

@@ -1,112 +1,117 @@
+/** Mutants of divergence detection, which compares the snapshot digests of replicas. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const whole = 'packages/snapshot/test/divergence.test.ts';
-const policy = 'packages/snapshot/src/service/save-policy.test.ts';
-const wishes = 'packages/snapshot/test/service/save-triggers.test.ts';
+const divergenceTest = 'packages/snapshot/test/divergence.test.ts';
+const savePolicyTest = 'packages/snapshot/src/service/save-policy.test.ts';
+const saveTriggersTest = 'packages/snapshot/test/service/save-triggers.test.ts';
 
-const judging = inFile(
+const divergenceDetector = inFile(
   'packages/snapshot/src/protocol/divergence-detector.ts',
   ['packages/snapshot/test/protocol/divergence-detector.test.ts'],
   [
     {
-      name: 'whoever differs from anybody has diverged',
+      name: 'declares local divergence when any one peer differs',
       rule: 'P7',
       find: "if (quorum.isMetBy(new Set(ids))) return 'here';",
       replace: "if (ids.length > 0) return 'here';",
     },
     {
-      name: 'a quorum that differs in itself is one',
+      name: 'counts peers with different digests as one quorum',
       rule: 'P7',
-      find: 'differing.filter(([, one]) => one === digest)',
-      replace: 'differing.filter(([, one]) => one !== digest || one === digest)',
+      find: 'differing.filter(([, other]) => other === digest)',
+      replace: 'differing.filter(([, other]) => other !== digest || other === digest)',
     },
     {
-      name: 'whoever is of the quorum has diverged',
+      name: 'declares local divergence although a quorum agrees',
       rule: 'P7',
       find: "if (quorum.isMetBy(agreeing)) return 'elsewhere';",
       replace: "if (quorum.isMetBy(agreeing)) return 'here';",
     },
     {
-      name: 'states of other layouts are compared',
+      name: 'compares digests of different layouts',
       rule: 'P7',
-      find: 'if (other?.layout !== own.layout) continue;',
+      find: 'if (other?.layout !== local.layout) continue;',
       replace: 'if (other === undefined) continue;',
     },
     {
-      name: 'the same difference is told again and again',
+      name: 'reports the same divergence repeatedly',
       rule: 'L6',
-      find: 'if (this.#told.get(slot) === verdict) return;',
+      find: 'if (this.#reported.get(slot) === verdict) return;',
       replace: '',
     },
     {
-      name: 'whoever was away never hears of a digest',
+      name: 'does not resend digests to a reconnected peer',
       rule: 'P7',
-      find: `out.send(peer, { kind: 'digest', ...own });
+      find: `out.send(peer, { kind: 'digest', ...local });
     }
   }
 
-  #remember`,
-      replace: '    }\n  }\n\n  #remember',
+  #record`,
+      replace: `    }
+  }
+
+  #record`,
     },
     {
-      name: 'digests of any number of slots are remembered',
+      name: 'retains digests without a limit',
       rule: 'S5',
-      find: '[...others, said].slice(-digestsMax)',
-      replace: '[...others, said]',
+      find: '[...others, entry].slice(-digestsMax)',
+      replace: '[...others, entry]',
     },
   ],
 );
 
-const keeping: readonly Mutant[] = [
+const service: readonly Mutant[] = [
   {
-    name: 'members save at different slots only',
+    name: 'does not save at comparison slots',
     rule: 'P7',
     file: 'packages/snapshot/src/service/save-policy.ts',
-    killers: [policy],
-    find: 'this.#isAtCommon = this.isComparisonSlot(slot);',
+    killers: [savePolicyTest],
+    find: 'this.#isAtComparison = this.isComparisonSlot(slot);',
     replace: '',
   },
   {
-    name: 'what should be compared is saved a slot too late',
+    name: 'saves for comparison at a later slot than the comparison slot',
     rule: 'P7',
     file: 'packages/snapshot/src/service/save-policy.ts',
-    killers: [policy],
-    find: 'this.#isAtCommon = this.isComparisonSlot(slot);',
-    replace: 'this.#isAtCommon ||= this.isComparisonSlot(slot);',
+    killers: [savePolicyTest],
+    find: 'this.#isAtComparison = this.isComparisonSlot(slot);',
+    replace: 'this.#isAtComparison ||= this.isComparisonSlot(slot);',
   },
   {
-    name: 'a copy is said to be what was executed here',
+    name: 'reports an existing snapshot as saved by this replica',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-saver.ts',
-    killers: [wishes],
+    killers: [saveTriggersTest],
     find: 'if (existing === undefined) {',
     replace: 'if (meta !== undefined) {',
   },
   {
-    name: 'a diverged replica goes on',
+    name: 'keeps running after diverging',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [whole],
-    find: 'if (!stops) return;',
-    replace: 'if (kept !== undefined) return;',
+    killers: [divergenceTest],
+    find: 'if (!shouldStop) return;',
+    replace: 'if (catalog !== undefined) return;',
   },
   {
-    name: 'a diverged replica keeps its snapshots',
+    name: 'does not quarantine the snapshots of a diverged replica',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [whole],
-    find: 'for (const meta of kept.snapshots.toReversed()) await kept.quarantine(meta, error);',
+    killers: [divergenceTest],
+    find:
+      'for (const meta of catalog.snapshots.toReversed()) ' +
+      'await catalog.quarantine(meta, error);',
     replace: '',
   },
   {
-    name: 'a replica that is to warn stops',
+    name: 'stops on divergence although configured to warn',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [whole],
+    killers: [divergenceTest],
     find: "verdict === 'here' && this.#options.onDiverged === 'stop'",
     replace: "verdict === 'here'",
   },
 ];
 
-/** Members compare what they have made of the same slots. */
-export const divergenceDetectionMutants: readonly Mutant[] = [...judging, ...keeping];
+export const divergenceDetectionMutants: readonly Mutant[] = [...divergenceDetector, ...service];

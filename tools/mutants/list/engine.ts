@@ -1,211 +1,212 @@
+/** Mutants of the engine: group commit, execution, batching, forwarding and frame routing. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const deliveries = 'packages/core/src/application/result-dispatcher.ts';
-const execution = 'packages/core/src/application/state-machine-runner.test.ts';
-const proposals = 'packages/core/src/proposals/proposal-queue.test.ts';
-const regressions = 'packages/core/test/regressions.test.ts';
-const groupCommits = 'packages/core/test/engine/group-commit.test.ts';
-const performed = 'packages/core/test/engine/effect-runner.test.ts';
-const frames = 'packages/core/test/engine/inbound.test.ts';
-const stories = 'packages/core/test/application/mutant-scenarios.test.ts';
-const pumped = 'packages/core/test/engine/batcher.test.ts';
+const resultDispatcherSource = 'packages/core/src/application/result-dispatcher.ts';
+const stateMachineRunnerTest = 'packages/core/src/application/state-machine-runner.test.ts';
+const proposalQueueTest = 'packages/core/src/proposals/proposal-queue.test.ts';
+const regressionsTest = 'packages/core/test/regressions.test.ts';
+const groupCommitTest = 'packages/core/test/engine/group-commit.test.ts';
+const localEngineTest = 'packages/core/src/engine/local-engine.test.ts';
+const inboundTest = 'packages/core/test/engine/inbound.test.ts';
+const mutantScenariosTest = 'packages/core/test/application/mutant-scenarios.test.ts';
+const batcherTest = 'packages/core/test/engine/batcher.test.ts';
 
 const groupCommit = inFile(
   'packages/core/src/engine/group-commit.ts',
-  [groupCommits],
+  [groupCommitTest],
   [
     {
-      name: 'what an append reveals leaves before it is durable',
+      name: 'sends messages before their append is durable',
       rule: 'P2',
       find: 'this.#log.append(records, (error) => {',
-      replace: `for (const send of then.splice(0)) this.#reveal(send);
+      replace: `for (const send of then.splice(0)) this.#deliver(send);
     this.#log.append(records, (error) => {`,
     },
     {
-      name: 'what a failed append would reveal leaves',
+      name: 'sends messages after their append has failed',
       rule: 'P2, S4',
       find: 'if (error !== undefined) return this.#fail(error);',
       replace: 'if (error !== undefined) this.#fail(error);',
     },
     {
-      name: 'a barrier without records does not wait',
+      name: 'does not wait for earlier writes when a persist has no records',
       rule: 'P2',
-      find: `for (const send of then) this.#push(send);
+      find: `for (const send of then) this.#queueSend(send);
     this.#dirty = true;`,
-      replace: `if (records.length === 0) for (const send of then) this.#reveal(send);
-    else for (const send of then) this.#push(send);
+      replace: `if (records.length === 0) for (const send of then) this.#deliver(send);
+    else for (const send of then) this.#queueSend(send);
     this.#dirty = true;`,
     },
     {
-      name: 'the older watermark of a turn stays, the newer one goes',
+      name: 'drops the newer of two 2b messages in one turn',
       rule: 'P6',
-      find: 'if (earlier >= 0) this.#then.splice(earlier, 1);',
+      find: 'if (earlier >= 0) this.#sends.splice(earlier, 1);',
       replace: 'if (earlier >= 0) return;',
     },
     {
-      name: 'what waits for a write does not wait',
+      name: 'runs a whenDurable callback immediately',
       rule: 'P2, R1',
-      find: 'this.#waiting.push(run);',
+      find: 'this.#callbacks.push(run);',
       replace: 'run();',
     },
   ],
 );
 
-const effects = inFile(
-  'packages/core/src/engine/effect-runner.ts',
-  [performed],
+const localEngine = inFile(
+  'packages/core/src/engine/local-engine.ts',
+  [localEngineTest],
   [
     {
-      name: 'the log is read for others before what was released is durable',
+      name: 'serves catch-up from the log before the dispatched slots are durable',
       rule: 'R1, P8',
-      find: 'return this.#whenDurable(() => this.#parts.catchUpServer.serve(effect));',
-      replace: 'return this.#parts.catchUpServer.serve(effect);',
+      find: 'return this.#afterCommit(() => this.#catchUpServer.serve(effect));',
+      replace: 'return this.#catchUpServer.serve(effect);',
     },
     {
-      name: 'the log is cut later than it says that those slots are decided',
+      name: 'truncates the log only after a later decided-through record',
       rule: 'P11',
       find: 'return log.truncate(effect.before);',
-      replace: 'return this.#whenDurable(() => log.truncate(effect.before));',
+      replace: 'return this.#afterCommit(() => log.truncate(effect.before));',
     },
   ],
 );
 
-const executions = inFile(
+const stateMachineRunner = inFile(
   'packages/core/src/application/state-machine-runner.ts',
-  [execution, stories],
+  [stateMachineRunnerTest, mutantScenariosTest],
   [
     {
-      name: 'a batch of a lower ballot after one of a higher ballot executes',
+      name: 'executes a batch of a lower ballot after one of a higher ballot',
       rule: 'P9',
       find: 'if (compareBallots(reader.ballot, this.highestBatchBallot) < 0) {',
       replace: 'if (compareBallots(reader.ballot, this.highestBatchBallot) < -Infinity) {',
     },
     {
-      name: 'the second batch of a ballot is void',
+      name: 'voids the second batch of a ballot',
       rule: 'P9',
       find: 'if (compareBallots(reader.ballot, this.highestBatchBallot) < 0) {',
       replace: 'if (compareBallots(reader.ballot, this.highestBatchBallot) <= 0) {',
     },
     {
-      name: 'group time goes back',
+      name: 'lets group time decrease',
       rule: 'P10',
       find: 'this.timeMs = Math.max(this.timeMs, reader.stampMs);',
       replace: 'this.timeMs = reader.stampMs;',
     },
     {
-      name: 'what the state reflects already executes again',
+      name: 'executes slots that the state machine has already applied',
       rule: 'P7, P9',
-      find: 'const isReflected = slot <= this.#reflected;',
-      replace: 'const isReflected = slot < 0;',
-      killers: [regressions],
+      find: 'const isApplied = slot <= this.#appliedThrough;',
+      replace: 'const isApplied = slot < 0;',
+      killers: [regressionsTest],
     },
     {
-      name: 'results go to callers of another start',
+      name: 'delivers results of commands from an earlier start',
       rule: 'P9',
-      file: deliveries,
-      find: 's.origin === this.#self && s.epoch === epoch;',
-      replace: 's.origin === this.#self;',
+      file: resultDispatcherSource,
+      find: 'header.origin === this.#self && header.epoch === epoch;',
+      replace: 'header.origin === this.#self;',
     },
     {
-      name: 'results go to callers of another replica',
+      name: 'delivers results of commands from another replica',
       rule: 'P9',
-      file: deliveries,
-      find: 's.origin === this.#self && s.epoch === epoch;',
-      replace: 's.epoch === epoch;',
+      file: resultDispatcherSource,
+      find: 'header.origin === this.#self && header.epoch === epoch;',
+      replace: 'header.epoch === epoch;',
     },
     {
-      name: 'a state machine that gives too few results is believed',
+      name: 'accepts too few results from the state machine',
       rule: 'P7',
       find: 'if (resultCount !== plan.count) {',
       replace: 'if (resultCount < 0) {',
-      killers: [stories],
+      killers: [mutantScenariosTest],
     },
   ],
 );
 
-const commands = inFile(
+const proposalQueue = inFile(
   'packages/core/src/proposals/proposal-queue.ts',
-  [proposals, stories],
+  [proposalQueueTest, mutantScenariosTest],
   [
     {
-      name: 'what was sent in a higher ballot is sent again too',
+      name: 'also requeues commands that were sent in the current ballot',
       rule: 'P9',
       find: 'const stale = this.#runs.filter((run) => compareBallots(run.ballot, ballot) < 0);',
       replace: 'const stale = this.#runs;',
     },
     {
-      name: 'what has its result is sent again',
+      name: 'requeues commands that already have a result',
       rule: 'P9',
-      find: 'if (this.#ring.states[at] !== stateSent) return;',
-      replace: 'if (this.#ring.states[at] === stateQueued) return;',
+      find: 'if (this.#ring.states[index] !== stateSent) return;',
+      replace: 'if (this.#ring.states[index] === stateQueued) return;',
     },
     {
-      name: 'a command that has left is said not to be executed',
+      name: 'reports a sent command as not executed when it times out',
       rule: 'P9',
       find: 'deadlineError(state !== stateQueued, cause)',
       replace: 'deadlineError(false, cause)',
     },
     {
-      name: 'an aborted command that has left is said not to be executed',
+      name: 'reports a sent command as not executed when it is aborted',
       rule: 'P9',
       find: `state === stateQueued
         ? new AbortedError(`,
       replace: `state !== stateDone
         ? new AbortedError(`,
-      killers: [stories],
+      killers: [mutantScenariosTest],
     },
   ],
 );
 
-const pump = inFile(
+const batcher = inFile(
   'packages/core/src/engine/batcher.ts',
-  [pumped],
+  [batcherTest],
   [
     {
-      name: 'commands are sent again as soon as another leads',
+      name: 'resends commands as soon as the leader changes',
       rule: 'P9',
       find: 'proposals.requeueBelow(execution.highestBatchBallot);',
       replace: 'proposals.requeueBelow(leader?.ballot ?? execution.highestBatchBallot);',
     },
     {
-      name: 'a new leader proposes nothing by itself',
+      name: 'does not propose an initial batch as a new leader',
       rule: 'P9, L6',
-      find: 'const isFirst = !sameBallot(ballot, this.#openedIn);',
+      find: 'const isFirst = !sameBallot(ballot, this.#lastBallot);',
       replace: 'const isFirst = false;',
     },
   ],
 );
 
-const intake = inFile(
+const forwarding = inFile(
   'packages/core/src/engine/forwarding.ts',
-  ['packages/core/src/engine/forwarding.test.ts', stories],
+  ['packages/core/src/engine/forwarding.test.ts', mutantScenariosTest],
   [
     {
-      name: 'a forwarded frame that comes twice is taken twice',
+      name: 'accepts a duplicate forwarded frame',
       rule: 'P9',
       find: 'if (number !== source.received + 1) return;',
       replace: '',
     },
     {
-      name: 'a forwarded frame is taken over a gap',
+      name: 'accepts a forwarded frame that follows a gap',
       rule: 'P9',
       find: 'if (number !== source.received + 1) return;',
       replace: 'if (number <= source.received) return;',
     },
     {
-      name: 'what was forwarded to another ballot is taken',
+      name: 'accepts commands forwarded to another ballot',
       rule: 'P9',
       find: 'if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;',
       replace: 'if (this.#ballot === undefined) return;',
     },
     {
-      name: 'commands in another’s name are taken',
+      name: 'accepts forwarded commands that name another origin',
       rule: 'P9',
       find: 'header.origin === from && ',
       replace: '',
     },
     {
-      name: 'what an earlier ballot took in is proposed in a later one',
+      name: 'proposes commands that were forwarded to an earlier ballot',
       rule: 'P9',
       find: `this.#sources.clear();
     this.#segments = [];
@@ -213,25 +214,25 @@ const intake = inFile(
       replace: 'this.#sources.clear();',
     },
     {
-      name: 'an acknowledgement of another start counts',
+      name: 'accepts a forward-ack for another start',
       rule: 'P9',
       find: ' || epoch !== this.#proposals.epoch) return;',
       replace: ') return;',
     },
     {
-      name: 'many segments in a frame are one too large',
+      name: 'applies the segment size limit to a whole forwarded frame',
       rule: 'L6',
       find: 'if (headers.some(({ bytes }) => bytes > bytesMax)) return;',
       replace: 'if (segments.length > bytesMax) return;',
     },
     {
-      name: 'a segment that fits no frame is taken',
+      name: 'accepts a forwarded segment that is too large for a frame',
       rule: 'bounds',
       find: 'if (headers.some(({ bytes }) => bytes > bytesMax)) return;',
       replace: '',
     },
     {
-      name: 'forwarded commands are taken without a bound',
+      name: 'buffers forwarded commands without a limit',
       rule: 'L6',
       find: 'if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;',
       replace: '',
@@ -241,28 +242,28 @@ const intake = inFile(
 
 const inbound = inFile(
   'packages/core/src/engine/inbound.ts',
-  [frames],
+  [inboundTest],
   [
     {
-      name: 'votes of a store that is no member count',
+      name: 'accepts Paxos frames from a non-member store',
       rule: 'P5, S2',
-      find: "if (!named) return { to: 'none', reason: 'framesDroppedNonMember' };",
+      find: "if (!isMember) return { to: 'none', reason: 'framesDroppedNonMember' };",
       replace: '',
     },
     {
-      name: 'votes of another set of members count',
+      name: 'accepts Paxos frames with another membership fingerprint',
       rule: 'R1, S10',
       find: ' && frame.fingerprint === envelope.fingerprint;',
       replace: ';',
     },
     {
-      name: 'frames of another group count',
+      name: 'accepts frames from another group',
       rule: 'S10',
       find: 'if (frame.group !== envelope.group) return',
       replace: "if (frame.group === '') return",
     },
     {
-      name: 'anybody proposes in anybody’s ballot',
+      name: 'accepts a message in another proposer’s ballot',
       rule: 'P1',
       find: 'return message.ballot.proposer !== from;',
       replace: 'return false;',
@@ -272,10 +273,10 @@ const inbound = inFile(
 
 export const engineMutants: readonly Mutant[] = [
   ...groupCommit,
-  ...effects,
-  ...executions,
-  ...commands,
-  ...pump,
-  ...intake,
+  ...localEngine,
+  ...stateMachineRunner,
+  ...proposalQueue,
+  ...batcher,
+  ...forwarding,
   ...inbound,
 ];

@@ -1,109 +1,110 @@
+/** Mutants that make the inspection of logs and snapshots miss or misreport corruption. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const asOpening = 'packages/log-file/test/integration/inspect-matches-recovery.test.ts';
-const inspect = 'packages/log-file/test/inspect/inspect.test.ts';
-const inUse = 'packages/log-file/test/inspect/in-use.test.ts';
-const shared = 'packages/log-file/test/inspect/shared.test.ts';
-const snapshots = 'packages/snapshot/test/inspect/inspect.test.ts';
+const inspectMatchesRecoveryTest =
+  'packages/log-file/test/integration/inspect-matches-recovery.test.ts';
+const logInspectTest = 'packages/log-file/test/inspect/inspect.test.ts';
+const inUseTest = 'packages/log-file/test/inspect/in-use.test.ts';
+const sharedTest = 'packages/log-file/test/inspect/shared.test.ts';
+const snapshotInspectTest = 'packages/snapshot/test/inspect/inspect.test.ts';
 
-/** Looking into what is stored: nothing is missed, and nothing is called damage that is none. */
 export const inspectMutants: readonly Mutant[] = [
   ...inFile(
     'packages/log-file/src/inspect/walk-segment.ts',
-    [inspect],
+    [logInspectTest],
     [
       {
-        name: 'looking calls a group damaged that is being written',
+        name: 'reports a record group that is being written as corrupt during inspection',
         rule: 'S1',
-        find: 'if (doubted !== good.end && !this.#damages.isFull) {',
-        replace: 'if (doubted < 0) {',
-        killers: [inUse],
+        find: 'if (retriedAt !== scan.end && !this.#damage.isFull) {',
+        replace: 'if (retriedAt < 0) {',
+        killers: [inUseTest],
       },
       {
-        name: 'looking calls a value lost that is being written',
+        name: 'reports a value that is being written as lost during inspection',
         rule: 'S3',
-        find: 'if (lost.size === 0 || this.#damages.isFull) return this.#visit(',
+        find: 'if (lost.size === 0 || this.#damage.isFull) return this.#visit(',
         replace: 'if (lost.size >= 0) return this.#visit(',
-        killers: [inUse],
+        killers: [inUseTest],
       },
       {
-        name: 'looking calls a torn tail damage',
+        name: 'reports a torn tail as corruption during inspection',
         rule: 'S1',
-        find: 'if (synced.through <= good.end) return undefined;',
+        find: 'if (synced.through <= scan.end) return undefined;',
         replace: 'if (synced.through < 0) return undefined;',
-        killers: [asOpening],
+        killers: [inspectMatchesRecoveryTest],
       },
       {
-        name: 'looking takes damage for a torn tail',
+        name: 'reports corruption as a torn tail during inspection',
         rule: 'S1',
-        find: 'if (synced.through <= good.end) return undefined;',
+        find: 'if (synced.through <= scan.end) return undefined;',
         replace: 'if (synced.through >= 0) return undefined;',
       },
       {
-        name: 'looking ends at the first damage',
+        name: 'stops inspecting a segment at the first corruption',
         rule: 'S6',
-        find: 'if (!(await this.#goOn(reader, good))) return',
-        replace: 'if (this.at >= 0) return',
+        find: 'if (!(await this.#skipDamage(reader, scan))) return',
+        replace: 'if (this.offset >= 0) return',
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/inspect/scan-segments.ts',
-    [inspect],
+    [logInspectTest],
     [
       {
-        name: 'looking forgets what came before a lost value',
+        name: 'skips the second pass for lost values during inspection',
         rule: 'S3',
-        find: 'if (lost.size === 0) return read;',
-        replace: 'if (lost.size >= 0) return read;',
+        find: 'if (lost.size === 0) return result;',
+        replace: 'if (lost.size >= 0) return result;',
       },
       {
-        name: 'looking calls a segment damaged that has left',
+        name: 'reports a reclaimed segment as corrupt during inspection',
         rule: 'S6',
-        find: 'if (wasRemoved) this.#damages.rollBackTo(before);',
+        find: 'if (wasRemoved) this.#damage.rollBackTo(damageCount);',
         replace: '',
-        killers: [inUse],
+        killers: [inUseTest],
       },
       {
-        name: 'looking passes over a missing first segment',
+        name: 'ignores a missing first segment during inspection',
         rule: 'S6',
-        find: 'if (oldest.sequence <= Math.max(this.#taking.oldestNeededSegment, 1)) return;',
+        find: 'if (oldest.sequence <= Math.max(this.#collector.oldestNeededSegment, 1)) return;',
         replace: 'if (oldest.sequence > 0) return;',
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/inspect/store-summary.ts',
-    [inspect],
+    [logInspectTest],
     [
       {
-        name: 'looking counts promises of a former life',
+        name: 'reports the promise of a former incarnation during inspection',
         rule: 'S2',
-        find: 'this.#kept.clearPromise();',
+        find: 'this.#retained.clearPromise();',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/storage/src/lost-values.ts',
-    [shared],
+    [sharedTest],
     [
       {
-        name: 'what was learned and is lost is forgotten with the votes of a former life',
+        name: 'forgets a lost decided value when a store is renewed',
         rule: 'S3',
-        find: 'if (lost.lostDecided) Object',
-        replace: 'if (lost.lostDecided && slot < 0) Object',
+        find: 'if (state.isDecidedLost) Object',
+        replace: 'if (state.isDecidedLost && slot < 0) Object',
       },
     ],
   ),
   ...inFile(
     'packages/snapshot/src/inspect/verify.ts',
-    [snapshots],
+    [snapshotInspectTest],
     [
       {
-        name: 'looking ends at the first damaged chunk',
+        name: 'stops verifying a snapshot at the first corrupt chunk',
         rule: 'S6',
-        find: 'isWhole = false;',
+        find: 'isIntact = false;',
         replace: 'return false;',
       },
     ],

@@ -1,42 +1,46 @@
+/** Mutants of leadership signals, replica events, skipped slots and typed state machines. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const units = [
+const leadershipTests = [
   'packages/core/src/application/leadership-tracker.test.ts',
   'packages/core/test/leadership.test.ts',
 ];
-const story = 'packages/core/test/leadership.test.ts';
-const events = 'packages/core/src/events.test.ts';
-const skipped = 'packages/core/test/application/skipped-slots.test.ts';
-const typed = 'packages/core/test/typed.test.ts';
+const leadershipTest = 'packages/core/test/leadership.test.ts';
+const eventsTest = 'packages/core/src/events.test.ts';
+const skippedSlotsTest = 'packages/core/test/application/skipped-slots.test.ts';
+const typedTest = 'packages/core/test/typed.test.ts';
 
-/** What those are told who act outside of the group. */
-const leading = inFile('packages/core/src/application/leadership-tracker.ts', units, [
-  {
-    name: 'a fence that is as long as its numbers',
-    rule: 'P2',
-    find: "value.toString(16).padStart(digits, '0');",
-    replace: "value.toString(16).padStart(Math.min(1, digits), '0');",
-  },
-  {
-    name: 'a fence that goes back with the proposer',
-    rule: 'P2, R6',
-    find: '`${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`',
-    replace: '`${hex(proposer, 4)}${hex(configuration, 8)}${hex(round, 8)}`',
-  },
-  {
-    name: 'the signal of a leadership never fires',
-    rule: 'L2',
-    find: 'end?.abort();',
-    replace: '',
-  },
-]);
-
-const effects = inFile(
-  'packages/core/src/engine/effect-runner.ts',
-  [story],
+const leadershipTracker = inFile(
+  'packages/core/src/application/leadership-tracker.ts',
+  leadershipTests,
   [
     {
-      name: 'who follows does not tell those who act for it',
+      name: 'does not pad fencing tokens to a fixed width',
+      rule: 'P2',
+      find: "value.toString(16).padStart(digits, '0');",
+      replace: "value.toString(16).padStart(Math.min(1, digits), '0');",
+    },
+    {
+      name: 'orders fencing tokens by proposer first',
+      rule: 'P2, R6',
+      find: '`${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`',
+      replace: '`${hex(proposer, 4)}${hex(configuration, 8)}${hex(round, 8)}`',
+    },
+    {
+      name: 'never aborts the leadership signal',
+      rule: 'L2',
+      find: 'controller?.abort();',
+      replace: '',
+    },
+  ],
+);
+
+const stepDown = inFile(
+  'packages/core/src/engine/local-engine.ts',
+  [leadershipTest],
+  [
+    {
+      name: 'does not end the leadership when becoming a follower',
       rule: 'L2',
       find: `application.leadership.end();
         metrics.onLeadershipLost();`,
@@ -45,19 +49,19 @@ const effects = inFile(
   ],
 );
 
-const host = inFile(
+const shutdown = inFile(
   'packages/core/src/engine/local-engine.ts',
-  [story],
+  [leadershipTest],
   [
     {
-      name: 'who ends does not tell those who act for it',
+      name: 'does not end the leadership when the replica stops',
       rule: 'L2',
       find: `this.#application.leadership.end();
     this.#application.close`,
       replace: 'this.#application.close',
     },
     {
-      name: 'an older copy leads on for those who act for it',
+      name: 'does not end the leadership when a store rollback is detected',
       rule: 'S2a, L2',
       find: `this.#protocol = undefined;
     this.#application.leadership.end();`,
@@ -67,74 +71,74 @@ const host = inFile(
   ],
 );
 
-const told = inFile(
+const events = inFile(
   'packages/core/src/events.ts',
-  [events],
+  [eventsTest],
   [
     {
-      name: 'something happens after the end',
+      name: 'emits events after stopped',
       rule: 'L2',
-      find: "if (event === 'stopped') this.#isOver = true;",
+      find: "if (event === 'stopped') this.#isStopped = true;",
       replace: '',
     },
     {
-      name: 'a listener that throws keeps the others from hearing',
+      name: 'skips the remaining listeners when one throws',
       rule: 'L2',
       find: `} catch (error) {
-      threw(error);
+      logError(error);
     }`,
       replace: `} catch (error) {
-      threw(error);
+      logError(error);
       throw error;
     }`,
     },
   ],
 );
 
-/** What a state machine does not see, or is to blame for. */
-const machines = [
+const stateMachines = [
   ...inFile(
     'packages/core/src/application/state-machine-runner.ts',
-    [skipped],
+    [skippedSlotsTest],
     [
       {
-        name: 'a slot that is to be skipped executes',
+        name: 'executes a slot that is configured to be skipped',
         rule: 'P7',
-        find: 'if (!isReflected && !isSkipped) return',
-        replace: 'if (!isReflected) return',
+        find: 'if (!isApplied && !isSkipped) return',
+        replace: 'if (!isApplied) return',
       },
       {
-        name: 'whoever waits for a skipped command hears nothing',
+        name: 'does not fail the commands of a skipped slot',
         rule: 'P7',
-        find: 'this.#deliveries.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);',
-        replace: 'this.#deliveries.dispatch();',
+        find: 'this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);',
+        replace: 'this.#dispatcher.dispatch();',
       },
       {
-        name: 'a skipped slot brings no time and no ballot',
+        name: 'ignores the time and ballot of a skipped slot',
         rule: 'P7, P9, P10',
-        find: "isTaken = valueKindOf(value) === 'batch' && this.#open(value);",
-        replace: "isTaken = valueKindOf(value) === 'batch' && !isSkipped && this.#open(value);",
+        find: "isValidBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);",
+        replace:
+          "isValidBatch = valueKindOf(value) === 'batch' && !isSkipped && this.#openBatch(value);",
       },
     ],
   ),
   ...inFile(
     'packages/core/src/typed.ts',
-    [typed],
+    [typedTest],
     [
       {
-        name: 'whatever a typed machine throws is a result',
+        name: 'treats any error from a typed state machine as a result',
         rule: 'P7',
         find: 'if (!(error instanceof ApplicationError)) throw error;',
         replace: 'if (!(error instanceof Error)) throw error;',
       },
       {
-        name: 'an ApplicationError is taken for a value',
+        name: 'decodes an ApplicationError as a value',
         rule: 'P7',
-        find: 'const errorMark = 1;',
-        replace: 'const errorMark = 0;',
+        find: 'const errorTag = 1;',
+        replace: 'const errorTag = 0;',
       },
       {
-        name: 'a slot with a fault in it is ended',
+        name: 'calls endSlot after a typed state machine fails',
         rule: 'P7',
         find: 'if (!(error instanceof ApplicationError)) throw error;',
         replace: `if (!(error instanceof ApplicationError)) {
@@ -143,7 +147,7 @@ const machines = [
       }`,
       },
       {
-        name: 'a state on a disk of its own begins at its first slot again',
+        name: 'ignores the open hook of a typed state machine',
         rule: 'P7, P9',
         find: '...(open === undefined ? {} : { open: async () => await open() }),',
         replace: '',
@@ -153,9 +157,9 @@ const machines = [
 ];
 
 export const leadershipMutants: readonly Mutant[] = [
-  ...leading,
-  ...effects,
-  ...host,
-  ...told,
-  ...machines,
+  ...leadershipTracker,
+  ...stepDown,
+  ...shutdown,
+  ...events,
+  ...stateMachines,
 ];

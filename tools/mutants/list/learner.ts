@@ -1,50 +1,51 @@
+/** Mutants of learning decided values, dispatching them in order, and catch-up. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/learner.test.ts';
-const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const standing = 'packages/core/test/paxos/campaign.test.ts';
-const members = 'packages/core/test/paxos/members.test.ts';
-const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const heirs = 'packages/core/test/paxos/next-leader.test.ts';
-const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
+const learnerTest = 'packages/core/src/paxos/learner.test.ts';
+const decidingTest = 'packages/core/test/paxos/deciding.test.ts';
+const campaignTest = 'packages/core/test/paxos/campaign.test.ts';
+const membersTest = 'packages/core/test/paxos/members.test.ts';
+const truncationTest = 'packages/core/test/paxos/truncation.test.ts';
+const nextLeaderTest = 'packages/core/test/paxos/next-leader.test.ts';
+const mutantScenariosTest = 'packages/core/test/paxos/mutant-scenarios.test.ts';
 
 const learner = inFile(
   'packages/core/src/paxos/learner.ts',
-  [unit, deciding],
+  [learnerTest, decidingTest],
   [
     {
-      name: 'decidedThrough over a slot voted in an older ballot',
+      name: 'treats a vote from an older ballot as decided',
       rule: 'P8',
       find: 'return sameBallot(vote.ballot, ballot) ? vote.value : undefined;',
       replace: 'return vote.value;',
     },
     {
-      name: 'a leader’s word proves votes below its base',
+      name: 'treats a vote below the leader’s base as decided',
       rule: 'P8',
       find: 'if (vote === undefined || slot < base || slot > through) return undefined;',
       replace: 'if (vote === undefined || slot > through) return undefined;',
     },
     {
-      name: 'a leader’s word proves votes beyond it',
+      name: 'treats a vote beyond the announced slot as decided',
       rule: 'P8',
       find: 'if (vote === undefined || slot < base || slot > through) return undefined;',
       replace: 'if (vote === undefined || slot < base) return undefined;',
     },
     {
-      name: 'the word of an older ballot replaces that of a newer one',
+      name: 'lets an announcement from an older ballot replace a newer one',
       rule: 'P8',
-      find: 'if (order < 0 || (order === 0 && through <= this.#heard.through)) return;',
-      replace: 'if (order === 0 && through <= this.#heard.through) return;',
+      find: 'if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;',
+      replace: 'if (order === 0 && through <= this.#announcement.through) return;',
     },
     {
-      name: 'a leader’s word goes back',
+      name: 'lets a stale announcement from the same ballot replace a newer one',
       rule: 'P8',
-      find: 'if (order < 0 || (order === 0 && through <= this.#heard.through)) return;',
+      find: 'if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;',
       replace: 'if (order < 0) return;',
-      killers: [unit, deciding, stories],
+      killers: [learnerTest, decidingTest, mutantScenariosTest],
     },
     {
-      name: 'execute out of order',
+      name: 'dispatches slots out of order',
       rule: 'P7',
       find: `const slot = this.dispatchedThrough + 1;
       const value`,
@@ -52,21 +53,21 @@ const learner = inFile(
       const value`,
     },
     {
-      name: 'what is decided past a stop is released',
+      name: 'dispatches slots after a stop',
       rule: 'R9',
       find: 'while (this.#executor.stoppedAt === undefined) {',
       replace: 'for (;;) {',
-      killers: [standing, unit],
+      killers: [campaignTest, learnerTest],
     },
     {
-      name: 'a gap below a decided slot is not looked for',
+      name: 'does not detect a gap below a decided slot',
       rule: 'L6',
       find: `this.#knownThrough = Math.max(this.#knownThrough, slot);
     if (slot >`,
       replace: 'if (slot >',
     },
     {
-      name: 'a gap below a leader’s word is not looked for',
+      name: 'does not detect a gap below the slot that the leader announced',
       rule: 'L6',
       find: `this.#knownThrough = Math.max(this.#knownThrough, through);
     const order`,
@@ -80,25 +81,25 @@ const executor = inFile(
   ['packages/core/src/paxos/executor.test.ts'],
   [
     {
-      name: 'a stop does not stop',
+      name: 'does not end the configuration at a stop',
       rule: 'R9',
       find: "if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
       replace: "if (valueKindOf(value) === 'stop' && slot < 0) {",
     },
     {
-      name: 'the stop of an earlier configuration ends this one',
+      name: 'ends the configuration at the stop of an earlier one',
       rule: 'R2',
       find: "if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {",
       replace: "if (valueKindOf(value) === 'stop') {",
     },
     {
-      name: 'what is executed goes back',
+      name: 'lets executedThrough decrease',
       rule: 'P7',
       find: 'this.#executedThrough = Math.max(this.#executedThrough, through);',
       replace: 'this.#executedThrough = through;',
     },
     {
-      name: 'an older snapshot is installed',
+      name: 'moves the executor back to an older snapshot',
       rule: 'P7, R8',
       find: 'if (slot <= this.#dispatchedThrough) return;',
       replace: '',
@@ -106,59 +107,61 @@ const executor = inFile(
   ],
 );
 
-const learning = inFile(
+const logRepair = inFile(
   'packages/core/src/paxos/learning/log-repair.ts',
-  ['packages/core/src/paxos/learning/log-repair.test.ts', members, heirs],
+  ['packages/core/src/paxos/learning/log-repair.test.ts', membersTest, nextLeaderTest],
   [
     {
-      name: 'serve a learn range with a hole',
+      name: 'sends a learn reply with a gap',
       rule: 'R1',
       find: `for (let slot = fromSlot; slot >= firstSlot && slot <= decidedThrough; slot += 1) {
-      const value = this.#parts.learner.valueOf(slot);
+      const value = this.#context.learner.valueOf(slot);
       if (value === undefined) break;`,
-      replace: `for (let slot = fromSlot; slot <= this.#parts.learner.knownThrough; slot += 1) {
-      const value = this.#parts.learner.valueOf(slot);
+      replace: `for (let slot = fromSlot; slot <= this.#context.learner.knownThrough; slot += 1) {
+      const value = this.#context.learner.valueOf(slot);
       if (value === undefined) continue;`,
     },
     {
-      name: 'serve what is decided and not released',
+      name: 'answers a learn request for undispatched slots',
       rule: 'R1',
       find: 'if (fromSlot > decidedThrough) return;',
       replace: '',
     },
     {
-      name: 'serve from the log what was truncated',
+      name: 'serves truncated slots from the log',
       rule: 'R1, R7',
-      find: 'if (fromSlot >= firstSlot && fromSlot < this.#parts.learner.cacheFirstSlot) {',
-      replace: 'if (fromSlot < this.#parts.learner.cacheFirstSlot) {',
-      killers: [truncation],
+      find: 'if (fromSlot >= firstSlot && fromSlot < this.#context.learner.cacheFirstSlot) {',
+      replace: 'if (fromSlot < this.#context.learner.cacheFirstSlot) {',
+      killers: [truncationTest],
     },
     {
-      name: 'a reply is as long as it comes',
+      name: 'does not limit the size of a learn reply',
       rule: 'L6',
       find: 'if (values.length > 0 && bytes > max) break;',
       replace: '',
     },
     {
-      name: 'what was learned is not written',
+      name: 'does not persist a learned value',
       rule: 'P2, P11',
       find: "out.persist([{ kind: 'decided', slot, value }]);",
       replace: '',
     },
     {
-      name: 'two decided values in a slot pass in silence',
+      name: 'raises no alarm for conflicting decided values',
       rule: 'P5',
       find: 'if (known !== undefined && !sameValue(known, value)) {',
       replace: 'if (known === value && !sameValue(known, value)) {',
     },
     {
-      name: 'what is learned however far ahead is kept',
+      name: 'retains learned values arbitrarily far ahead',
       rule: 'L6',
-      find: 'if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) return;',
+      find:
+        'if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) ' +
+        'return;',
       replace: '',
     },
     {
-      name: 'whoever is behind everybody’s log does not say so',
+      name: 'does not report that a peer has truncated the needed slots',
       rule: 'R7',
       find: 'if (reply.values.length === 0 && reply.firstSlot > neededSlot) {',
       replace: 'if (reply.firstSlot < 0) {',
@@ -166,50 +169,50 @@ const learning = inFile(
   ],
 );
 
-const records = inFile(
+const decidedThroughWriter = inFile(
   'packages/core/src/paxos/learning/decided-through-writer.ts',
   ['packages/core/src/paxos/learning/decided-through-writer.test.ts'],
   [
     {
-      name: 'decided-through passes what is released',
+      name: 'records decided-through beyond the dispatched slots',
       rule: 'P11',
       find: "out.persist([{ kind: 'decided-through', slot }]);",
       replace: "out.persist([{ kind: 'decided-through', slot: slot + 1 }]);",
     },
     {
-      name: 'decided-through is not written in time',
+      name: 'does not record decided-through after slotsInFlightMax new slots',
       rule: 'L6',
-      find: 'slot - this.#through >= this.#slotsMax ||',
+      find: 'slot - this.#writtenThrough >= this.#slotsMax ||',
       replace: '',
     },
   ],
 );
 
-const catchUp = inFile(
+const catchUpScheduler = inFile(
   'packages/core/src/paxos/learning/catch-up-scheduler.ts',
   ['packages/core/src/paxos/learning/catch-up-scheduler.test.ts'],
   [
     {
-      name: 'asks at every tick for what is missing',
+      name: 'requests missing slots on every tick',
       rule: 'L6',
-      find: 'if (nowMs - this.#asked.atMs < this.#retryMs) return undefined;',
+      find: 'if (nowMs - this.#pending.atMs < this.#retryMs) return undefined;',
       replace: '',
     },
     {
-      name: 'asks the same member for ever',
+      name: 'always requests missing slots from the same member',
       rule: 'L6',
-      find: 'if (this.#good === undefined) this.#turn += 1;',
+      find: 'if (this.#preferred === undefined) this.#nextIndex += 1;',
       replace: '',
     },
   ],
 );
 
-const cache = inFile(
+const valueCache = inFile(
   'packages/core/src/paxos/learning/value-cache.ts',
   ['packages/core/src/paxos/learning/value-cache.test.ts'],
   [
     {
-      name: 'the cache grows without a bound',
+      name: 'never evicts from the value cache',
       rule: 'L6',
       find: 'this.#evict();',
       replace: '',
@@ -220,8 +223,8 @@ const cache = inFile(
 export const learnerMutants: readonly Mutant[] = [
   ...learner,
   ...executor,
-  ...learning,
-  ...records,
-  ...catchUp,
-  ...cache,
+  ...logRepair,
+  ...decidedThroughWriter,
+  ...catchUpScheduler,
+  ...valueCache,
 ];

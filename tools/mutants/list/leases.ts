@@ -1,57 +1,58 @@
+/** Mutants of leader leases, suspend detection and `atLeast` reads. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const stories = 'packages/core/test/paxos/leases.test.ts';
-const property = 'packages/core/test/properties/leases.test.ts';
-const grantor = 'packages/core/src/paxos/reads/lease-grantor.test.ts';
-const replica = 'packages/core/src/paxos/multi-paxos.ts';
-const watch = 'packages/core/src/engine/suspend-detector.test.ts';
-const host = 'packages/core/src/engine/local-engine.test.ts';
+const leasesTest = 'packages/core/test/paxos/leases.test.ts';
+const leasesPropertyTest = 'packages/core/test/properties/leases.test.ts';
+const leaseGrantorTest = 'packages/core/src/paxos/reads/lease-grantor.test.ts';
+const multiPaxosSource = 'packages/core/src/paxos/multi-paxos.ts';
+const suspendDetectorTest = 'packages/core/src/engine/suspend-detector.test.ts';
+const localEngineTest = 'packages/core/src/engine/local-engine.test.ts';
 
-const held = inFile(
+const lease = inFile(
   'packages/core/src/paxos/reads/lease.ts',
-  ['packages/core/src/paxos/reads/lease.test.ts', stories],
+  ['packages/core/src/paxos/reads/lease.test.ts', leasesTest],
   [
     {
-      name: 'drift',
+      name: 'ignores clock drift in the lease duration',
       rule: 'Q2',
       find: '(durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs',
       replace: 'durationMs - suspendMarginMs',
-      killers: [property],
+      killers: [leasesPropertyTest],
     },
     {
-      name: 'drift of one clock only',
+      name: 'allows for the drift of only one clock in the lease duration',
       rule: 'Q2',
       find: '(durationMs * (1 - drift)) / (1 + drift)',
       replace: 'durationMs * (1 - drift)',
-      killers: [property],
+      killers: [leasesPropertyTest],
     },
     {
-      name: 'a suspend that nobody noticed is not allowed for',
+      name: 'leaves no margin in the lease for an undetected suspend',
       rule: 'Q2',
       find: '/ (1 + drift) - suspendMarginMs',
       replace: '/ (1 + drift)',
     },
     {
-      name: 'a lease that was given up is held',
+      name: 'relies on a relinquished lease',
       rule: 'Q2',
-      find: 'if (this.#terms === undefined || this.#isGivenUp) return -Infinity;',
+      find: 'if (this.#terms === undefined || this.#isRelinquished) return -Infinity;',
       replace: 'if (this.#terms === undefined) return -Infinity;',
     },
     {
-      name: 'whoever gave its lease up asks for another',
+      name: 'requests a new lease after relinquishing it',
       rule: 'Q2',
-      find: 'return this.#isGivenUp ? 0 : (this.#terms?.durationMs ?? 0);',
+      find: 'return this.#isRelinquished ? 0 : (this.#terms?.durationMs ?? 0);',
       replace: 'return this.#terms?.durationMs ?? 0;',
     },
     {
-      name: 'one grant is enough',
+      name: 'holds a lease with a single grant instead of a quorum',
       rule: 'Q2, P5',
       find: 'return this.#quorum.highestReached(grantedAt) +',
-      replace: 'return Math.max(...this.#grantedAtMs.valueCount(), -Infinity) +',
+      replace: 'return Math.max(...this.#grantedAtMs.values(), -Infinity) +',
       killers: ['packages/core/src/paxos/reads/lease.test.ts'],
     },
     {
-      name: 'a late grant takes a newer one back',
+      name: 'lets a late lease grant replace a newer one',
       rule: 'Q2, L6',
       find: 'Math.max(this.#grantedAtMs.get(from) ?? -Infinity, sentAtMs)',
       replace: 'sentAtMs',
@@ -59,13 +60,13 @@ const held = inFile(
   ],
 );
 
-const asked = [
+const leaseholder = [
   ...inFile(
     'packages/core/src/paxos/reads/leader-reads.ts',
-    [stories, property],
+    [leasesTest, leasesPropertyTest],
     [
       {
-        name: 'lease measured from receipt instead of send',
+        name: 'dates a lease grant from the latest heartbeat instead of the answered one',
         rule: 'Q2',
         find: 'this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);',
         replace: 'this.lease.onGrant(from, this.#sentAtMs.get(this.#round) ?? -Infinity);',
@@ -74,16 +75,16 @@ const asked = [
   ),
   ...inFile(
     'packages/core/src/paxos/proposer.ts',
-    [stories],
+    [leasesTest],
     [
       {
-        name: 'whoever proposes a stop keeps its lease',
+        name: 'retains the lease after proposing a stop',
         rule: 'Q2, R10',
         find: 'this.#reads?.lease.relinquish();',
         replace: '',
       },
       {
-        name: 'grants of another ballot count',
+        name: 'counts lease grants from another ballot',
         rule: 'Q2',
         find: `onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;`,
@@ -94,10 +95,10 @@ const asked = [
   ),
   ...inFile(
     'packages/core/src/paxos/election/leadership-transfer.ts',
-    [stories],
+    [leasesTest],
     [
       {
-        name: 'whoever offers its place keeps its lease',
+        name: 'retains the lease during a leadership transfer',
         rule: 'Q2, L4',
         find: 'this.#proposer.reads?.lease.relinquish();',
         replace: '',
@@ -106,66 +107,67 @@ const asked = [
   ),
   ...inFile(
     'packages/core/src/paxos/reads/read-index.ts',
-    [stories],
+    [leasesTest],
     [
       {
-        name: 'a leader that has not recovered reads by its lease',
+        name: 'serves lease reads before the leader has recovered',
         rule: 'Q2',
         find: 'if (hasRecovered && reads?.lease.isHeld(nowMs)) {',
         replace: 'if (reads?.lease.isHeld(nowMs)) {',
       },
       {
-        name: 'a read by lease does not wait for what was decided',
+        name: 'serves a lease read without waiting for the decided slots',
         rule: 'Q2',
-        find: 'for (const { from, number } of asked) this.#answer(from, number, target, out);',
-        replace: 'for (const { from, number } of asked) this.#answer(from, number, barrier, out);',
+        find: 'for (const { from, number } of requests) this.#reply(from, number, target, out);',
+        replace:
+          'for (const { from, number } of requests) this.#reply(from, number, barrier, out);',
       },
     ],
   ),
 ];
 
-const granted = inFile(
+const leaseGrantor = inFile(
   'packages/core/src/paxos/reads/lease-grantor.ts',
-  [grantor, stories],
+  [leaseGrantorTest, leasesTest],
   [
     {
-      name: 'a grant is not written',
+      name: 'does not persist the duration of a granted lease',
       rule: 'Q2, P2',
-      find: "if (leaseMs > this.#rememberedMs) records.push({ kind: 'lease', leaseMs });",
+      find: "if (leaseMs > this.#persistedLeaseMs) records.push({ kind: 'lease', leaseMs });",
       replace: '',
     },
     {
-      name: 'a restarted grantor',
+      name: 'does not wait out granted leases after a restart',
       rule: 'Q2, S2',
-      find: 'if (nowMs < this.#startUntilMs) return false;',
+      find: 'if (nowMs < this.#restartWaitUntilMs) return false;',
       replace: '',
     },
     {
-      name: 'a deposed leader takes the lease of its successor',
+      name: 'grants a deposed leader the lease held by its successor',
       rule: 'Q2',
       find: 'if (compareBallots(ballot, this.#ballot) < 0) return;',
       replace: '',
     },
     {
-      name: 'a shorter lease ends a longer one',
+      name: 'lets a shorter lease cut a longer one short',
       rule: 'Q2',
       find: 'Math.max(this.#untilMs, nowMs + leaseMs)',
       replace: 'nowMs + leaseMs',
     },
     {
-      name: 'a lease of any length is granted',
+      name: 'grants a lease of any duration',
       rule: 'L6',
       find: 'if (leaseMs === 0 || leaseMs >= this.#options.electionTimeoutMsMin) return;',
       replace: 'if (leaseMs === 0) return;',
     },
     {
-      name: 'release honoured in the next lease',
+      name: 'releases the current lease when an earlier ballot’s lease is released',
       rule: 'L4',
       find: 'if (sameBallot(ballot, this.#ballot)) this',
       replace: 'if (ballot.round > 0) this',
     },
     {
-      name: 'a leader is not promised by whoever granted it a lease',
+      name: 'refuses to promise a new ballot to the leaseholder',
       rule: 'L1',
       find: 'return nowMs >= this.#untilMs || this.#ballot.proposer === proposer;',
       replace: 'return nowMs >= this.#untilMs;',
@@ -173,50 +175,50 @@ const granted = inFile(
   ],
 );
 
-const keeping = inFile(
-  replica,
-  [stories],
+const grantEnforcement = inFile(
+  multiPaxosSource,
+  [leasesTest],
   [
     {
-      name: 'grantor promises',
+      name: 'promises another candidate while a granted lease is valid',
       rule: 'Q2',
       find: `if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a`,
       replace: 'if (!this.acceptor.on1a',
     },
     {
-      name: 'grantor stands',
+      name: 'campaigns while a granted lease is valid',
       rule: 'Q2',
       find: `if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     this.#follow`,
       replace: 'this.#follow',
     },
     {
-      name: 'grantor lets another stand',
+      name: 'grants a pre-vote while a granted lease is valid',
       rule: 'Q2, L1',
       find: 'if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;',
       replace: 'if (!this.#mayVote()) return;',
     },
     {
-      name: 'an heir is not freed from the lease of its leader',
+      name: 'does not release the old leader’s lease on timeout-now',
       rule: 'L4',
-      find: 'this.leaseGrantor.release(freed);',
+      find: 'this.leaseGrantor.release(releasedLease);',
       replace: '',
     },
     {
-      name: 'an heir does not tell that others are free',
+      name: 'omits the released lease from the next leader’s 1a',
       rule: 'L4',
-      find: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, freed);',
+      find: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLease);',
       replace: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out);',
     },
     {
-      name: 'a suspend is not heeded',
+      name: 'retains the lease after a suspend',
       rule: 'Q2',
       find: 'return this.proposer.reads?.lease.relinquish();',
       replace: 'return;',
     },
     {
-      name: 'whoever has promised more grants a lease',
+      name: 'grants a lease to a ballot below the promised one',
       rule: 'Q2',
       find: 'if (!this.#isCurrent(ballot)) {\n      if (!this.#mayVote()) return;',
       replace: `if (!this.#isCurrent(ballot)) {
@@ -226,19 +228,19 @@ const keeping = inFile(
   ],
 );
 
-const suspends = [
+const suspendDetection = [
   ...inFile(
     'packages/core/src/engine/suspend-detector.ts',
-    [watch],
+    [suspendDetectorTest],
     [
       {
-        name: 'short suspends add up to a long one',
+        name: 'misses short suspends that add up to a long one',
         rule: 'Q2',
         find: 'this.#aheadMsMin = isAhead ? aheadMs : Math.min(aheadMsMin, aheadMs);',
         replace: 'this.#aheadMsMin = aheadMs;',
       },
       {
-        name: 'the wall clock is read before the monotonic one',
+        name: 'reads the wall clock before the monotonic clock',
         rule: 'Q2',
         find: `const nowMs = this.#clock.nowMs();
       const aheadMs = this.#clock.wallMs() - nowMs;`,
@@ -247,7 +249,7 @@ const suspends = [
       const aheadMs = wallMs - nowMs;`,
       },
       {
-        name: 'a thread that is held up looks like a suspend',
+        name: 'mistakes a preempted thread for a suspend',
         rule: 'L6',
         find: 'if (isAhead && reading < readingsMax) continue;',
         replace: '',
@@ -256,10 +258,10 @@ const suspends = [
   ),
   ...inFile(
     'packages/core/src/engine/local-engine.ts',
-    [host],
+    [localEngineTest],
     [
       {
-        name: 'a suspend is never told',
+        name: 'does not report a suspend to the protocol',
         rule: 'Q2',
         find: 'if (suspendDetector?.consumeSuspend()) {',
         replace: 'if (nowMs < 0) {',
@@ -268,13 +270,13 @@ const suspends = [
   ),
 ];
 
-const stored = [
+const persistence = [
   ...inFile(
     'packages/core/src/engine/recovery.ts',
     ['packages/core/test/engine/log-recovery.test.ts'],
     [
       {
-        name: 'the newest lease is waited for, not the longest',
+        name: 'recovers the latest lease duration instead of the longest',
         rule: 'Q2, S2',
         find: 'this.leaseMs = Math.max(this.leaseMs, record.leaseMs);',
         replace: 'this.leaseMs = record.leaseMs;',
@@ -286,13 +288,13 @@ const stored = [
     ['packages/log-file/test/leases.test.ts'],
     [
       {
-        name: 'the longest lease goes with its segment',
+        name: 'drops the lease record when deleting a segment',
         rule: 'Q2, P11',
         find: 'if (this.#lease !== undefined) records.push(this.#lease);',
         replace: '',
       },
       {
-        name: 'the newest lease takes the place of the longest',
+        name: 'retains the latest lease record instead of the longest',
         rule: 'Q2, P11',
         find: 'if (record.leaseMs >= (this.#lease?.leaseMs ?? 0)) this.#lease = record;',
         replace: 'this.#lease = record;',
@@ -301,19 +303,19 @@ const stored = [
   ),
 ];
 
-const atLeast = [
+const atLeastReads = [
   ...inFile(
     'packages/core/src/application/read-barriers.ts',
     ['packages/core/src/application/read-barriers.test.ts'],
     [
       {
-        name: 'whoever gives up a read at a slot is kept until that comes',
+        name: 'leaks the waiter of a cancelled atLeast read',
         rule: 'Q3, L6',
-        find: 'if (waiter.atLeast !== undefined) this.#leave(waiter.atLeast, waiter);',
+        find: 'if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);',
         replace: '',
       },
       {
-        name: 'a read at a slot has no deadline',
+        name: 'never times out an atLeast read',
         rule: 'Q3',
         find: 'for (const waiters of this.#bySlot.values()) yield* waiters;',
         replace: '',
@@ -325,17 +327,17 @@ const atLeast = [
     ['packages/core/src/application/local-application.test.ts'],
     [
       {
-        name: 'a read at a slot is not told that it is executed',
+        name: 'does not wake an atLeast read when its slot executes',
         rule: 'Q3',
         find: 'this.#barriers.onExecuted(slot);',
         replace: '',
       },
       {
-        name: 'a read at a slot is answered before it is executed',
+        name: 'resolves an atLeast read before its slot executes',
         rule: 'Q3',
-        find: 'this.#execution.execute(slot, value, live);',
+        find: 'this.#runner.execute(slot, value, live);',
         replace: `this.#barriers.onExecuted(slot);
-    this.#execution.execute(slot, value, live);`,
+    this.#runner.execute(slot, value, live);`,
       },
     ],
   ),
@@ -344,9 +346,9 @@ const atLeast = [
     ['packages/core/test/read-levels.test.ts'],
     [
       {
-        name: 'a slot that is executed is waited for',
+        name: 'makes an atLeast read wait for a slot that has already executed',
         rule: 'Q3',
-        find: 'if (executedThrough >= wanted) return executedThrough;',
+        find: 'if (executedThrough >= target) return executedThrough;',
         replace: '',
       },
     ],
@@ -354,11 +356,11 @@ const atLeast = [
 ];
 
 export const leaseMutants: readonly Mutant[] = [
-  ...held,
-  ...asked,
-  ...granted,
-  ...keeping,
-  ...suspends,
-  ...stored,
-  ...atLeast,
+  ...lease,
+  ...leaseholder,
+  ...leaseGrantor,
+  ...grantEnforcement,
+  ...suspendDetection,
+  ...persistence,
+  ...atLeastReads,
 ];

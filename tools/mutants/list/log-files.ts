@@ -1,117 +1,119 @@
+/** Mutants of the file log’s format, recovery and directory handling. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const crash = 'packages/log-file/test/crash.test.ts';
-const damage = 'packages/log-file/test/integration/damage.test.ts';
-const direct = 'packages/log-file/test/integration/direct.test.ts';
-const directory = 'packages/log-file/test/directory.test.ts';
-const format = 'packages/log-file/test/format.test.ts';
-const lost = 'packages/log-file/test/lost-values.test.ts';
-const marks = 'packages/log-file/test/sync-markers.test.ts';
-const renewal = 'packages/log-file/test/renewal.test.ts';
-const record = 'packages/log-file/src/format/record.test.ts';
-const copied = 'packages/log-file/test/copy-detection.test.ts';
-const stories = 'packages/log-file/test/mutant-scenarios.test.ts';
-const unsynced = 'packages/log-file/test/integration/unsynced.test.ts';
+const crashTest = 'packages/log-file/test/crash.test.ts';
+const damageTest = 'packages/log-file/test/integration/damage.test.ts';
+const directTest = 'packages/log-file/test/integration/direct.test.ts';
+const directoryTest = 'packages/log-file/test/directory.test.ts';
+const formatTest = 'packages/log-file/test/format.test.ts';
+const lostValuesTest = 'packages/log-file/test/lost-values.test.ts';
+const syncMarkersTest = 'packages/log-file/test/sync-markers.test.ts';
+const renewalTest = 'packages/log-file/test/renewal.test.ts';
+const recordTest = 'packages/log-file/src/format/record.test.ts';
+const copyDetectionTest = 'packages/log-file/test/copy-detection.test.ts';
+const mutantScenariosTest = 'packages/log-file/test/mutant-scenarios.test.ts';
+const unsyncedTest = 'packages/log-file/test/integration/unsynced.test.ts';
 
 const recover = inFile(
   'packages/log-file/src/read/recover.ts',
-  [damage, crash],
+  [damageTest, crashTest],
   [
     {
-      name: 'torn tail test inverted',
+      name: 'inverts the test for a torn tail',
       rule: 'S1',
-      find: 'if (synced.through > good.end) {',
-      replace: 'if (synced.through <= good.end) {',
+      find: 'if (synced.through > scan.end) {',
+      replace: 'if (synced.through <= scan.end) {',
     },
     {
-      name: 'damage treated as torn tail',
+      name: 'treats corruption as a torn tail',
       rule: 'S1',
-      find: 'if (synced.through > good.end) {',
+      find: 'if (synced.through > scan.end) {',
       replace: 'if (synced.through < 0) {',
     },
     {
-      name: 'torn tail not erased',
+      name: 'does not erase a torn tail',
       rule: 'S1',
       find: 'for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo));',
       replace: '',
-      killers: [crash],
+      killers: [crashTest],
     },
     {
-      name: 'open without sync',
+      name: 'does not rewrite the tail durably when opening the log',
       rule: 'S1',
-      find: 'rewrite(segment, fd, good.end, last, files);',
+      find: 'rewriteTail(segment, fd, end, last, files);',
       replace: '',
-      killers: [crash],
+      killers: [crashTest],
     },
     {
-      name: 'a missing segment in the middle is passed over',
+      name: 'ignores a missing segment in the middle of the log',
       rule: 'S6',
       find: 'if (gap >= 0) throw',
       replace: 'if (gap > sequences.length) throw',
     },
     {
-      name: 'a missing first segment is passed over',
+      name: 'ignores a missing first segment',
       rule: 'S6',
       find: `if (sequence > Math.max(last.oldestNeededSegment, 1))
         throw`,
       replace: 'if (sequence < 0) throw',
-      killers: [damage, marks],
+      killers: [damageTest, syncMarkersTest],
     },
     {
-      name: 'a segment of another store is taken',
+      name: 'accepts a segment from another store',
       rule: 'S8',
       find: 'if (header.store !== store && !formerly.includes(header.store)) {',
       replace: "if (header.store === '') {",
-      killers: [directory],
+      killers: [directoryTest],
     },
   ],
 );
 
-const reader = inFile(
+const segmentReader = inFile(
   'packages/log-file/src/read/segment-reader.ts',
-  [damage, marks],
+  [damageTest, syncMarkersTest],
   [
     {
-      name: 'later record taken as proof of damage',
+      name: 'treats any later group as proof of corruption',
       rule: 'S1',
       find: 'synced = { through: header.syncedOffset, markerOffset: at };',
       replace: 'synced = { through: at, markerOffset: at };',
-      killers: [crash, damage],
+      killers: [crashTest, damageTest],
     },
     {
-      name: 'a value that fails its checksum is passed on',
+      name: 'recovers a value that fails its checksum',
       rule: 'S3',
       find: 'if (isValueIntact(memory.bytes, record)) return true;',
       replace: 'if (record.length >= 0) return true;',
     },
     {
-      name: 'in the last group a lost value is no torn write',
+      name: 'treats a torn value in the last group as lost',
       rule: 'S1, S3',
-      find: 'if (bad.lost === undefined || durable <= end) return over(',
-      replace: 'if (bad.lost === undefined) return over(',
-      killers: [lost],
+      find: `if (damage.lost === undefined || durable <= end)
+          return stop(`,
+      replace: 'if (damage.lost === undefined) return stop(',
+      killers: [lostValuesTest],
     },
   ],
 );
 
-const records = inFile(
+const record = inFile(
   'packages/log-file/src/format/record.ts',
-  [record, marks],
+  [recordTest, syncMarkersTest],
   [
     {
-      name: 'wrong place accepted: a group does not know its offset',
+      name: 'accepts a record group at the wrong offset',
       rule: 'S1',
-      find: 'const sound = header.offset === offset && ',
-      replace: 'const sound = ',
+      find: 'const isValid = header.offset === offset &&',
+      replace: 'const isValid =',
     },
     {
-      name: 'the checksum of a group is not checked',
+      name: 'does not verify the checksum of a group header',
       rule: 'S1',
       find: 'if (view.getUint32(at + 4, true) !== checksum) return undefined;',
       replace: '',
     },
     {
-      name: 'the checksum of records is not checked',
+      name: 'does not verify the checksum of record headers',
       rule: 'S1',
       find: '!== header.recordsChecksum) return false;',
       replace: '< 0) return false;',
@@ -119,24 +121,24 @@ const records = inFile(
   ],
 );
 
-const identity = inFile(
+const directory = inFile(
   'packages/log-file/src/format/directory.ts',
-  [directory],
+  [directoryTest],
   [
     {
-      name: 'a store of another group is taken',
+      name: 'opens the store of another group',
       rule: 'S8',
-      find: 'if (identity.group !== context.group) throw',
-      replace: "if (identity.group === '') throw",
+      find: "check('group', group, 'give each replica its own directory');",
+      replace: '',
     },
     {
-      name: 'a store of another replica is taken',
+      name: 'opens the store of another replica',
       rule: 'S8',
-      find: 'if (identity.replica !== context.self) throw',
-      replace: 'if (identity.replica < 0) throw',
+      find: "check('replica', self, 'give each replica its own directory');",
+      replace: '',
     },
     {
-      name: 'the checksum of the identity is not checked',
+      name: 'does not verify the checksum of the identity file',
       rule: 'S8',
       find: 'return checksumOf(identity) === checksum ? identity : undefined;',
       replace: 'return identity;',
@@ -144,18 +146,18 @@ const identity = inFile(
   ],
 );
 
-const create = inFile(
+const createStore = inFile(
   'packages/log-file/src/write/create-store.ts',
-  [stories],
+  [mutantScenariosTest],
   [
     {
-      name: 'starts empty where the identity is lost',
+      name: 'starts empty when the identity file is missing',
       rule: 'S6',
-      find: 'if (sequence !== 1 || !isEmptySegment(file)) {',
-      replace: 'if (sequence < 0) {',
+      find: 'if (sequence === 1 && isEmptySegment(segmentFile(directory, sequence))) continue;',
+      replace: 'if (sequence >= 0) continue;',
     },
     {
-      name: 'prepares a whole segment in one turn of the thread',
+      name: 'prepares the first segment without yielding to the event loop',
       rule: 'L1',
       find: 'for (const _ of taskSteps(files, prepare)) await nextTurn();',
       replace: 'runTask(files, prepare);',
@@ -163,34 +165,34 @@ const create = inFile(
   ],
 );
 
-const files = inFile(
+const fileSystem = inFile(
   'packages/log-file/src/format/file-system.ts',
-  [crash],
+  [crashTest],
   [
     {
-      name: 'rename without directory sync',
+      name: 'does not sync the directory after activating a segment',
       rule: 'S1',
       find: `files.rename(task.spare, task.file);
       files.syncDirectory(path.dirname(task.file));`,
       replace: 'files.rename(task.spare, task.file);',
     },
     {
-      name: 'what goes past the page cache is taken for durable',
+      name: 'treats direct I/O as durable without O_DSYNC',
       rule: 'S1',
       find: 'flags | (isDirect ? directFlag : 0)',
       replace: 'isDirect ? (flags & ~O_DSYNC) | directFlag : flags',
-      killers: [direct],
+      killers: [directTest],
     },
     {
-      name: 'a new name is not durable',
+      name: 'does not sync the directory after a rename',
       rule: 'S2',
       find: `files.rename(task.from, task.to);
       files.syncDirectory(path.dirname(task.to));`,
       replace: 'files.rename(task.from, task.to);',
-      killers: [renewal],
+      killers: [renewalTest],
     },
     {
-      name: 'a segment has its name before its header',
+      name: 'renames a segment before writing its header',
       rule: 'S1',
       find: `const fd = files.open(task.spare, 'existing');
       try {`,
@@ -203,12 +205,12 @@ const files = inFile(
   ],
 );
 
-const freeing = inFile(
+const throttledDeleter = inFile(
   'packages/log-file/src/write/throttled-deleter.ts',
   ['packages/log-file/test/throttled-deleter.test.ts'],
   [
     {
-      name: 'a segment is freed in steps though it has another name',
+      name: 'truncates a deleted segment that has another hard link',
       rule: 'S6',
       find: 'nlink === 0 && ',
       replace: '',
@@ -216,13 +218,13 @@ const freeing = inFile(
   ],
 );
 
-const others = [
+const integrityChecks = [
   ...inFile(
     'packages/log-file/src/read/replay.ts',
     ['packages/log-file/test/throttled-deleter.test.ts'],
     [
       {
-        name: 'segments leave while they are recovered',
+        name: 'reclaims segments during replay',
         rule: 'S6',
         find: 'withPinnedSegments([...state.segments],',
         replace: 'withPinnedSegments([],',
@@ -231,17 +233,17 @@ const others = [
   ),
   ...inFile(
     'packages/log-file/src/format/segment-header.ts',
-    [format],
+    [formatTest],
     [
       {
-        name: 'wrong place accepted: a group does not know its segment',
+        name: 'accepts a record group from another segment number',
         rule: 'S1',
         find: `view.setUint32(12, sequence, true);
   return`,
         replace: 'return',
       },
       {
-        name: 'wrong place accepted: a group does not know its file’s salt',
+        name: 'accepts a record group from a file with another salt',
         rule: 'S1',
         find: 'view.setUint32(8, salt, true);',
         replace: '',
@@ -250,50 +252,53 @@ const others = [
   ),
   ...inFile(
     'packages/storage/src/directory-lock.ts',
-    [stories],
+    [mutantScenariosTest],
     [
       {
-        name: 'the lock is ignored',
+        name: 'ignores the directory lock',
         rule: 'S7',
-        find: 'if (highest > 0) await refuseIfAlive(',
-        replace: 'if (highest < 0) await refuseIfAlive(',
+        find: 'if (highest > 0) await rejectIfHeld(',
+        replace: 'if (highest < 0) await rejectIfHeld(',
       },
     ],
   ),
   ...inFile(
     'packages/storage/src/file-origin.ts',
-    [copied],
+    [copyDetectionTest],
     [
       {
-        name: 'an old copy goes unseen',
+        name: 'does not detect copied files',
         rule: 'S2a',
-        find: 'if (differ(recorded.inode, now.inode) || differ(recorded.birthNs, now.birthNs))',
+        find:
+          'if (differ(recorded.inode, actual.inode) ' +
+          '|| differ(recorded.birthNs, actual.birthNs))',
         replace: 'if (differ(recorded.birthNs, recorded.birthNs))',
       },
       {
-        name: 'an inode that was used again is taken for the same file',
+        name: 'mistakes a reused inode for the original file',
         rule: 'S2a',
-        find: ' || differ(recorded.birthNs, now.birthNs)) return',
+        find: `|| differ(recorded.birthNs, actual.birthNs))
+    return`,
         replace: ') return',
       },
     ],
   ),
 ];
 
-const unsyncedLogs = inFile(
+const unsyncedFlag = inFile(
   'packages/log-file/src/write/unsynced-flag.ts',
-  [unsynced],
+  [unsyncedTest],
   [
     {
-      name: 'an unsynced log is taken back after a loss of power',
+      name: 'trusts an unsynced log after a reboot',
       rule: 'P1',
-      find: '(mark === noStart || mark !== startOfMachine())',
-      replace: 'mark === noStart',
+      find: '(bootId === unknownBootId || bootId !== readBootId())',
+      replace: 'bootId === unknownBootId',
     },
     {
-      name: 'a failed sync is tried again',
+      name: 'trusts the log when an fsync succeeds after a failed one',
       rule: 'S4',
-      find: 'writeMark(directory, noStart);',
+      find: 'writeFlag(directory, unknownBootId);',
       replace: '',
     },
   ],
@@ -301,12 +306,12 @@ const unsyncedLogs = inFile(
 
 export const logFileMutants: readonly Mutant[] = [
   ...recover,
-  ...reader,
-  ...records,
-  ...identity,
-  ...create,
-  ...files,
-  ...freeing,
-  ...others,
-  ...unsyncedLogs,
+  ...segmentReader,
+  ...record,
+  ...directory,
+  ...createStore,
+  ...fileSystem,
+  ...throttledDeleter,
+  ...integrityChecks,
+  ...unsyncedFlag,
 ];

@@ -1,239 +1,244 @@
+/** Mutants of the file log’s appends, segment deletion, lost values and store renewal. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const crash = 'packages/log-file/test/crash.test.ts';
-const damage = 'packages/log-file/test/integration/damage.test.ts';
-const lost = 'packages/log-file/test/lost-values.test.ts';
-const marks = 'packages/log-file/test/sync-markers.test.ts';
-const model = 'packages/log-file/test/model.test.ts';
-const renewal = 'packages/log-file/test/renewal.test.ts';
-const room = 'packages/log-file/test/disk-space.test.ts';
-const stories = 'packages/log-file/test/mutant-scenarios.test.ts';
+const crashTest = 'packages/log-file/test/crash.test.ts';
+const damageTest = 'packages/log-file/test/integration/damage.test.ts';
+const lostValuesTest = 'packages/log-file/test/lost-values.test.ts';
+const syncMarkersTest = 'packages/log-file/test/sync-markers.test.ts';
+const modelTest = 'packages/log-file/test/model.test.ts';
+const renewalTest = 'packages/log-file/test/renewal.test.ts';
+const diskSpaceTest = 'packages/log-file/test/disk-space.test.ts';
+const mutantScenariosTest = 'packages/log-file/test/mutant-scenarios.test.ts';
 
-const sync = inFile(
+const groupSync = inFile(
   'packages/log-file/src/write/group-sync.ts',
-  [stories],
+  [mutantScenariosTest],
   [
     {
-      name: 'append completes before it is durable',
+      name: 'completes an append before it is durable',
       rule: 'P2',
       find: 'const length = batch.seal();',
       replace: `const length = batch.seal();
-    for (const done of batch.callbacks.splice(0)) queueMicrotask(() => run(done));`,
-      killers: [stories],
+    for (const done of batch.callbacks.splice(0)) queueMicrotask(() => invoke(done));`,
+      killers: [mutantScenariosTest],
     },
     {
-      name: 'append completes out of order: an empty one overtakes a write',
+      name: 'completes an empty append before the write in flight',
       rule: 'P2',
       find: 'else if (this.#inFlight !== undefined) this.#inFlight.callbacks.push(done);',
       replace: '',
-      killers: [stories],
+      killers: [mutantScenariosTest],
     },
     {
-      name: 'append completes out of order: the last of a write first',
+      name: 'completes the appends of one write in reverse order',
       rule: 'P2',
-      find: 'for (const done of callbacks) run(done);',
-      replace: 'for (const done of callbacks.toReversed()) run(done);',
+      find: 'for (const done of callbacks) invoke(done);',
+      replace: 'for (const done of callbacks.toReversed()) invoke(done);',
     },
     {
-      name: 'after a failure later appends succeed',
+      name: 'accepts appends after a failed write',
       rule: 'P2, S4',
       find: 'this.#failure = error;',
       replace: '',
-      killers: [stories, marks],
+      killers: [mutantScenariosTest, syncMarkersTest],
     },
     {
-      name: 'no mark when it is quiet',
+      name: 'writes no sync marker when idle',
       rule: 'S1',
-      find: 'if (this.#marks.isNeeded && this.#mayMark()) this.#enqueue(buildAppendGroup([]), undefined);',
+      find: `if (this.#markers.isNeeded && this.#canWriteMarker())
+      this.#enqueue(buildAppendGroup([]), undefined);`,
       replace: '',
-      killers: [marks],
+      killers: [syncMarkersTest],
     },
     {
-      name: 'no mark when the log is closed',
+      name: 'writes no sync marker on close',
       rule: 'S1',
-      find: 'while (this.#marks.isNeeded && this.#failure === undefined && this.#mayMark()) {',
+      find:
+        'while (this.#markers.isNeeded && this.#failure === ' +
+        'undefined && this.#canWriteMarker()) {',
       replace: 'while (this.#waitingBytes < 0) {',
-      killers: [marks, damage],
+      killers: [syncMarkersTest, damageTest],
     },
   ],
 );
 
-const staging = inFile(
+const writeBuffer = inFile(
   'packages/log-file/src/write/write-buffer.ts',
-  [damage, crash, marks],
+  [damageTest, crashTest, syncMarkersTest],
   [
     {
-      name: 'a mark vouches for its own write',
+      name: 'marks a write as synced from within that same write',
       rule: 'S1',
       find: 'syncedOffset: this.start,',
       replace: 'syncedOffset: this.start + this.usedBytes,',
-      killers: [crash, damage],
+      killers: [crashTest, damageTest],
     },
   ],
 );
 
-const kept = inFile(
+const retainedRecords = inFile(
   'packages/storage/src/retained-records.ts',
-  [stories, model],
+  [mutantScenariosTest, modelTest],
   [
     {
-      name: 'segment removal drops the promise',
+      name: 'drops the promise when deleting a segment',
       rule: 'P11',
       find: 'if (this.#promise !== undefined) records',
       replace: 'if (this.#promise !== undefined && records.length < 0) records',
     },
     {
-      name: 'segment removal drops the configuration',
+      name: 'drops the configuration when deleting a segment',
       rule: 'P11',
       find: 'if (this.#configuration !== undefined) records.push(this.#configuration);',
       replace: '',
     },
     {
-      name: 'segment removal drops what was agreed to',
+      name: 'drops the bootstrap record when deleting a segment',
       rule: 'S10',
       find: 'if (this.#bootstrap !== undefined) records.push(this.#bootstrap);',
       replace: '',
     },
     {
-      name: 'segment removal drops decided-through',
+      name: 'drops decided-through when deleting a segment',
       rule: 'P11',
       find: 'if (this.#decidedThrough !== undefined) records.push(this.#decidedThrough);',
       replace: '',
     },
     {
-      name: 'a renewed store carries its old promise on',
+      name: 'carries the old promise over to a renewed store',
       rule: 'S2',
       find: 'this.#promise = undefined;',
       replace: '',
-      killers: [renewal],
+      killers: [renewalTest],
     },
   ],
 );
 
-const state = inFile(
+const logState = inFile(
   'packages/log-file/src/read/log-state.ts',
-  [stories, model],
+  [mutantScenariosTest, modelTest],
   [
     {
-      name: 'a forgotten vote leaves no promise',
+      name: 'drops the promise implied by a deleted vote',
       rule: 'P1, P11',
-      find: 'this.#kept.raisePromise(ballot);',
+      find: 'this.#retained.raisePromise(ballot);',
       replace: '',
-      killers: [marks],
+      killers: [syncMarkersTest],
     },
     {
-      name: 'a segment goes whose last slot is still needed',
+      name: 'deletes a segment whose last slot is still needed',
       rule: 'P11',
       find: 'segment.maxSlot >= this.firstSlot',
       replace: 'segment.maxSlot > this.firstSlot',
     },
     {
-      name: 'votes of a former life count',
+      name: 'recovers undecided votes from a former incarnation',
       rule: 'S2',
-      find: 'return ballot === undefined || slot <= this.formerThrough || !this.isFormerIncarnation(segment);',
+      find:
+        'return ballot === undefined || slot <= ' +
+        'this.formerThrough || !this.isFormerIncarnation(segment);',
       replace: 'return true;',
-      killers: [renewal],
+      killers: [renewalTest],
     },
   ],
 );
 
-const retirement = inFile(
+const segmentReclaimer = inFile(
   'packages/log-file/src/write/segment-reclaimer.ts',
-  [crash, model],
+  [crashTest, modelTest],
   [
     {
-      name: 'a segment goes before a durable group says so',
+      name: 'deletes a segment before the truncation is durable',
       rule: 'P11, S6',
       find: 'return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;',
       replace: 'return oldest.sequence < this.#state.oldestNeededSegment() ? oldest : undefined;',
     },
     {
-      name: 'a segment goes while it is read',
+      name: 'deletes a segment while it is being read',
       rule: 'R1',
       find: 'oldest.readers > 0 || ',
       replace: '',
-      killers: [model, room],
+      killers: [modelTest, diskSpaceTest],
     },
   ],
 );
 
-const values = [
+const valueLookup = [
   ...inFile(
     'packages/storage/src/lost-values.ts',
-    [lost],
+    [lostValuesTest],
     [
       {
-        name: 'an older vote stands in for a lost one in the log',
+        name: 'lets an older vote replace a lost one in the log',
         rule: 'S3',
-        find: 'return heldVote === undefined || compareBallots(heldVote, lostVote) < 0;',
-        replace: 'return heldVote === undefined;',
+        find: 'return intactVote === undefined || compareBallots(intactVote, lostVote) < 0;',
+        replace: 'return intactVote === undefined;',
       },
       {
-        name: 'a vote stands in for a lost decision',
+        name: 'lets a vote replace a lost decided value',
         rule: 'P11, S3',
-        find: 'if (lostDecided || lostVote === undefined) return true;',
+        find: 'if (isDecidedLost || lostVote === undefined) return true;',
         replace: 'if (lostVote === undefined) return true;',
       },
       {
-        name: 'a decision does not stand in for a lost vote',
+        name: 'reports a lost vote although the slot’s decided value is intact',
         rule: 'P11, S3',
-        find: 'if (heldDecided) return false;',
+        find: 'if (isDecidedIntact) return false;',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/read/slot-table.ts',
-    [stories],
+    [mutantScenariosTest],
     [
       {
-        name: 'a later vote wins over a decided record',
+        name: 'lets a later vote replace a decided record',
         rule: 'P11',
-        find: 'before.ballot === undefined && entry.ballot !== undefined) return;',
-        replace: 'before.slot < 0) return;',
+        find: `previous.ballot === undefined && entry.ballot !== undefined)
+      return;`,
+        replace: 'previous.slot < 0) return;',
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/read/log-reader.ts',
-    [lost, damage],
+    [lostValuesTest, damageTest],
     [
       {
-        name: 'a lost value is passed over in a read',
+        name: 'ignores a lost value when reading the log',
         rule: 'S3',
         find: 'if (this.#state.lost.isDamaged(slot)) {',
         replace: 'if (slot < 0) {',
       },
       {
-        name: 'a value is read without its checksum',
+        name: 'does not verify the checksum of a value read from the log',
         rule: 'P12',
         find: 'if (crc32(value) !== checksum) {',
         replace: 'if (checksum < 0) {',
-        killers: [stories],
+        killers: [mutantScenariosTest],
       },
     ],
   ),
 ];
 
-const renewing = [
+const renewal = [
   ...inFile(
     'packages/log-file/src/write/renewal.ts',
-    [renewal],
+    [renewalTest],
     [
       {
-        name: 'renewed store keeps its id',
+        name: 'reuses the store ID when renewing a store',
         rule: 'S2',
         find: 'const store = generateStoreId(context.random);',
         replace: 'const { store } = state;',
       },
       {
-        name: 'verdict not durable',
+        name: 'completes a renewal before the new identity is durable',
         rule: 'S2',
-        find: `} else
-      writer.run(rename, (cause) =>
+        find: `writer.run(rename, (cause) =>
         cause === undefined ? onRenewed() :`,
-        replace: `} else
-      onRenewed(),
+        replace: `onRenewed();
       writer.run(rename, (cause) =>
         cause === undefined ? {} :`,
       },
@@ -241,25 +246,24 @@ const renewing = [
   ),
   ...inFile(
     'packages/log-file/src/read/replay.ts',
-    [renewal],
+    [renewalTest],
     [
       {
-        name: 'the promise of a former life counts',
+        name: 'recovers the promise of a former incarnation',
         rule: 'S2',
-        find: `record !== undefined &&
-      !(record.kind === 'promise' && state.isFormerIncarnation(segment))`,
-        replace: 'record !== undefined',
+        find: 'if (record !== undefined && !isFormerPromise) visit(record);',
+        replace: 'if (record !== undefined) visit(record);',
       },
     ],
   ),
 ];
 
 export const logWriteMutants: readonly Mutant[] = [
-  ...sync,
-  ...staging,
-  ...kept,
-  ...state,
-  ...retirement,
-  ...values,
-  ...renewing,
+  ...groupSync,
+  ...writeBuffer,
+  ...retainedRecords,
+  ...logState,
+  ...segmentReclaimer,
+  ...valueLookup,
+  ...renewal,
 ];

@@ -1,16 +1,16 @@
+/** Mutants of the guards against a missing layer on a member or a wrong codec on a client. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const ended = 'packages/core/test/paxos/stopped-configuration.test.ts';
-const clients = 'packages/core/test/unreadable-command.test.ts';
+const stoppedConfigurationTest = 'packages/core/test/paxos/stopped-configuration.test.ts';
+const unreadableCommandTest = 'packages/core/test/unreadable-command.test.ts';
 
-/** A member without the layer that others have, a client with another codec. */
 export const misconfigurationMutants: readonly Mutant[] = [
   ...inFile(
     'packages/core/src/paxos/learning/decided-through-writer.ts',
-    [ended],
+    [stoppedConfigurationTest],
     [
       {
-        name: 'a restart forgets the stop',
+        name: 'records a stop as decided without its next configuration',
         rule: 'R9',
         find: 'stoppedAt - 1',
         replace: 'stoppedAt',
@@ -19,10 +19,10 @@ export const misconfigurationMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/core/src/paxos/executor.ts',
-    [ended],
+    [stoppedConfigurationTest],
     [
       {
-        name: 'a configuration goes on behind a snapshot of a later one',
+        name: 'continues a configuration after installing a snapshot of a later one',
         rule: 'R2, R9',
         find: 'this.#stoppedAt = this.#dispatchedThrough;',
         replace: '',
@@ -31,25 +31,25 @@ export const misconfigurationMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/core/src/application/session-relay.ts',
-    [clients],
+    [unreadableCommandTest],
     [
       {
-        name: 'what nobody can decode is proposed',
+        name: 'proposes a command that cannot be decoded',
         rule: 'P7',
-        find: 'checkReadable(commands, this.#codec);',
+        find: 'checkDecodable(commands, this.#codec);',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/core/src/client/gateway-connection.ts',
-    [clients],
+    [unreadableCommandTest],
     [
       {
-        name: 'commands are refused for what another one lacks',
+        name: 'rejects all commands of a segment when one cannot be decoded',
         rule: 'P9',
-        find: 'const isOfOne = count > 1 &&',
-        replace: 'const isOfOne = false &&',
+        find: 'const isCausedByOne = count > 1 &&',
+        replace: 'const isCausedByOne = false &&',
       },
     ],
   ),

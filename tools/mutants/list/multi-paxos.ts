@@ -1,28 +1,29 @@
+/** Mutants of elections, role changes and message handling in the Paxos protocol. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/multi-paxos.test.ts';
-const messages = 'packages/core/src/paxos/multi-paxos-messages.test.ts';
-const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const handOver = 'packages/core/test/paxos/leadership-transfer.test.ts';
-const leaders = 'packages/core/test/paxos/leader-changes.test.ts';
-const members = 'packages/core/test/paxos/members.test.ts';
-const reading = 'packages/core/test/paxos/read-index.test.ts';
-const standing = 'packages/core/test/paxos/campaign.test.ts';
-const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const heirs = 'packages/core/test/paxos/next-leader.test.ts';
+const multiPaxosTest = 'packages/core/src/paxos/multi-paxos.test.ts';
+const multiPaxosMessagesTest = 'packages/core/src/paxos/multi-paxos-messages.test.ts';
+const decidingTest = 'packages/core/test/paxos/deciding.test.ts';
+const leadershipTransferTest = 'packages/core/test/paxos/leadership-transfer.test.ts';
+const leaderChangesTest = 'packages/core/test/paxos/leader-changes.test.ts';
+const membersTest = 'packages/core/test/paxos/members.test.ts';
+const readIndexTest = 'packages/core/test/paxos/read-index.test.ts';
+const campaignTest = 'packages/core/test/paxos/campaign.test.ts';
+const truncationTest = 'packages/core/test/paxos/truncation.test.ts';
+const nextLeaderTest = 'packages/core/test/paxos/next-leader.test.ts';
 
-const leading = inFile(
+const leadership = inFile(
   'packages/core/src/paxos/multi-paxos.ts',
-  [leaders, unit, messages],
+  [leaderChangesTest, multiPaxosTest, multiPaxosMessagesTest],
   [
     {
-      name: 'a higher ballot does not depose',
+      name: 'does not step down after promising a higher ballot',
       rule: 'P1',
-      find: 'this.#follow(again ? this.#leader : undefined);',
+      find: 'this.#follow(isRepeated ? this.#leader : undefined);',
       replace: '',
     },
     {
-      name: 'giving a 1b does not count as hearing',
+      name: 'does not restart the election timer after sending a 1b',
       rule: 'L1',
       find: `this.election.onLeaderContact(nowMs);
   }
@@ -33,224 +34,228 @@ const leading = inFile(
   #on1b(`,
     },
     {
-      name: 'pre-vote off',
+      name: 'campaigns without a pre-vote',
       rule: 'L1',
-      find: 'if (this.#preVote.start(ballot, nowMs, this.#out)) this.#stand(nowMs);',
-      replace: 'this.#stand(nowMs);',
+      find: 'if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);',
+      replace: 'this.#campaign(nowMs);',
     },
     {
-      name: 'a leader with a quorum lets another stand',
+      name: 'grants a pre-vote while leading with a quorum',
       rule: 'L1',
-      find: 'if (!fine && deposesNobody)',
-      replace: 'if (deposesNobody)',
+      find: 'if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;',
+      replace: '',
     },
     {
-      name: 'check-quorum off',
+      name: 'keeps leading without contact with a quorum',
       rule: 'L2',
       find: 'if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {',
       replace: 'if (nowMs < 0) {',
     },
     {
-      name: 'a round is used again',
+      name: 'reuses a round when campaigning',
       rule: 'P1',
       find: 'Math.max(this.#maxRound, this.acceptor.promised.round) + 1;',
       replace: 'Math.max(this.#maxRound, this.acceptor.promised.round);',
     },
     {
-      name: 'a nacked leader without a quorum stands again',
+      name: 'campaigns again after a nack although the quorum is lost',
       rule: 'L1',
-      find: 'if (isFine && !this.#handOver.isInProgress(nowMs)) this.#stand(nowMs);',
-      replace: 'if (!this.#handOver.isInProgress(nowMs)) this.#stand(nowMs);',
+      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      replace: 'if (!this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
     },
     {
-      name: 'a nacked leader with a quorum gives up',
+      name: 'steps down after a nack although a quorum is in contact',
       rule: 'L1',
-      find: 'if (isFine && !this.#handOver.isInProgress(nowMs)) this.#stand(nowMs);',
-      replace: 'if (nowMs < 0) this.#stand(nowMs);',
+      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      replace: 'if (nowMs < 0) this.#campaign(nowMs);',
     },
     {
-      name: 'a leader stands against its heir',
+      name: 'campaigns against the target of its own leadership transfer',
       rule: 'L3, L4',
-      find: 'if (isFine && !this.#handOver.isInProgress(nowMs)) this.#stand(nowMs);',
-      replace: 'if (isFine) this.#stand(nowMs);',
-      killers: [heirs],
+      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      replace: 'if (hasQuorum) this.#campaign(nowMs);',
+      killers: [nextLeaderTest],
     },
     {
-      name: 'a nack for another ballot ends this one',
+      name: 'acts on a nack for another ballot',
       rule: 'L1',
       find: 'if (!sameBallot(ballot, this.proposer.ballot)) return;',
       replace: '',
     },
     {
-      name: 'an offer of an earlier ballot makes stand',
+      name: 'accepts timeout-now from an earlier ballot',
       rule: 'L4',
-      find: 'if (isLed && this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
-      replace: 'if (this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
-      killers: [handOver],
+      find:
+        'if (isFromLeader && this.#mayVote() && ' +
+        '!this.#isDiskFull) this.#campaign(nowMs, ballot);',
+      replace: 'if (this.#mayVote() && !this.#isDiskFull) this.#campaign(nowMs, ballot);',
+      killers: [leadershipTransferTest],
     },
     {
-      name: 'a full log takes an offered place',
+      name: 'accepts a leadership transfer with a full disk',
       rule: 'S5',
-      find: 'if (isLed && this.#mayVote() && !this.#full) this.#stand(nowMs, ballot);',
-      replace: 'if (isLed && this.#mayVote()) this.#stand(nowMs, ballot);',
-      killers: [heirs],
+      find:
+        'if (isFromLeader && this.#mayVote() && ' +
+        '!this.#isDiskFull) this.#campaign(nowMs, ballot);',
+      replace: 'if (isFromLeader && this.#mayVote()) this.#campaign(nowMs, ballot);',
+      killers: [nextLeaderTest],
     },
     {
-      name: 'a leader without room takes commands',
+      name: 'accepts commands as leader with a full disk',
       rule: 'S5',
-      find: 'return this.#mayVote() && !this.#full ? this.proposer.freeSlots : 0;',
+      find: 'return this.#mayVote() && !this.#isDiskFull ? this.proposer.freeSlots : 0;',
       replace: 'return this.#mayVote() ? this.proposer.freeSlots : 0;',
-      killers: [handOver],
+      killers: [leadershipTransferTest],
     },
     {
-      name: 'a leader that learns against itself goes on',
+      name: 'keeps leading after a learn reply contradicts its proposals',
       rule: 'P8',
-      find: 'if (this.#learning.contradictsProposals(reply)) {',
+      find: 'if (this.#logRepair.contradictsProposals(reply)) {',
       replace: 'if (nowMs < 0) {',
-      killers: [deciding],
+      killers: [decidingTest],
     },
   ],
 );
 
-const taking = inFile(
+const participation = inFile(
   'packages/core/src/paxos/multi-paxos.ts',
-  [members],
+  [membersTest],
   [
     {
-      name: 'a store that is not named votes, by its id',
+      name: 'treats any store with a voter’s replica ID as a voter',
       rule: 'S2',
       file: 'packages/core/src/paxos/membership.ts',
       find: "memberOf(membership, self, store)?.role === 'voter';",
       replace: "membership.members.find((m) => m.id === self && store !== '')?.role === 'voter';",
     },
     {
-      name: 'a store that is not named promises',
+      name: 'lets a non-voter promise',
       rule: 'S2',
       find: 'if (!this.#mayVote() || from === this.#settings.self) return;',
       replace: 'if (from === this.#settings.self) return;',
     },
     {
-      name: 'a store that is not named votes',
+      name: 'lets a non-voter vote',
       rule: 'S2',
       find: `case '2a':
         if (!this.#mayVote()) return;`,
       replace: "case '2a':",
     },
     {
-      name: 'a store that is not named answers heartbeats',
+      name: 'lets a non-voter reply to heartbeats',
       rule: 'S2, L2',
       find: `if (!this.#mayVote()) return;
     const { executedThrough }`,
       replace: 'const { executedThrough }',
     },
     {
-      name: 'whoever has released its stop goes on voting',
+      name: 'keeps voting after dispatching the stop',
       rule: 'R9',
-      find: 'return this.#voter && this.executor.stoppedAt === undefined;',
-      replace: 'return this.#voter;',
-      killers: [standing],
+      find: 'return this.#isVoter && this.executor.stoppedAt === undefined;',
+      replace: 'return this.#isVoter;',
+      killers: [campaignTest],
     },
     {
-      name: 'a leader goes on past its released stop',
+      name: 'keeps leading after dispatching the stop',
       rule: 'R9',
       find: "if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower')",
       replace: 'if (nowMs < 0)',
-      killers: [standing, reading],
+      killers: [campaignTest, readIndexTest],
     },
     {
-      name: 'messages of another configuration count',
+      name: 'accepts messages from another configuration',
       rule: 'R1',
       find: 'if (message.ballot.configuration !== this.membership.number) return;',
       replace: '',
     },
     {
-      name: 'the word of a deposed leader in a 2a is heard',
+      name: 'trusts the decided slots in a 2a from a deposed leader',
       rule: 'P8',
       find: `this.acceptor.on2a(from, message, this.#out);
         if (!this.#isCurrent(message.ballot)) return;`,
       replace: 'this.acceptor.on2a(from, message, this.#out);',
-      killers: [deciding, messages],
+      killers: [decidingTest, multiPaxosMessagesTest],
     },
     {
-      name: 'the word of a deposed leader is heard',
+      name: 'accepts a decided message from a deposed leader',
       rule: 'P8',
       find: `case 'decided':
         if (!this.#isCurrent(message.ballot)) return;`,
       replace: "case 'decided':",
-      killers: [deciding, messages],
+      killers: [decidingTest, multiPaxosMessagesTest],
     },
     {
-      name: 'a member that has promised more confirms a round',
+      name: 'confirms a heartbeat below the promised ballot',
       rule: 'Q1',
       find: 'if (!this.#isCurrent(ballot)) {',
       replace: 'if (nowMs < 0) {',
-      killers: [reading],
+      killers: [readIndexTest],
     },
     {
-      name: 'recovered before the barrier is executed',
+      name: 'emits recovered before the barrier is executed',
       rule: 'Q1',
-      file: 'packages/core/src/paxos/leader-recovery.ts',
-      find: 'if (executor.executedThrough < proposer.barrier) return;',
+      file: 'packages/core/src/paxos/multi-paxos.ts',
+      find: 'if (this.executor.executedThrough < barrier) return;',
       replace: '',
-      killers: [unit, reading],
+      killers: [multiPaxosTest, readIndexTest],
     },
     {
-      name: 'reads of a leader that steps down are forgotten',
+      name: 'does not reject pending reads when stepping down',
       rule: 'Q1',
-      find: 'this.#reading.rejectAll(this.#out);',
+      find: 'this.#readIndex.rejectAll(this.#out);',
       replace: '',
-      killers: [reading],
+      killers: [readIndexTest],
     },
     {
-      name: 'truncate what is not executed',
+      name: 'truncates slots that have not been executed',
       rule: 'P11',
       file: 'packages/core/src/paxos/roles.ts',
       find: ' || before > executor.executedThrough + 1) return;',
       replace: ') return;',
-      killers: [truncation],
+      killers: [truncationTest],
     },
     {
-      name: 'whoever installs a snapshot stays a candidate',
+      name: 'remains a candidate after installing a snapshot',
       rule: 'R8',
       find: `this.election.onSteppedDown(nowMs);
     this.#follow(this.#leader);`,
       replace: '',
-      killers: [truncation],
+      killers: [truncationTest],
     },
   ],
 );
 
-const elections = inFile(
+const election = inFile(
   'packages/core/src/paxos/election/election.ts',
-  ['packages/core/src/paxos/election/election.test.ts', leaders],
+  ['packages/core/src/paxos/election/election.test.ts', leaderChangesTest],
   [
     {
-      name: 'whoever hears a leader lets another stand',
+      name: 'grants a pre-vote despite recent contact with a leader',
       rule: 'L1',
-      find: 'return nowMs - this.#leaderHeardAtMs >= this.#options.timings.electionTimeoutMsMin;',
+      find: 'return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;',
       replace: 'return true;',
     },
     {
-      name: 'a leader that is heard keeps nobody from standing',
+      name: 'does not extend the election deadline on contact with a leader',
       rule: 'L1',
-      find: `this.#standAtMs = nowMs + this.#draw(electionTimeoutMsMin);
+      find: `this.#deadlineMs = nowMs + this.#randomTimeout(electionTimeoutMsMin);
     ensures(`,
       replace: 'ensures(',
     },
     {
-      name: 'grants of an earlier question count',
+      name: 'carries grants over from an earlier pre-vote',
       rule: 'L1',
       find: 'this.#grants.clear();',
       replace: '',
     },
     {
-      name: 'the wait for promises does not grow',
+      name: 'waits for promises without backoff',
       rule: 'L6',
       find: 'const factor = 2 ** Math.max(0, this.#failures - 1);',
       replace: 'const factor = 1;',
     },
     {
-      name: 'everybody stands at the same time',
+      name: 'does not randomize the election timeout',
       rule: 'L5',
       find: 'return msMin + this.#options.random.nextInt(Math.max(1, Math.floor(msMin)));',
       replace: 'return msMin;',
@@ -258,22 +263,22 @@ const elections = inFile(
   ],
 );
 
-const preVotes = inFile(
+const preVote = inFile(
   'packages/core/src/paxos/election/pre-vote.ts',
-  [messages, unit],
+  [multiPaxosMessagesTest, multiPaxosTest],
   [
     {
-      name: 'a you-may to an earlier question counts',
+      name: 'counts a pre-vote grant for an earlier round',
       rule: 'L1',
-      find: ' || ballot.round !== this.#askedRound) return false;',
+      find: '|| ballot.round !== this.#round) return false;',
       replace: ') return false;',
     },
   ],
 );
 
 export const multiPaxosMutants: readonly Mutant[] = [
-  ...leading,
-  ...taking,
-  ...elections,
-  ...preVotes,
+  ...leadership,
+  ...participation,
+  ...election,
+  ...preVote,
 ];

@@ -1,106 +1,104 @@
+/** Mutants of phase 1, and of the quorums, ballots and memberships that it relies on. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/election/phase1.test.ts';
-const phaseOne = 'packages/core/test/paxos/phase1.test.ts';
-const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const quorum = 'packages/core/src/paxos/quorum.test.ts';
-const members = 'packages/core/test/paxos/members.test.ts';
+const phase1UnitTest = 'packages/core/src/paxos/election/phase1.test.ts';
+const phase1Test = 'packages/core/test/paxos/phase1.test.ts';
+const truncationTest = 'packages/core/test/paxos/truncation.test.ts';
+const quorumTest = 'packages/core/src/paxos/quorum.test.ts';
+const membersTest = 'packages/core/test/paxos/members.test.ts';
 
-/** What a proposer may propose. */
-const adoption = inFile(
+const phase1 = inFile(
   'packages/core/src/paxos/election/phase1.ts',
-  [unit, phaseOne],
+  [phase1UnitTest, phase1Test],
   [
     {
-      name: 'adopt the lowest instead of the highest ballot',
+      name: 'adopts the value of the lowest ballot instead of the highest',
       rule: 'P4',
       find: 'return compareBallots(candidate.ballot, current.ballot) > 0;',
       replace: 'return compareBallots(candidate.ballot, current.ballot) < 0;',
     },
     {
-      name: 'a vote outranks a decision',
+      name: 'adopts a vote in preference to a decided value',
       rule: 'P4',
       find: "if (candidate.state === 'decided') return true;",
       replace: "if (candidate.state === 'decided') return false;",
     },
     {
-      name: 'ignore holes',
+      name: 'does not fill gaps with no-ops',
       rule: 'P4',
       find: 'values.push(value);',
-      replace: 'if (reported !== undefined) values.push(value);',
+      replace: 'if (report !== undefined) values.push(value);',
     },
     {
-      name: 'propose without a quorum of promises',
+      name: 'proposes without a quorum of promises',
       rule: 'P4',
       find: 'if (!this.#quorum.isMetBy(this.#complete)) return undefined;',
       replace: '',
     },
     {
-      name: 'a 1b counts before all its parts are there',
+      name: 'counts a promise before all its parts have arrived',
       rule: 'P4',
-      find: 'if (told.nextSlot === undefined) this.#complete.add(from);',
+      find: 'if (promise.nextSlot === undefined) this.#complete.add(from);',
       replace: 'this.#complete.add(from);',
     },
     {
-      name: 'a part behind a gap counts',
+      name: 'accepts a part of a 1b that follows a gap',
       rule: 'P4',
       find: 'if (message.fromSlot !== this.nextSlotOf(from)) return false;',
       replace: 'if (message.fromSlot < (this.nextSlotOf(from) ?? Infinity)) return false;',
     },
     {
-      name: 'a part that comes twice counts twice',
+      name: 'accepts a duplicate part of a 1b',
       rule: 'P4',
       find: 'if (message.fromSlot !== this.nextSlotOf(from)) return false;',
       replace: 'if (message.fromSlot > (this.nextSlotOf(from) ?? 0)) return false;',
     },
     {
-      name: 'propose below firstSlot heard',
+      name: 'proposes in slots that another acceptor has truncated',
       rule: 'R7',
       find: 'message.firstSlot - 1,',
       replace: '0,',
-      killers: [truncation, unit],
+      killers: [truncationTest, phase1UnitTest],
     },
     {
-      name: 'propose below what others have released',
+      name: 'proposes in slots that another acceptor has dispatched',
       rule: 'R7, P8',
-      find: `message.decidedThrough,
-    );`,
-      replace: `0,
-    );`,
+      find: 'Math.max(message.firstSlot - 1, message.decidedThrough);',
+      replace: 'Math.max(message.firstSlot - 1, 0);',
     },
     {
-      name: 'propose below what it has released itself meanwhile',
+      name: 'proposes in slots that the candidate dispatched during phase 1',
       rule: 'P8',
-      find: 'this.#heardThrough + 1, dispatchedThrough + 1);',
-      replace: 'this.#heardThrough + 1);',
-      killers: [unit, 'packages/core/test/paxos/campaign.test.ts'],
+      find: 'this.#knownDecidedThrough + 1, dispatchedThrough + 1);',
+      replace: 'this.#knownDecidedThrough + 1);',
+      killers: [phase1UnitTest, 'packages/core/test/paxos/campaign.test.ts'],
     },
     {
-      name: 'a member that lost its vote counts for that slot',
+      name: 'counts a member towards the quorum for a slot whose vote it lost',
       rule: 'S3',
       find: 'others.delete(from);',
       replace: '',
     },
     {
-      name: 'a lower vote covers a lost one',
+      name: 'lets a vote in a lower ballot cover a lost vote',
       rule: 'S3',
       find: 'compareBallots(best.ballot, lost) >= 0;',
       replace: 'compareBallots(best.ballot, lost) > -Infinity;',
     },
     {
-      name: 'a vote of the same ballot does not cover a lost one',
+      name: 'does not let a vote in the same ballot cover a lost vote',
       rule: 'S3',
       find: 'compareBallots(best.ballot, lost) >= 0;',
       replace: 'compareBallots(best.ballot, lost) > 0;',
     },
     {
-      name: 'two lost votes cover each other',
+      name: 'lets one lost vote cover another',
       rule: 'S3',
       find: "return best.state === 'voted' && compareBallots(",
       replace: 'return compareBallots(',
     },
     {
-      name: 'a lost vote outranks one that is there',
+      name: 'ranks a lost vote above an intact one',
       rule: 'S3',
       find: "if (current === undefined || current.state === 'lost') return true;",
       replace: `if (current === undefined) return true;
@@ -109,79 +107,75 @@ const adoption = inFile(
   ],
 );
 
-/** What a candidate asks for, and when. */
-const asking = inFile(
+const candidacy = inFile(
   'packages/core/src/paxos/election/candidacy.ts',
-  [phaseOne],
+  [phase1Test],
   [
     {
-      name: 'the rest of a promise is not asked for',
+      name: 'does not request the rest of a partial 1b',
       rule: 'P4',
-      find: `    this.#ask(from, out);
-`,
+      find: 'this.#requestRest(from, out);',
       replace: '',
     },
     {
-      name: 'the rest of a promise is asked for from the start',
+      name: 'requests the rest of a partial 1b from the first slot again',
       rule: 'P4',
-      find: 'message: this.#question(nextSlot)',
-      replace: 'message: this.#question(this.#options.fromSlot)',
+      find: 'message: this.#create1a(nextSlot)',
+      replace: 'message: this.#create1a(this.#options.fromSlot)',
     },
     {
-      name: 'a candidate stands anew over a lost part',
+      name: 'starts a new campaign when a part of a 1b is lost',
       rule: 'P4, L6',
-      find: 'if (!isOwn) this.#wasTold = true;',
+      find: 'if (!isOwn) this.#hasProgressed = true;',
       replace: '',
     },
     {
-      name: 'a candidate asks again for ever',
+      name: 'resends 1a forever without progress',
       rule: 'L6',
-      find: `    this.#wasTold = false;
-`,
+      find: 'this.#hasProgressed = false;',
       replace: '',
     },
     {
-      name: 'its own promise is enough to ask again',
+      name: 'counts the candidate’s own 1b as progress',
       rule: 'L6',
-      find: 'if (!isOwn) this.#wasTold = true;',
-      replace: 'this.#wasTold = true;',
+      find: 'if (!isOwn) this.#hasProgressed = true;',
+      replace: 'this.#hasProgressed = true;',
       killers: ['packages/core/src/paxos/multi-paxos.test.ts'],
     },
   ],
 );
 
-/** Who decides, and how many of them. */
-const quorums = inFile(
+const quorum = inFile(
   'packages/core/src/paxos/quorum.ts',
-  [quorum],
+  [quorumTest],
   [
     {
-      name: 'quorum off by one',
+      name: 'makes the quorum one voter too small',
       rule: 'P5',
       find: 'Math.floor(count / 2) + 1;',
       replace: 'Math.floor(count / 2);',
     },
     {
-      name: 'half of an even number is a quorum',
+      name: 'accepts half of an even number of voters as a quorum',
       rule: 'P5',
       find: 'Math.floor(count / 2) + 1;',
       replace: 'Math.ceil(count / 2);',
     },
     {
-      name: 'count a member twice',
+      name: 'counts a duplicate member twice',
       rule: 'P5',
       find: '[...new Set(votersOf(membership).map((m) => m.id))];',
       replace: 'votersOf(membership).map((m) => m.id);',
     },
     {
-      name: 'observers count',
+      name: 'counts observers towards the quorum',
       rule: 'P5',
       find: 'votersOf(membership).map((m) => m.id)',
-      replace: 'membership.setMembershipChanger.map((m) => m.id)',
-      killers: [quorum, members],
+      replace: 'membership.members.map((m) => m.id)',
+      killers: [quorumTest, membersTest],
     },
     {
-      name: 'what anybody has reached is decided',
+      name: 'treats the highest slot of any one voter as reached by a quorum',
       rule: 'P5',
       find: 'return values[this.size - 1] ?? -Infinity;',
       replace: 'return values[0] ?? -Infinity;',
@@ -189,18 +183,18 @@ const quorums = inFile(
   ],
 );
 
-const ballots = inFile(
+const ballot = inFile(
   'packages/core/src/paxos/ballot.ts',
   ['packages/core/src/paxos/ballot.test.ts'],
   [
     {
-      name: 'a later configuration does not depose',
+      name: 'ignores the configuration when comparing ballots',
       rule: 'R6',
       find: 'return a.configuration - b.configuration || a.round - b.round ||',
       replace: 'return a.round - b.round ||',
     },
     {
-      name: 'two proposers share a ballot',
+      name: 'ignores the proposer when comparing ballots',
       rule: 'P1',
       find: ' || a.proposer - b.proposer;',
       replace: ';',
@@ -208,24 +202,24 @@ const ballots = inFile(
   ],
 );
 
-const memberships = inFile(
+const membership = inFile(
   'packages/core/src/paxos/membership.ts',
-  [members],
+  [membersTest],
   [
     {
-      name: 'membership by id only',
+      name: 'identifies a member by replica ID without its store',
       rule: 'S2',
       find: 'm.id === id && m.store === store',
       replace: 'm.id === id',
-      killers: ['packages/core/src/paxos/membership.test.ts', members],
+      killers: ['packages/core/src/paxos/membership.test.ts', membersTest],
     },
   ],
 );
 
 export const phase1Mutants: readonly Mutant[] = [
-  ...adoption,
-  ...asking,
-  ...quorums,
-  ...ballots,
-  ...memberships,
+  ...phase1,
+  ...candidacy,
+  ...quorum,
+  ...ballot,
+  ...membership,
 ];

@@ -1,180 +1,181 @@
+/** Mutants of the proposer, follower progress tracking and leadership transfer. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const unit = 'packages/core/src/paxos/proposer.test.ts';
-const deciding = 'packages/core/test/paxos/deciding.test.ts';
-const durability = 'packages/core/test/paxos/durability.test.ts';
-const standing = 'packages/core/test/paxos/campaign.test.ts';
-const reading = 'packages/core/test/paxos/read-index.test.ts';
-const truncation = 'packages/core/test/paxos/truncation.test.ts';
-const handOver = 'packages/core/test/paxos/leadership-transfer.test.ts';
-const stories = 'packages/core/test/paxos/mutant-scenarios.test.ts';
+const proposerTest = 'packages/core/src/paxos/proposer.test.ts';
+const decidingTest = 'packages/core/test/paxos/deciding.test.ts';
+const durabilityTest = 'packages/core/test/paxos/durability.test.ts';
+const campaignTest = 'packages/core/test/paxos/campaign.test.ts';
+const readIndexTest = 'packages/core/test/paxos/read-index.test.ts';
+const truncationTest = 'packages/core/test/paxos/truncation.test.ts';
+const leadershipTransferTest = 'packages/core/test/paxos/leadership-transfer.test.ts';
+const mutantScenariosTest = 'packages/core/test/paxos/mutant-scenarios.test.ts';
 
-const proposing = inFile(
+const proposer = inFile(
   'packages/core/src/paxos/proposer.ts',
-  [unit, deciding],
+  [proposerTest, decidingTest],
   [
     {
-      name: 'the leader’s own vote counts early',
+      name: 'counts the leader’s own vote before it is durable',
       rule: 'P5',
       find: 'this.#proposed.set(slot, value);',
       replace: 'this.#proposed.set(slot, value); this.#ownThrough = slot;',
-      killers: [durability],
+      killers: [durabilityTest],
     },
     {
-      name: 'decide on votes of two ballots',
+      name: 'counts a 2b from another ballot',
       rule: 'P5',
       find: 'if (!this.isLeading || !sameBallot(ballot, this.#ballot)) return false;',
       replace: 'if (!this.isLeading) return false;',
     },
     {
-      name: '1b’s of another ballot count',
+      name: 'counts a 1b from another ballot',
       rule: 'P4',
       find: 'if (candidacy === undefined || !sameBallot(message.ballot, this.#ballot)) return',
       replace: 'if (candidacy === undefined) return',
     },
     {
-      name: 'proposals of an earlier ballot are kept',
+      name: 'retains proposals after stepping down',
       rule: 'P4, P5',
       find: 'this.#proposed.clear();',
       replace: '',
-      killers: [unit, deciding, stories],
+      killers: [proposerTest, decidingTest, mutantScenariosTest],
     },
     {
-      name: 'propose past a stop',
+      name: 'proposes after a stop',
       rule: 'R9',
       find: 'if (!this.isLeading || this.#stopProposed) return 0;',
       replace: 'if (!this.isLeading) return 0;',
-      killers: [standing],
+      killers: [campaignTest],
     },
     {
-      name: 'propose past a stop that was adopted',
+      name: 'proposes after an adopted stop',
       rule: 'R9',
       find: 'for (const value of values) if (!this.#stopProposed) this.propose(',
       replace: 'for (const value of values) this.propose(',
-      killers: [standing],
+      killers: [campaignTest],
     },
     {
-      name: 'a candidate that has learned otherwise leads',
+      name: 'leads with adopted values that contradict learned decisions',
       rule: 'P8',
       find: 'if (this.#isOutdated(adoption)) this.stepDown();',
       replace: 'if (adoption.base < 0) this.stepDown();',
-      killers: [standing],
+      killers: [campaignTest],
     },
     {
-      name: 'a leader goes on that learned another value for its slot',
+      name: 'keeps leading after learning a different value for a proposed slot',
       rule: 'P8',
       find: 'return own !== undefined && !sameValue(own, value);',
       replace: 'return false;',
     },
     {
-      name: 'a leader goes on that learned a decision it has not proposed',
+      name: 'keeps leading after learning a decision for a slot it has not proposed',
       rule: 'P8',
       find: 'if (slot >= this.#nextSlot) return true;',
       replace: 'if (slot >= this.#nextSlot) return false;',
     },
     {
-      name: 'a leader tells more than is decided',
+      name: 'announces undecided slots as decided in a heartbeat',
       rule: 'P8',
       find: 'decidedThrough: this.#options.learner.dispatchedThrough,',
       replace: 'decidedThrough: this.#nextSlot - 1,',
     },
     {
-      name: 'a leader’s window is not bounded',
+      name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
       replace: 'voteAheadSlotsMax - ahead',
     },
     {
-      name: 'a leader runs ahead of what it has released',
+      name: 'proposes arbitrarily far ahead of the dispatched slots',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
       replace: 'slotsInFlightMax - this.#proposed.size',
     },
     {
-      name: 'the barrier leaves out what was adopted',
+      name: 'sets the barrier below the adopted slots',
       rule: 'Q1',
       find: 'this.#barrier = this.#nextSlot - 1;',
       replace: 'this.#barrier = base - 1;',
-      killers: [reading],
+      killers: [readIndexTest],
     },
     {
-      name: 'heartbeat answers of another ballot count',
+      name: 'counts heartbeat replies from another ballot',
       rule: 'Q1, L2',
       find: 'if (this.#reads === undefined || !sameBallot(message.ballot, this.#ballot)) return;',
       replace: 'if (this.#reads === undefined) return;',
-      killers: [unit, reading, stories],
+      killers: [proposerTest, readIndexTest, mutantScenariosTest],
     },
     {
-      name: 'stuck below firstSlot',
+      name: 'never campaigns again when the slots below the base cannot be learned',
       rule: 'R7',
       find: 'return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;',
       replace: 'return false;',
-      killers: [truncation],
+      killers: [truncationTest],
     },
     {
-      name: 'a leader that learns slowly stands again for nothing',
+      name: 'campaigns again although learning is making progress',
       rule: 'R7',
       find: `onLearned(nowMs: number): void {
     this.#learningSinceMs = nowMs;`,
       replace: 'onLearned(_: number): void {',
-      killers: [truncation],
+      killers: [truncationTest],
     },
     {
-      name: 'what a leader learns from a 1b is not written',
+      name: 'does not persist decided values learned from a 1b',
       rule: 'P2, P11',
       find: "out.persist([{ kind: 'decided', slot, value }]);",
       replace: '',
     },
     {
-      name: 'an heir without a vote',
+      name: 'transfers leadership to a non-voter',
       rule: 'L3',
       find: `quorum.voters.includes(id) &&
         hasReplied`,
       replace: 'hasReplied',
-      killers: [handOver, unit, stories],
+      killers: [leadershipTransferTest, proposerTest, mutantScenariosTest],
     },
     {
-      name: 'an heir that lacks decided slots',
+      name: 'transfers leadership to a follower that lacks decided slots',
       rule: 'L3',
       find: 'through >= learner.dispatchedThrough &&',
       replace: '',
-      killers: [handOver, unit, stories],
+      killers: [leadershipTransferTest, proposerTest, mutantScenariosTest],
     },
     {
-      name: 'a candidate stands anew while its ballot is being written',
+      name: 'campaigns again while the ballot is still being persisted',
       rule: 'L6',
       find: 'return this.#candidacy?.isPersistingPromise ?? false;',
       replace: 'return false;',
-      killers: [unit, 'packages/core/src/paxos/multi-paxos.test.ts', stories],
+      killers: [proposerTest, 'packages/core/src/paxos/multi-paxos.test.ts', mutantScenariosTest],
     },
   ],
 );
 
-const progress = inFile(
+const followerProgress = inFile(
   'packages/core/src/paxos/follower-progress.ts',
-  ['packages/core/src/paxos/follower-progress.test.ts', unit],
+  ['packages/core/src/paxos/follower-progress.test.ts', proposerTest],
   [
     {
-      name: 'a follower’s watermark goes back',
+      name: 'lets a follower’s watermark decrease',
       rule: 'P6',
       find: 'if (through <= this.through) return;',
       replace: '',
     },
     {
-      name: 'nothing is sent again',
+      name: 'never resends a 2a',
       rule: 'P6',
       find: `this.next = this.through + 1;
     this.#progressAtMs = nowMs;`,
       replace: 'this.#progressAtMs = nowMs;',
     },
     {
-      name: 'what is sent again is sent ever as often',
+      name: 'resends 2a without backoff',
       rule: 'L6',
       find: 'Math.min(resendMsMax, 2 * this.#resendMs);',
       replace: 'this.#resendMs;',
     },
     {
-      name: 'everything is sent again to whoever never answered',
+      name: 'resends 2a to a follower that has never replied',
       rule: 'L6',
       find: 'if (this.next === this.through + 1 || !this.hasReplied) return false;',
       replace: 'if (this.next === this.through + 1) return false;',
@@ -182,55 +183,59 @@ const progress = inFile(
   ],
 );
 
-const handOvers = inFile(
+const leadershipTransfer = inFile(
   'packages/core/src/paxos/election/leadership-transfer.ts',
-  [handOver],
+  [leadershipTransferTest],
   [
     {
-      name: 'a stalled leader stays',
+      name: 'does not transfer leadership when the leader’s log stalls',
       rule: 'L3',
       find: 'const isStalled = this.#proposer.ownOutstandingMs(nowMs) > this.#stallMs;',
       replace: 'const isStalled = false;',
     },
     {
-      name: 'a leader that needs a snapshot keeps its place',
+      name: 'does not transfer leadership when the leader needs a snapshot',
       rule: 'L3',
       find: 'const isBehind = this.#proposer.learnStalledMs(nowMs) > this.#stallMs;',
       replace: 'const isBehind = false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },
     {
-      name: 'the heir lacks the state as well',
+      name: 'transfers leadership to a follower that also needs a snapshot',
       rule: 'L3',
       find: 'isBehind ? this.#proposer.base - 1 : 0',
       replace: '0',
       killers: ['packages/core/src/paxos/election/leadership-transfer.test.ts'],
     },
     {
-      name: 'an heir without room',
+      name: 'transfers leadership to a follower with a full disk',
       rule: 'S5',
       find: '!progress.isDiskFull && ms < this.#stallMs / 2',
       replace: 'ms < this.#stallMs / 2',
     },
     {
-      name: 'an heir whose log is slow too',
+      name: 'transfers leadership to a follower whose log is also slow',
       rule: 'L3',
       find: '!progress.isDiskFull && ms < this.#stallMs / 2',
       replace: '!progress.isDiskFull',
     },
     {
-      name: 'the place is offered at every tick',
+      name: 'attempts a leadership transfer on every tick',
       rule: 'L6',
       find: '|| this.isInProgress(nowMs)) return;',
       replace: ') return;',
     },
     {
-      name: 'offers come as often as ever',
+      name: 'retries a leadership transfer without backoff',
       rule: 'L6',
-      find: 'this.#pauseMs = Math.min(pauseMsMax, 2 * this.#pauseMs);',
+      find: 'this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);',
       replace: '{}',
     },
   ],
 );
 
-export const proposerMutants: readonly Mutant[] = [...proposing, ...progress, ...handOvers];
+export const proposerMutants: readonly Mutant[] = [
+  ...proposer,
+  ...followerProgress,
+  ...leadershipTransfer,
+];

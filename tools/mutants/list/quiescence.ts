@@ -1,94 +1,94 @@
+/** Mutants of quiescence: when an idle group may stop ticking, and what wakes it. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-/** Idle groups go without ticks: who may, and what wakes them (decision 21). */
-const agreeing: readonly Mutant[] = inFile(
+const quiescence: readonly Mutant[] = inFile(
   'packages/core/src/engine/quiescence.ts',
   ['packages/core/src/engine/quiescence.test.ts'],
   [
     {
-      name: 'a leader sleeps before all have agreed',
+      name: 'quiesces before all followers have acknowledged',
       rule: 'L6',
-      find: 'if (open.size > 0) return;',
+      find: 'if (unacked.size > 0) return;',
       replace: '',
     },
     {
-      name: 'an answer to an earlier question counts',
+      name: 'counts a quiesce acknowledgement from an earlier round',
       rule: 'L6',
-      find: 'if (this.#asked?.round !== round || !sameBallot(this.#asked.ballot, ballot)) return;',
-      replace: 'if (this.#asked === undefined) return;',
+      find: 'if (this.#round?.round !== round || !sameBallot(this.#round.ballot, ballot)) return;',
+      replace: 'if (this.#round === undefined) return;',
     },
     {
-      name: 'a leader that asks goes on with heartbeats',
+      name: 'keeps sending heartbeats during a quiesce round',
       rule: 'L6',
-      find: 'if (nowMs < this.#asked.untilMs) return false;',
-      replace: 'if (nowMs < this.#asked.untilMs) return true;',
+      find: 'if (nowMs < this.#round.untilMs) return false;',
+      replace: 'if (nowMs < this.#round.untilMs) return true;',
     },
     {
-      name: 'a leader that is not answered waits for ever',
+      name: 'never times out a quiesce round',
       rule: 'L6',
-      find: 'if (nowMs < this.#asked.untilMs) return false;',
+      find: 'if (nowMs < this.#round.untilMs) return false;',
       replace: 'return false;',
     },
     {
-      name: 'a follower sleeps behind its leader',
+      name: 'quiesces while lagging behind the leader',
       rule: 'L6',
-      find: 'if (executedThrough !== decidedThrough || !this.#mayRest(protocol)) return;',
-      replace: 'if (!this.#mayRest(protocol)) return;',
+      find: 'if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;',
+      replace: 'if (!this.#canQuiesce(protocol)) return;',
     },
     {
-      name: 'a follower sleeps for whoever says so',
+      name: 'accepts a quiesce request from any ballot',
       rule: 'L1',
       find: 'if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;',
       replace: 'if (leader === undefined) return;',
     },
     {
-      name: 'a follower sleeps that would not hear its leader die',
+      name: 'quiesces without a connection to the leader',
       rule: 'L1',
-      find: 'return leader !== undefined && reached.has(leader.id);',
+      find: 'return leader !== undefined && connected.has(leader.id);',
       replace: 'return leader !== undefined;',
     },
     {
-      name: 'a leader sleeps without a quorum',
+      name: 'quiesces as leader without a connected quorum',
       rule: 'L2',
-      find: 'return new Quorum(membership).isMetBy(reached);',
+      find: 'return new Quorum(membership).isMetBy(connected);',
       replace: 'return true;',
     },
     {
-      name: 'whoever has something to do sleeps',
+      name: 'quiesces with work pending',
       rule: 'L6',
-      find: 'if (!protocol.isIdle || !this.#host.isIdle()) return false;',
+      find: 'if (!protocol.isIdle || !this.#context.isIdle()) return false;',
       replace: '',
     },
     {
-      name: 'whoever wakes tells nobody',
+      name: 'does not notify the leader when waking',
       rule: 'L1',
-      find: "this.#host.send(leader.id, { kind: 'wake', ballot: leader.ballot });",
+      find: "this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });",
       replace: '',
     },
     {
-      name: 'a leader sleeps on while its follower is awake',
+      name: 'stays quiescent as leader when a follower wakes',
       rule: 'L1',
-      find: 'if (this.#isAsleep || this.#asked !== undefined) this.wake();',
+      find: 'if (this.#isQuiescent || this.#round !== undefined) this.wake();',
       replace: '',
     },
     {
-      name: 'a heartbeat does not wake',
+      name: 'does not wake on a heartbeat',
       rule: 'L1',
-      find: "if (kind !== 'heartbeat' || this.#isAsleep) this.wake(from);",
+      find: "if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);",
       replace: "if (kind !== 'heartbeat') this.wake(from);",
     },
   ],
 );
 
-const scripts = 'packages/core/test/scripts/scripts.test.ts';
+const scriptsTest = 'packages/core/test/scripts/scripts.test.ts';
 
 const waking: readonly Mutant[] = [
   ...inFile(
     'packages/core/src/engine/local-engine.ts',
-    [scripts],
+    [scriptsTest],
     [
       {
-        name: 'a connection that breaks wakes nobody',
+        name: 'does not wake when a connection changes',
         rule: 'L1',
         find: `this.wake();
     if (up) {`,
@@ -101,17 +101,17 @@ const waking: readonly Mutant[] = [
     ['packages/core/src/engine/ticker.test.ts'],
     [
       {
-        name: 'a leader that sleeps forgets what is due',
+        name: 'does not check timers as a quiescent leader',
         rule: 'P9, P10',
-        find: "if (this.#host.protocol()?.view.role === 'phase2') this.#nap();",
+        find: "if (this.#context.protocol()?.view.role === 'phase2') this.#checkTimers();",
         replace: '',
       },
       {
-        name: 'whoever sleeps ticks on',
+        name: 'keeps ticking while quiescent',
         rule: 'L6',
         find: `this.stop();
-    this.#parts.counters.increment('quiescences');`,
-        replace: "this.#parts.counters.increment('quiescences');",
+    this.#context.counters.increment('quiescences');`,
+        replace: "this.#context.counters.increment('quiescences');",
       },
     ],
   ),
@@ -120,25 +120,25 @@ const waking: readonly Mutant[] = [
     ['packages/core/src/paxos/idle-check.test.ts'],
     [
       {
-        name: 'whoever wakes stands, or has others stand, at once',
+        name: 'does not restart the election timer when waking',
         rule: 'L1',
         find: 'election.onLeaderContact(nowMs);',
         replace: '',
       },
       {
-        name: 'a leader that wakes gives up for want of answers that it did not ask for',
+        name: 'does not restart the leader’s quorum timer when waking',
         rule: 'L2',
         find: 'proposer.reads?.onWoken(nowMs);',
         replace: '',
       },
       {
-        name: 'a leader that proposes is idle',
+        name: 'reports a leader with undecided proposals as idle',
         rule: 'L6',
         find: 'dispatchedThrough >= proposer.proposedThrough &&',
         replace: '',
       },
       {
-        name: 'whoever has promised more sleeps under its old leader',
+        name: 'reports idle after promising a ballot above the leader’s',
         rule: 'L1',
         find: ' || compareBallots(acceptor.promised, leader.ballot) > 0) return false;',
         replace: ') return false;',
@@ -150,11 +150,11 @@ const waking: readonly Mutant[] = [
     ['packages/core/test/paxos/leases.test.ts'],
     [
       {
-        name: 'waking renews a lease',
+        name: 'renews the lease when waking',
         rule: 'Q2',
-        find: 'for (const voter of this.#quorum.voters) this.#heardAtMs.set(voter, nowMs);',
+        find: 'for (const voter of this.#quorum.voters) this.#contactMs.set(voter, nowMs);',
         replace: `for (const voter of this.#quorum.voters) {
-      this.#heardAtMs.set(voter, nowMs);
+      this.#contactMs.set(voter, nowMs);
       this.lease.onGrant(voter, nowMs);
     }`,
       },
@@ -162,4 +162,4 @@ const waking: readonly Mutant[] = [
   ),
 ];
 
-export const quiescenceMutants: readonly Mutant[] = [...agreeing, ...waking];
+export const quiescenceMutants: readonly Mutant[] = [...quiescence, ...waking];

@@ -1,31 +1,31 @@
+/** Mutants of recovering a group from one survivor after a quorum is permanently lost. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const forming = 'packages/core/test/engine/bootstrapper.test.ts';
-const hold = 'packages/log-file/test/lock-log.test.ts';
-const replay = 'packages/snapshot/test/offline/replay.test.ts';
-const surviving = 'packages/log-file/test/inspect/surviving-log.test.ts';
-const recovered = 'apps/server/test/integration/recovered-group.test.ts';
+const bootstrapperTest = 'packages/core/test/engine/bootstrapper.test.ts';
+const lockLogTest = 'packages/log-file/test/lock-log.test.ts';
+const replayTest = 'packages/snapshot/test/offline/replay.test.ts';
+const survivingLogTest = 'packages/log-file/test/inspect/surviving-log.test.ts';
+const recoveredGroupTest = 'apps/server/test/integration/recovered-group.test.ts';
 
-/** A majority is gone for good: what a survivor has goes on, in one place only. */
 export const quorumLossMutants: readonly Mutant[] = [
   ...inFile(
     'packages/log-file/src/inspect/tail-votes.ts',
-    [surviving],
+    [survivingLogTest],
     [
       {
-        name: 'a survivor’s void votes count',
+        name: 'recovers a survivor’s void votes',
         rule: 'R9, S9',
         find: 'firstSlot <= slot && number > ballot.configuration,',
         replace: 'firstSlot <= slot && number < ballot.configuration,',
       },
       {
-        name: 'a survivor’s votes behind a stop count',
+        name: 'recovers a survivor’s votes after a stop',
         rule: 'R9, S9',
-        find: 'if (this.#held.get(slot)?.isStop !== true) return false;',
+        find: 'if (this.#values.get(slot)?.isStop !== true) return false;',
         replace: 'if (slot >= 0) return false;',
       },
       {
-        name: 'a survivor’s vote stands in for what it has learned',
+        name: 'lets a survivor’s vote replace a learned value',
         rule: 'P11, S9',
         find: 'if (isLearned && ballot !== undefined) return;',
         replace: '',
@@ -33,59 +33,61 @@ export const quorumLossMutants: readonly Mutant[] = [
     ],
   ),
   {
-    name: 'a survivor’s last votes are lost',
+    name: 'drops a survivor’s last votes',
     rule: 'P4, S9',
     file: 'packages/log-file/src/inspect/surviving-log.ts',
     find: 'const through = votes.findLastContiguousSlot(knownThrough);',
     replace: 'const through = knownThrough;',
-    killers: [surviving],
+    killers: [survivingLogTest],
   },
   {
-    name: 'a store that was given up is opened',
+    name: 'opens an abandoned store',
     rule: 'S9',
     file: 'packages/log-file/src/format/directory.ts',
     find: 'if (identity.successor !== undefined) throw',
     replace: 'if (identity.successor === null) throw',
-    killers: [hold],
+    killers: [lockLogTest],
   },
   {
-    name: 'a group is recovered from a store that was given up',
+    name: 'recovers a group from an abandoned store',
     rule: 'S9',
     file: 'packages/log-file/src/inspect/surviving-log.ts',
     find: 'if (identity?.successor !== undefined) throw',
     replace: 'if (identity === null) throw',
-    killers: [hold],
+    killers: [lockLogTest],
   },
   {
-    name: 'the new group’s id does not name the old one',
+    name: 'omits the old group from the recovered group’s ID',
     rule: 'S9',
     file: 'packages/core/src/codec/membership-codec.ts',
     find: 'return [slot, digest, ...(from === undefined ? [] : [from])];',
     replace: 'return [slot, digest];',
-    killers: [forming],
+    killers: [bootstrapperTest],
   },
   {
-    name: 'a state that another group began with is replayed',
+    name: 'replays from the initial state of another group',
     rule: 'S9',
     file: 'packages/snapshot/src/offline/replay.ts',
     find: '? sameInitialState(membership?.initialState, meta)',
     replace: '? true',
-    killers: [replay],
+    killers: [replayTest],
   },
   ...inFile(
     'apps/server/src/recover/recover.ts',
-    [recovered],
+    [recoveredGroupTest],
     [
       {
-        name: 'a group is recovered whatever is answered',
+        name: 'recovers a group whatever the operator types to confirm',
         rule: 'S9',
         find: 'if (answer?.trim() !== name) throw',
         replace: 'if (answer === undefined) throw',
       },
       {
-        name: 'the survivor’s old store is not given up',
+        name: 'does not abandon the survivor’s old store',
         rule: 'S9',
-        find: 'held.abandon({ slot, digest, where: resolve(to) });',
+        find:
+          'lockedLog.abandon({ slot: initialState.slot, ' +
+          'digest: initialState.digest, where: resolve(to) });',
         replace: '',
       },
     ],

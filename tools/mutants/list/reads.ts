@@ -1,41 +1,42 @@
+/** Mutants of linearizable reads through the read index protocol. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const reading = 'packages/core/test/paxos/read-index.test.ts';
-const leaders = 'packages/core/test/paxos/leader-changes.test.ts';
-const leaderReads = 'packages/core/src/paxos/reads/leader-reads.test.ts';
+const readIndexTest = 'packages/core/test/paxos/read-index.test.ts';
+const leaderChangesTest = 'packages/core/test/paxos/leader-changes.test.ts';
+const leaderReadsTest = 'packages/core/src/paxos/reads/leader-reads.test.ts';
 
-const rounds = inFile(
+const leaderReads = inFile(
   'packages/core/src/paxos/reads/leader-reads.ts',
-  [leaderReads, reading],
+  [leaderReadsTest, readIndexTest],
   [
     {
-      name: 'late read joins a round',
+      name: 'adds a late read to the running round',
       rule: 'Q1',
       find: 'this.#waiting.push(read);',
       replace: `if (this.#running === undefined) this.#waiting.push(read);
     else (this.#running.requests as ReadIndexRequest[]).push(read);`,
     },
     {
-      name: 'answers to an earlier heartbeat confirm a round',
+      name: 'confirms a read round with replies to an earlier heartbeat',
       rule: 'Q1',
       find: 'number: this.#round + 1,',
       replace: 'number: this.#round,',
     },
     {
-      name: 'a round is confirmed by nobody',
+      name: 'confirms a read round without a quorum',
       rule: 'Q1',
-      find: 'if (this.#quorum.highestReached(answered) < running.number) return undefined;',
+      find: 'if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;',
       replace: '',
     },
     {
-      name: 'a quorum is heard when it answers, not when it was asked',
+      name: 'dates quorum contact from the latest heartbeat instead of the answered one',
       rule: 'L2',
       find: 'const sentAtMs = this.#sentAtMs.get(round) ?? -Infinity;',
       replace: 'const sentAtMs = this.#sentAtMs.get(this.#round) ?? -Infinity;',
-      killers: [leaderReads, leaders],
+      killers: [leaderReadsTest, leaderChangesTest],
     },
     {
-      name: 'the running round is not refused at the end',
+      name: 'does not reject the reads of the running round when leadership ends',
       rule: 'Q1',
       find: '...(this.#running?.requests ?? []),',
       replace: '',
@@ -43,24 +44,24 @@ const rounds = inFile(
   ],
 );
 
-const targets = inFile(
+const readIndex = inFile(
   'packages/core/src/paxos/reads/read-index.ts',
-  ['packages/core/src/paxos/reads/read-index.test.ts', reading],
+  ['packages/core/src/paxos/reads/read-index.test.ts', readIndexTest],
   [
     {
-      name: 'read before the barrier',
+      name: 'sets a read’s target below the barrier',
       rule: 'Q1',
       find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
       replace: 'this.#executor.dispatchedThrough',
     },
     {
-      name: 'read before what was decided when it came',
+      name: 'sets a read’s target below the slots already decided',
       rule: 'Q1',
       find: 'Math.max(this.#executor.dispatchedThrough, barrier)',
       replace: 'barrier',
     },
     {
-      name: 'read what is released and not executed',
+      name: 'serves a read once its slot is dispatched rather than executed',
       rule: 'Q1',
       find: 'this.#reads.emitReady(this.#executor.executedThrough, out);',
       replace: 'this.#reads.emitReady(this.#executor.dispatchedThrough, out);',
@@ -68,35 +69,35 @@ const targets = inFile(
   ],
 );
 
-const own = inFile(
+const pendingReads = inFile(
   'packages/core/src/paxos/reads/pending-reads.ts',
-  ['packages/core/src/paxos/reads/pending-reads.test.ts', reading],
+  ['packages/core/src/paxos/reads/pending-reads.test.ts', readIndexTest],
   [
     {
-      name: 'an answer to an earlier request serves a later one',
+      name: 'accepts a reply to an earlier read request',
       rule: 'Q1',
-      find: 'if (this.#asked?.number !== number) return;',
-      replace: 'if (this.#asked === undefined) return;',
+      find: 'if (this.#inFlight?.number !== number) return;',
+      replace: 'if (this.#inFlight === undefined) return;',
     },
     {
-      name: 'a read is served before its slot is executed',
+      name: 'serves a read before its slot is executed',
       rule: 'Q1',
       find: 'const ready = this.#granted.filter((g) => g.target <= executedThrough);',
       replace: 'const ready = this.#granted;',
     },
     {
-      name: 'a slot that an earlier leader named is waited for',
+      name: 'keeps waiting for a read target from an earlier leader',
       rule: 'Q1, L6',
-      find: 'if (!sameBallot(ballot, this.#ballot)) this.#onLeader(ballot);',
+      find: 'if (!sameBallot(ballot, this.#ballot)) this.#onNewLeader(ballot);',
       replace: '',
     },
     {
-      name: 'a request that is lost is not repeated',
+      name: 'does not resend a lost read request',
       rule: 'L6',
-      find: 'if (nowMs - this.#asked.atMs < this.#retryMs) return undefined;',
+      find: 'if (nowMs - this.#inFlight.atMs < this.#retryMs) return undefined;',
       replace: 'return undefined;',
     },
   ],
 );
 
-export const readMutants: readonly Mutant[] = [...rounds, ...targets, ...own];
+export const readMutants: readonly Mutant[] = [...leaderReads, ...readIndex, ...pendingReads];

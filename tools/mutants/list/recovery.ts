@@ -1,63 +1,64 @@
+/** Mutants of recovering a replica’s state from its log at startup. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const recovery = 'packages/core/src/engine/recovery.test.ts';
-const remembering = 'packages/core/test/engine/log-recovery.test.ts';
+const recoveryTest = 'packages/core/src/engine/recovery.test.ts';
+const logRecoveryTest = 'packages/core/test/engine/log-recovery.test.ts';
 
-/** What a start takes from the log. */
 export const recoveryMutants: readonly Mutant[] = inFile(
   'packages/core/src/engine/recovery.ts',
-  [recovery, remembering],
+  [recoveryTest, logRecoveryTest],
   [
     {
-      name: 'a damaged vote forgets its promise',
+      name: 'does not recover the promise implied by a corrupt vote',
       rule: 'P1, S3',
-      find: '[...info.damaged.values()].reduce(higherBallot, seen.promised);',
-      replace: 'seen.promised;',
+      find: '[...info.damaged.values()].reduce(higherBallot, scan.promised);',
+      replace: 'scan.promised;',
     },
     {
-      name: 'a vote in the log raises no promise',
+      name: 'does not recover the promise implied by a vote',
       rule: 'P1',
       find: 'this.promised = higherBallot(this.promised, ballot);',
       replace: '',
     },
     {
-      name: 'the last promise in the log wins, not the highest',
+      name: 'recovers the last promise instead of the highest',
       rule: 'P1',
       find: 'this.promised = higherBallot(this.promised, record.ballot);',
       replace: 'this.promised = record.ballot;',
     },
     {
-      name: 'a recovered value is not owned',
+      name: 'does not copy a recovered value out of the log’s buffer',
       rule: 'P12',
-      find: 'this.votes.set(slot, { ballot, value: owned(value) });',
+      find: 'this.votes.set(slot, { ballot, value: copyValue(value) });',
       replace: 'this.votes.set(slot, { ballot, value });',
     },
     {
-      name: 'decided-through goes back',
+      name: 'lets decidedThrough decrease during recovery',
       rule: 'P11',
       find: 'this.decidedThrough = Math.max(this.decidedThrough, slot);',
       replace: 'this.decidedThrough = slot;',
     },
     {
-      name: 'what was truncated is not known to be decided',
+      name: 'does not treat truncated slots as decided during recovery',
       rule: 'P11',
-      find: 'seen.decideThrough(firstSlot - 1);',
+      find: 'scan.decideThrough(firstSlot - 1);',
       replace: '',
     },
     {
-      name: 'a state that is older than the log is taken',
+      name: 'starts with a state that is older than the truncated log',
       rule: 'P7',
-      find: 'if (reflected < firstSlot - 1) throw',
-      replace: 'if (reflected < 0) throw',
+      file: 'packages/core/src/application/restore.ts',
+      find: 'if (appliedThrough < firstSlot - 1) throw',
+      replace: 'if (appliedThrough < 0) throw',
     },
     {
-      name: 'a decided value that cannot be read is passed over',
+      name: 'skips a lost decided value during recovery',
       rule: 'S3',
       find: 'for (const slot of lost.keys()) missing = Math.min(missing, slot);',
       replace: '',
     },
     {
-      name: 'an older configuration replaces a newer one',
+      name: 'lets an older configuration replace a newer one during recovery',
       rule: 'R2',
       find: 'return a === undefined || b.number > a.number ? b : a;',
       replace: 'return b;',

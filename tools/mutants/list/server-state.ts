@@ -1,34 +1,35 @@
+/** Mutants that make the server’s snapshots inconsistent or different across replicas. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const views = 'apps/server/test/frozen-views.test.ts';
-const maps = 'packages/snapshot/src/snapshot-map.test.ts';
+const frozenViewsTest = 'apps/server/test/frozen-views.test.ts';
+const snapshotMapTest = 'packages/snapshot/src/snapshot-map.test.ts';
 
 const keyspace = inFile(
   'apps/server/src/state/keyspace.ts',
-  [views],
+  [frozenViewsTest],
   [
     {
-      name: 'an entry that a view has is changed in place',
+      name: 'modifies an entry in place while a view shares it',
       rule: 'P9',
-      find: 'if (entry.generation >= this.#frozen) return entry;',
+      find: 'if (entry.generation >= this.#newestView) return entry;',
       replace: 'if (entry.generation >= 0) return entry;',
     },
     {
-      name: 'a value is put into an entry that a view has',
+      name: 'overwrites the value of an entry that a view shares',
       rule: 'P9',
-      find: `found.generation >= this.#frozen
-          ? found`,
-      replace: `found.generation >= 0
-          ? found`,
+      find: `current.generation >= this.#newestView
+          ? current`,
+      replace: `current.generation >= 0
+          ? current`,
     },
     {
-      name: 'an entry is copied, and its expiry stays with the old one',
+      name: 'leaves the expiry on the old entry when copying it',
       rule: 'P7',
-      find: 'this.expiries.replace(entry, by);',
+      find: 'this.expiries.replace(entry, replacement);',
       replace: '',
     },
     {
-      name: 'a large hash or set is changed while a view has it',
+      name: 'modifies a large hash or set that a view shares',
       rule: 'P9',
       find: 'for (const view of this.#views) view.preserve(entry);',
       replace: '',
@@ -36,12 +37,12 @@ const keyspace = inFile(
   ],
 );
 
-const view = inFile(
+const keyspaceView = inFile(
   'apps/server/src/state/keyspace-view.ts',
-  [views],
+  [frozenViewsTest],
   [
     {
-      name: 'a large hash or set is changed while it is being saved',
+      name: 'does not reuse the frozen view of a large hash or set',
       rule: 'P9',
       find: 'if (frozen === undefined) this.#frozen.set(entry, (frozen = value.freeze()));',
       replace: 'if (frozen === undefined) frozen = value.freeze();',
@@ -49,12 +50,12 @@ const view = inFile(
   ],
 );
 
-const table = inFile(
+const entryTable = inFile(
   'apps/server/src/state/entry-table.ts',
-  [views],
+  [frozenViewsTest],
   [
     {
-      name: 'a shard of the table is changed while a view has it',
+      name: 'modifies a table shard that a view shares',
       rule: 'P9',
       find: 'const own = shard?.slice() ?? [];',
       replace: 'const own = shard ?? [];',
@@ -62,12 +63,12 @@ const table = inFile(
   ],
 );
 
-const lists = inFile(
+const list = inFile(
   'apps/server/src/state/list.ts',
   ['apps/server/src/state/list.test.ts'],
   [
     {
-      name: 'a copy of a list shares an end with it',
+      name: 'shares the back deque between a list and its copy',
       rule: 'P9',
       find: 'copy.#back = this.#back.copy();',
       replace: 'copy.#back = this.#back;',
@@ -75,12 +76,12 @@ const lists = inFile(
   ],
 );
 
-const large = inFile(
+const save = inFile(
   'apps/server/src/state/save.ts',
-  [views],
+  [frozenViewsTest],
   [
     {
-      name: 'a large hash is saved as a small one',
+      name: 'saves a large hash as a small one',
       rule: 'P7',
       find: 'return value instanceof LargeHash ? snapshotEntryKinds.largeHash',
       replace: 'return value instanceof LargeHash ? snapshotEntryKinds.hash',
@@ -90,41 +91,40 @@ const large = inFile(
 
 const snapshotMap = inFile(
   'packages/snapshot/src/snapshot-map.ts',
-  [maps],
+  [snapshotMapTest],
   [
     {
-      name: 'a shard is split under a view that has it',
+      name: 'splits a shard in place while a view shares it',
       rule: 'P9',
-      find: 'const stay = this.#views.size > 0 ? new Map(from) : from;',
-      replace: 'const stay = from;',
+      find: 'const low = this.#views.size > 0 ? new Map(shard) : shard;',
+      replace: 'const low = shard;',
     },
     {
-      name: 'entries of one shard are walked as they were inserted',
+      name: 'iterates the entries of a shard in insertion order',
       rule: 'P7',
-      find: '  steps.sort();',
+      find: 'packed.sort();',
       replace: '',
     },
     {
-      name: 'shards are walked as they were split',
+      name: 'iterates shards in the order they were split',
       rule: 'P7',
-      find: 'const at = level === 1 ? 0 : reversed(i) >>> shift;',
-      replace: 'const at = i;',
+      find: 'const index = level === 1 ? 0 : reverseBits(i) >>> shift;',
+      replace: 'const index = i;',
     },
     {
-      name: 'keys with one hash are walked as they were inserted',
+      name: 'iterates keys with equal hashes in insertion order',
       rule: 'P7',
       find: '    if (to - from > 1) {',
-      replace: '    if (to - from > ordered.length) {',
+      replace: '    if (to - from > sorted.length) {',
     },
   ],
 );
 
-/** What the server saves is the state of one slot, and the same bytes on every replica. */
 export const serverStateMutants: readonly Mutant[] = [
   ...keyspace,
-  ...view,
-  ...table,
-  ...lists,
-  ...large,
+  ...keyspaceView,
+  ...entryTable,
+  ...list,
+  ...save,
   ...snapshotMap,
 ];

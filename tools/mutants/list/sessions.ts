@@ -1,141 +1,140 @@
+/** Mutants of sessions: at-most-once execution, retained results and expiry. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const session = 'packages/core/src/sessions/session-state.test.ts';
-const table = 'packages/core/src/sessions/session-table.test.ts';
-const model = 'packages/core/test/properties/sessions.test.ts';
-const slots = 'packages/core/test/properties/slot-plan.test.ts';
-const cluster = 'packages/core/test/sessions.test.ts';
-const segments = 'packages/core/src/codec/segment.test.ts';
+const sessionStateTest = 'packages/core/src/sessions/session-state.test.ts';
+const sessionTableTest = 'packages/core/src/sessions/session-table.test.ts';
+const sessionsPropertyTest = 'packages/core/test/properties/sessions.test.ts';
+const slotPlanPropertyTest = 'packages/core/test/properties/slot-plan.test.ts';
+const sessionsTest = 'packages/core/test/sessions.test.ts';
+const segmentTest = 'packages/core/src/codec/segment.test.ts';
 
-/** One client's sequences. */
-const sequences = inFile(
+const sessionState = inFile(
   'packages/core/src/sessions/session-state.ts',
-  [session, model],
+  [sessionStateTest, sessionsPropertyTest],
   [
     {
-      name: 'a sequence of a session executes again',
+      name: 'executes a session command twice',
       rule: 'P9',
-      find: "if (state !== isNew) return 'executed';",
+      find: "if (state !== stateNew) return 'executed';",
       replace: '',
     },
     {
-      name: 'whatever lies below the highest executed sequence counts as executed',
+      name: 'treats every sequence below the highest executed one as executed',
       rule: 'P9',
-      find: "if (state !== isNew) return 'executed';",
+      find: "if (state !== stateNew) return 'executed';",
       replace: "return 'executed';",
     },
     {
-      name: 'what a client has given up may still execute',
+      name: 'executes a sequence that the client has already acknowledged',
       rule: 'P9',
       find: "if (sequence <= this.acknowledged) return 'gone';",
       replace: '',
     },
     {
-      name: 'a session has no window',
+      name: 'does not limit the session window',
       rule: 'bounds',
       find: "return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'refused';",
       replace: "return 'new';",
     },
     {
-      killers: [slots],
-      name: 'what comes behind a new sequence is taken for new',
+      killers: [slotPlanPropertyTest],
+      name: 'treats the sequences after a new one as new without checking them',
       rule: 'P9',
       find: 'sequence > this.#through ? Math.min(countMax, inWindow) : 1;',
       replace: 'Math.min(countMax, inWindow);',
     },
     {
-      killers: [slots],
-      name: 'sequences that begin together pass the window',
+      killers: [slotPlanPropertyTest],
+      name: 'lets a run of sequences exceed the session window',
       rule: 'bounds',
       find: 'Math.min(countMax, inWindow)',
       replace: 'countMax',
     },
     {
-      name: 'acknowledged results are kept',
+      name: 'retains acknowledged results',
       rule: 'bounds',
-      find: 'for (let s = this.acknowledged + 1; s <= last; s += 1) this.#forget(s, isNew);',
+      find: 'for (let s = this.acknowledged + 1; s <= last; s += 1) this.#dropResult(s, stateNew);',
       replace: '',
     },
     {
-      name: 'a ring that grows forgets what it held',
+      name: 'loses the sequence states when a session’s buffer is resized',
       rule: 'P9',
       find: 'states[to] = this.#states[from] as number;',
-      replace: 'states[to] = isNew;',
+      replace: 'states[to] = stateNew;',
     },
     {
-      name: 'a forgotten result may execute again',
+      name: 'executes a command again after its result was evicted',
       rule: 'P9',
-      find: '=== isExecuted) this.#forget(s, isGone);',
-      replace: '=== isExecuted) this.#forget(s, isNew);',
+      find: '=== stateExecuted) this.#dropResult(s, stateGone);',
+      replace: '=== stateExecuted) this.#dropResult(s, stateNew);',
     },
   ],
 );
 
-/** All sessions. */
-const sessions = inFile(
+const sessionTable = inFile(
   'packages/core/src/sessions/session-table.ts',
-  [table, model],
+  [sessionTableTest, sessionsPropertyTest],
   [
     {
-      name: 'there may be any number of sessions',
+      name: 'does not limit the number of sessions',
       rule: 'bounds',
       find: 'if (this.#open.size >= sessionsMax) return undefined;',
       replace: '',
     },
     {
-      name: 'use does not keep a session open',
+      name: 'does not renew a session when it is used',
       rule: 'P9',
       find: 'session.lastUsedMs = this.leaderTimeMs;',
       replace: '',
     },
     {
-      name: 'the results used last are forgotten first',
+      name: 'does not move a used session to the end of the eviction order',
       rule: 'bounds',
-      find: 'if (this.#holding.delete(session.id)) this.#holding.set(session.id, session);',
+      find: 'if (this.#withResults.delete(session.id)) this.#withResults.set(session.id, session);',
       replace: '',
     },
     {
-      name: 'the results of a session may grow without end',
+      name: 'does not limit the result bytes of one session',
       rule: 'bounds',
-      find: 'if (session.bytes > sessionResultBytesMax) this.#forget(session);',
+      find: 'if (session.bytes > sessionResultBytesMax) this.#evict(session);',
       replace: '',
     },
     {
       killers: ['packages/core/src/sessions/session-table-limits.test.ts'],
-      name: 'results of all sessions may grow without end',
+      name: 'does not limit the result bytes of all sessions',
       rule: 'bounds',
-      find: 'while (this.bytes > resultBytesMax) this.#forgetOldest();',
+      find: 'while (this.bytes > resultBytesMax) this.#evictOldest();',
       replace: '',
     },
     {
-      killers: [slots],
-      name: 'results that are kept together pass the bounds',
+      killers: [slotPlanPropertyTest],
+      name: 'lets packed results exceed the limits',
       rule: 'bounds',
-      find: 'if (more <= room && ',
+      find: 'if (addedBytes <= freeBytes &&',
       replace: 'if (',
     },
     {
-      killers: [slots],
-      name: 'results are kept together that were acknowledged in their own slot',
+      killers: [slotPlanPropertyTest],
+      name: 'retains packed results that were acknowledged in their own slot',
       rule: 'bounds',
       find: ' && first > session.acknowledged) {',
       replace: ') {',
     },
     {
-      killers: [table],
-      name: 'results that are kept together are never forgotten for others',
+      killers: [sessionTableTest],
+      name: 'never evicts packed results to make space for other sessions',
       rule: 'bounds',
-      find: 'if (session.bytes === 0) this.#holding.set(session.id, session);',
+      find: 'if (session.bytes === 0) this.#withResults.set(session.id, session);',
       replace: '',
     },
     {
-      name: 'a session ends before its time',
+      name: 'expires a session early',
       rule: 'P9',
       find: 'if (next.expiresAtMs >= this.leaderTimeMs) break;',
       replace: 'if (next.expiresAtMs - 1 >= this.leaderTimeMs) break;',
     },
     {
-      name: 'a session that ends keeps its bytes',
+      name: 'still counts the result bytes of a closed session',
       rule: 'bounds',
       find: 'this.bytes -= session.bytes;',
       replace: '',
@@ -143,113 +142,111 @@ const sessions = inFile(
   ],
 );
 
-/** What becomes of the commands of one slot. */
-const plans = inFile(
+const slotPlan = inFile(
   'packages/core/src/application/slot-plan.ts',
-  [slots, cluster],
+  [slotPlanPropertyTest, sessionsTest],
   [
     {
-      name: 'an unknown session is made by use',
+      name: 'creates an unknown session on first use',
       rule: 'P9',
-      find: 'const session = this.#sessions.touch(part);',
-      replace: 'const session = this.#sessions.touch(part) ?? this.#sessions.open(part, 1_000);',
+      find: 'const session = this.#sessions.touch(header);',
+      replace:
+        'const session = this.#sessions.touch(header) ?? this.#sessions.open(header, 1_000);',
     },
     {
-      name: 'what a client has acknowledged is not taken in',
+      name: 'ignores the acknowledgement in a session segment',
       rule: 'P9',
-      find: 'this.#sessions.acknowledge(session, part.acknowledged, count);',
+      find: 'this.#sessions.acknowledge(session, header.acknowledged, count);',
       replace: '',
     },
     {
-      name: 'a sequence that comes twice in one slot executes twice',
+      name: 'executes a sequence twice if it occurs twice in one slot',
       rule: 'P9',
-      find: "const isFirst = standing === 'new';",
-      replace: "const isFirst = standing === 'new' || !session.resultOf(sequence);",
+      find: "const isNew = status === 'new';",
+      replace: "const isNew = status === 'new' || !session.resultOf(sequence);",
     },
     {
-      name: 'a closed session is not told of',
+      name: 'does not report a closed session to the state machine',
       rule: 'P9',
       find: 'this.closedSessions.push(session);',
       replace: '',
     },
     {
-      name: 'results are not kept',
+      name: 'does not retain session results',
       rule: 'P9',
       find: 'if (!this.#sessions.isOpen(session)) return;',
       replace: 'if (this.#sessions.isOpen(session)) return;',
     },
     {
-      name: 'the results of a closed session are kept',
+      name: 'retains the results of a closed session',
       rule: 'bounds',
       find: 'if (!this.#sessions.isOpen(session)) return;',
       replace: '',
     },
     {
-      name: 'a repeated command has no answer',
+      name: 'returns no result for a repeated command',
       rule: 'P9',
-      find: 'this.#answers.set(run.place, this.#resultOf(run));',
+      find: 'this.#outcomes.set(run.position, this.#resultOf(run));',
       replace: 'continue;',
     },
     {
-      name: 'a result is kept only where a caller waits for it',
+      name: 'retains a result only on the replica whose caller awaits it',
       rule: 'P9',
-      find: 'return !this.#isWhole && this.#runOf[this.positionOf(i)] !== 0;',
+      find: 'return !this.#isPlain && this.#runOf[this.positionOf(i)] !== 0;',
       replace: 'return false;',
     },
     {
-      name: 'a session is named by its place among the commands that execute',
+      name: 'derives a session key from its position among the executed commands only',
       rule: 'P9',
-      find: 'this.#sessions.open({ slot: this.slot, offset: place }, word.ttlMs);',
-      replace: 'this.#sessions.open({ slot: this.slot, offset: this.count }, word.ttlMs);',
+      find: 'this.#sessions.open({ slot: this.slot, offset: position }, control.ttlMs);',
+      replace: 'this.#sessions.open({ slot: this.slot, offset: this.count }, control.ttlMs);',
     },
   ],
 );
 
-/** The results of one slot. */
-const results = inFile(
+const slotResults = inFile(
   'packages/core/src/application/slot-results.ts',
-  ['packages/core/src/application/slot-results.test.ts', slots],
+  ['packages/core/src/application/slot-results.test.ts', slotPlanPropertyTest],
   [
     {
-      name: 'the next slot writes into results that are kept',
+      name: 'lets the next slot overwrite retained results',
       rule: 'P9',
       find: 'bytes: copyBytes(this.#bytes, from, to)',
       replace: 'bytes: this.#bytes.subarray(from, to)',
     },
     {
-      name: 'whoever keeps one result keeps all of its slot',
+      name: 'packs a slot’s results without a size limit',
       rule: 'bounds',
-      find: 'if (end > togetherBytesMax && count > 0) break;',
+      find: 'if (end > packedBytesMax && count > 0) break;',
       replace: '',
     },
   ],
 );
 
-const executions = inFile(
+const stateMachineRunner = inFile(
   'packages/core/src/application/state-machine-runner.ts',
-  [slots, cluster],
+  [slotPlanPropertyTest, sessionsTest],
   [
     {
-      name: 'no time passes for sessions',
+      name: 'never advances the time of sessions',
       rule: 'P9',
       find: 'this.sessions.advanceTime(reader.leaderTimeMs);',
       replace: 'this.sessions.advanceTime(0);',
     },
     {
-      name: 'the state machine does not hear of sessions that end',
+      name: 'does not report an expired session to the state machine',
       rule: 'P9',
-      find: 'this.#end(this.sessions.expire());',
+      find: 'this.#notifyEnded(this.sessions.expire());',
       replace: 'this.sessions.expire();',
     },
     {
-      name: 'sessions never end',
+      name: 'never expires sessions',
       rule: 'P9',
-      find: `    this.#end(this.sessions.expire());
-`,
+      find: 'this.#notifyEnded(this.sessions.expire());',
       replace: '',
     },
     {
-      name: 'sessions forget the slots that the state has by itself',
+      name: 'does not update sessions for slots that the state machine has already applied',
       rule: 'P9',
       find: 'this.#plan.finish(false);',
       replace: '',
@@ -257,37 +254,36 @@ const executions = inFile(
   ],
 );
 
-/** A leader's count of the time in which it could propose. */
-const ledTime = inFile(
+const batcher = inFile(
   'packages/core/src/engine/batcher.ts',
   ['packages/core/test/engine/batcher.test.ts'],
   [
     {
-      name: 'time in which nothing can be proposed ends sessions',
+      name: 'ages sessions while the leader cannot propose',
       rule: 'P9, S5',
       find: 'if (canPropose) this.#leaderTimeMs +=',
       replace: 'if (nowMs > 0) this.#leaderTimeMs +=',
     },
     {
-      name: 'a stall of the leader ends sessions',
+      name: 'ages sessions by the full length of a leader stall',
       rule: 'P9',
-      find: 'Math.min(ledStepMsMax, nowMs - this.#tickMs)',
-      replace: 'nowMs - this.#tickMs',
+      find: 'Math.min(leaderTimeStepMsMax, nowMs - this.#lastTickMs)',
+      replace: 'nowMs - this.#lastTickMs',
     },
     {
-      name: 'time before a ballot ends sessions',
+      name: 'ages sessions by time accumulated before the ballot',
       rule: 'P9',
       find: 'const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);',
       replace: 'const leaderTimeMs = Math.floor(this.#leaderTimeMs);',
     },
     {
-      name: 'led time is counted twice',
+      name: 'counts leader time twice',
       rule: 'P9',
       find: 'this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;',
       replace: '',
     },
     {
-      name: 'nobody brings the time at which a session ends',
+      name: 'does not propose a batch when a session is due to expire',
       rule: 'P9',
       find: `if (nextExpiryInMs !== undefined && Math.floor(this.#leaderTimeMs) >= nextExpiryInMs)
       return true;`,
@@ -296,84 +292,83 @@ const ledTime = inFile(
   ],
 );
 
-/** Where commands of sessions come from. */
-const callers = inFile(
+const localSession = inFile(
   'packages/core/src/application/local-session.ts',
-  ['packages/core/src/application/local-session.test.ts', cluster],
+  ['packages/core/src/application/local-session.test.ts', sessionsTest],
   [
     {
-      name: 'an idle session is not used',
+      name: 'sends no keep-alive for an idle local session',
       rule: 'P9',
-      find: 'if (this.#clock.nowMs() - this.#usedMs < this.#ttlMs / 3) return;',
-      replace: 'if (this.#usedMs > 0) return;',
+      find: 'if (this.#clock.nowMs() - this.#lastUsedMs < this.#ttlMs / 3) return;',
+      replace: 'if (this.#lastUsedMs > 0) return;',
     },
     {
-      name: 'a session acknowledges what waits',
+      name: 'acknowledges session commands that are still pending',
       rule: 'P9',
-      find: 'while (this.#done.delete(this.#under.acknowledged + 1))',
-      replace: 'while (this.#under.acknowledged < number)',
+      find: 'while (this.#done.delete(this.#ref.acknowledged + 1))',
+      replace: 'while (this.#ref.acknowledged < sequence)',
     },
     {
-      name: 'a session that has ended does not say so',
+      name: 'does not end a local session that has expired',
       rule: 'P9',
       find: 'if (isExpired(error)) this.end(error as RslError);',
       replace: '',
     },
     {
-      name: 'a session may have any number of commands that wait',
+      name: 'does not limit the pending commands of a local session',
       rule: 'bounds',
-      find: 'if (first + count - 1 - this.#under.acknowledged > sessionWindowMax) {',
+      find: 'if (first + count - 1 - this.#ref.acknowledged > sessionWindowMax) {',
       replace: 'if (first < 0) {',
     },
   ],
 );
 
-const pending = inFile(
+const proposalQueue = inFile(
   'packages/core/src/proposals/proposal-queue.ts',
   ['packages/core/src/proposals/proposal-queue-sessions.test.ts'],
   [
     {
-      name: 'commands of two sessions share a segment',
+      name: 'puts commands of two sessions in one segment',
       rule: 'P9',
-      find: 'if (under !== this.#ring.sessions[first]) return false;',
+      find: 'if (session !== this.#ring.sessions[first]) return false;',
       replace: '',
     },
     {
-      name: 'a segment skips sequences of its session',
+      name: 'puts non-consecutive session sequences in one segment',
       rule: 'P9',
-      find: 'if (under === undefined || under === controlMarker) return true;',
+      find: 'if (session === undefined || session === controlMarker) return true;',
       replace: 'if (from > 0) return true;',
     },
   ],
 );
 
-const layout = inFile(
+const segment = inFile(
   'packages/core/src/codec/segment.ts',
-  [segments],
+  [segmentTest],
   [
     {
-      name: 'a session without a first sequence is read',
+      name: 'accepts a session segment that starts at sequence 0',
       rule: 'P12',
       find: 'if (firstSequence === 0 || ',
       replace: 'if (',
     },
     {
-      name: 'a segment of no known kind is read',
+      name: 'accepts a segment of an unknown kind',
       rule: 'P12',
-      find: "if (kind === undefined) throw new FrameError('a segment of no known kind');",
+      find: "if (kind === undefined) throw new FrameError('unknown segment kind');",
       replace: '',
     },
   ],
 );
 
 export const sessionMutants: readonly Mutant[] = [
-  ...sequences,
-  ...sessions,
-  ...plans,
-  ...results,
-  ...executions,
-  ...ledTime,
-  ...callers,
-  ...pending,
-  ...layout,
+  ...sessionState,
+  ...sessionTable,
+  ...slotPlan,
+  ...slotResults,
+  ...stateMachineRunner,
+  ...batcher,
+  ...localSession,
+  ...proposalQueue,
+  ...segment,
 ];

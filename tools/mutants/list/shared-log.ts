@@ -1,181 +1,189 @@
+/** Mutants of the log that several groups share. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const forward = 'packages/log-file/test/shared/copy-forward.test.ts';
-const copying = 'packages/log-file/test/shared/segment-reclamation.test.ts';
-const crash = 'packages/log-file/test/integration/shared-crash.test.ts';
-const groups = 'packages/log-file/test/shared/groups.test.ts';
-const history = 'packages/log-file/test/shared/history.test.ts';
-const state = 'packages/log-file/test/shared/state.test.ts';
+const copyForwardTest = 'packages/log-file/test/shared/copy-forward.test.ts';
+const segmentReclamationTest = 'packages/log-file/test/shared/segment-reclamation.test.ts';
+const sharedCrashTest = 'packages/log-file/test/integration/shared-crash.test.ts';
+const groupsTest = 'packages/log-file/test/shared/groups.test.ts';
+const historyTest = 'packages/log-file/test/shared/history.test.ts';
+const stateTest = 'packages/log-file/test/shared/state.test.ts';
 
 export const sharedLogMutants: readonly Mutant[] = [
   ...inFile(
     'packages/log-file/src/shared/shared-log-state.ts',
-    [copying, state],
+    [segmentReclamationTest, stateTest],
     [
       {
-        name: 'a segment leaves in which another group has votes',
+        name: 'deletes a shared segment that holds another group’s live values',
         rule: 'P11',
         find: `if (this.live.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
         return sequence;`,
         replace: 'if (this.segmentsWithLostValues.has(sequence)) return sequence;',
       },
       {
-        name: 'a segment leaves with what is known to be lost',
+        name: 'deletes a shared segment that records lost values',
         rule: 'S3',
         find: `|| this.segmentsWithLostValues.has(sequence))
         return sequence;`,
         replace: ') return sequence;',
       },
       {
-        name: 'segments are carried on without the groups’ first slots',
+        name: 'omits truncated groups from a new segment’s carry-over',
         rule: 'P11',
         find: 'const owner of this.owners.values()) {\n      records.push(',
         replace: `const owner of this.owners.values()) {
       if (owner.firstSlot > 1) continue;
       records.push(`,
-        killers: [copying, crash],
+        killers: [segmentReclamationTest, sharedCrashTest],
       },
       {
-        name: 'a record of no known group is passed over',
+        name: 'ignores a record of an unknown group',
         rule: 'S6',
         find: 'if (owner === undefined) return false;',
         replace: 'if (owner === undefined) return true;',
-        killers: [state],
+        killers: [stateTest],
       },
       {
-        name: 'a position counts what others have appended',
+        name: 'advances a group’s position on appends by other groups',
         rule: 'S2a',
         find: 'owner.applyAppend({ segment: segment.sequence,',
-        replace: `for (const each of this.owners.values()) each.position = header.number;
+        replace: `for (const other of this.owners.values()) other.position = header.number;
       owner.applyAppend({ segment: segment.sequence,`,
-        killers: [groups],
+        killers: [groupsTest],
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/shared/owner.ts',
-    [copying, history],
+    [segmentReclamationTest, historyTest],
     [
       {
-        name: 'a renewed group keeps its old votes',
+        name: 'retains a renewed group’s undecided votes',
         rule: 'S2',
-        find: 'this.index.dropVotesAbove(this.formerThrough, (value) => this.#left(value));',
+        find:
+          'this.index.dropVotesAbove(this.formerThrough, ' +
+          '(value) => this.#subtractBytes(value));',
         replace: '',
       },
       {
-        name: 'a renewed group keeps its old promise',
+        name: 'retains a renewed group’s promise',
         rule: 'S2',
         find: 'this.retained.clearPromise();',
         replace: '',
       },
       {
-        name: 'votes of a former life that are copied promise again',
+        name: 'raises the promise for copied votes of a former incarnation',
         rule: 'S2',
         find: 'if (!copied) this.retained.raisePromise(ballot);',
         replace: 'this.retained.raisePromise(ballot);',
       },
       {
-        name: 'a vote takes the place of a decided value in a shared log',
+        name: 'lets a vote replace a decided value in a shared log',
         rule: 'P11',
-        find: 'before.ballot === undefined && ballot !== undefined) return;',
-        replace: 'before.ballot === undefined && this.number < 0) return;',
-        killers: [history, state],
+        find: 'previous.ballot === undefined && ballot !== undefined) return;',
+        replace: 'previous.ballot === undefined && this.number < 0) return;',
+        killers: [historyTest, stateTest],
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/shared/copy-forward.ts',
-    [forward, copying],
+    [copyForwardTest, segmentReclamationTest],
     [
       {
-        name: 'what is lost is forgotten with its segment',
+        name: 'does not copy lost-value records forward',
         rule: 'S3',
         find: 'if (!owner.isDamaged(slot)) return;',
         replace: 'return;',
       },
       {
-        name: 'a copy overtakes a newer vote that is under way',
+        name: 'copies a value forward past a newer vote in flight',
         rule: 'P11',
         find: 'if (owner.isPending(slot) || owner.isRenewing) {',
         replace: 'if (owner.isRenewing) {',
       },
       {
-        name: 'a copy brings a former life into the next',
+        name: 'copies values forward during a renewal',
         rule: 'S2',
         find: 'if (owner.isPending(slot) || owner.isRenewing) {',
         replace: 'if (owner.isPending(slot)) {',
       },
       {
-        name: 'an idle group keeps the whole log',
+        name: 'lets an idle group pin the whole shared log',
         rule: 'S5',
-        find: 'if (voidBytes > Math.max(voidSegmentsMax * segmentBytes, live.totalBytes)) return true;',
+        find:
+          'if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, ' +
+          'live.totalBytes)) return true;',
         replace: '',
       },
       {
-        name: 'a full log copies nothing',
+        name: 'does not copy forward when the disk is low on space',
         rule: 'S5',
-        find: 'return voidBytes >= segmentBytes && isLowOnSpace();',
+        find: 'return deadBytes >= segmentBytes && isLowOnSpace();',
         replace: 'return false;',
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/shared/shared-storage.ts',
-    [groups, copying],
+    [groupsTest, segmentReclamationTest],
     [
       {
-        name: 'appends take the room that copying needs',
+        name: 'lets appends use the space reserved for copying forward',
         rule: 'S5',
         find: 'if (freeBytes - bytes >= segmentBytes) return undefined;',
         replace: 'if (freeBytes - bytes >= 0) return undefined;',
       },
       {
-        name: 'the log of one group is open twice',
+        name: 'opens one group’s log twice',
         rule: 'S7',
-        find: 'if (this.#taken.has(group)) throw',
-        replace: 'if (this.#taken.size < 0) throw',
+        find: 'if (this.#openGroups.has(group)) throw',
+        replace: 'if (this.#openGroups.size < 0) throw',
       },
       {
-        name: 'the log of another replica is taken',
+        name: 'opens another replica’s log in a shared store',
         rule: 'S8',
-        find: 'if (known.replica !== self) throw',
-        replace: 'if (known.replica < 0) throw',
+        find: 'if (existing.replica !== self) throw',
+        replace: 'if (existing.replica < 0) throw',
       },
       {
-        name: 'copied files are told once, and to one group',
+        name: 'flags only one group when the shared files were copied',
         rule: 'S2a',
-        find: 'await this.#say(\n      owners.map(',
-        replace: 'await this.#say(\n      owners.slice(0, 1).map(',
+        find: `await this.#appendOwners(
+      owners.map(`,
+        replace: `await this.#appendOwners(
+      owners.slice(0, 1).map(`,
       },
     ],
   ),
   ...inFile(
     'packages/log-file/src/shared/group-log.ts',
-    [groups],
+    [groupsTest],
     [
       {
-        name: 'the cut of a shared log comes later than what is appended behind it',
+        name: 'persists a shared log’s truncation after later appends',
         rule: 'P11',
-        killers: [crash],
-        find: 'if (!this.#isCut || records.length === 0) return',
+        killers: [sharedCrashTest],
+        find: `if (!this.#isTruncationPending || records.length === 0)
+      return`,
         replace: 'if (number >= 0) return',
       },
       {
-        name: 'what is behind a refused append is stored',
+        name: 'stores appends that follow a rejected one',
         rule: 'P2',
-        find: `if (records.length > 0) this.#refusal ??= this.#medium.checkCapacity(group.bytes);
-    const refusal = this.#refusal;`,
-        replace: 'const refusal = this.#medium.checkCapacity(group.bytes);',
+        find: `if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(group.bytes);
+    const rejection = this.#rejection;`,
+        replace: 'const rejection = this.#storage.checkCapacity(group.bytes);',
       },
       {
-        name: 'a lost value of a shared log is answered with an older vote',
+        name: 'returns an older vote for a lost value in a shared log',
         rule: 'S3',
         find: 'if (lost.isDamaged(slot)) {',
         replace: 'if (slot < 0) {',
-        killers: [copying],
+        killers: [segmentReclamationTest],
       },
       {
-        name: 'a truncation is forgotten when its group is closed',
+        name: 'drops a pending truncation when a group’s log closes',
         rule: 'P11',
         find: 'if (slot > owner.firstSlot) {',
         replace: 'if (slot < 0) {',

@@ -1,32 +1,33 @@
+/** Mutants of snapshot file I/O: incremental fsync, read-ahead, deletion and direct writes. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const failing = 'packages/snapshot/test/store/disk-failures.test.ts';
-const freeing = 'packages/snapshot/test/store/throttled-deleter.test.ts';
+const diskFailuresTest = 'packages/snapshot/test/store/disk-failures.test.ts';
+const throttledDeleterTest = 'packages/snapshot/test/store/throttled-deleter.test.ts';
 
-const writer = inFile(
+const snapshotWriter = inFile(
   'packages/snapshot/src/store/snapshot-writer.ts',
-  [failing],
+  [diskFailuresTest],
   [
     {
-      name: 'a snapshot that is synced in steps is committed before the last one has ended',
+      name: 'commits a snapshot before its last incremental fsync completes',
       rule: 'S4',
       find: 'await this.#syncing;\n    const digest',
       replace: 'const digest',
     },
     {
-      name: 'a copy goes on for a step after a sync has failed',
+      name: 'continues copying a snapshot after a failed fsync',
       rule: 'S4',
       find: 'if (this.#hasSyncFailed) await this.#syncing;',
       replace: '',
     },
     {
-      name: 'a copy is gone on with from what a failed sync has left in the cache',
+      name: 'resumes a copy without rewriting the chunks that may be unsynced',
       rule: 'S4',
-      find: ' await this.#writeAgain(content);',
-      replace: ' void 0;',
+      find: 'await this.#rewriteChunk(content);',
+      replace: 'void 0;',
     },
     {
-      name: 'a snapshot that is synced in steps forgets that one has failed',
+      name: 'ignores a failed incremental fsync of a snapshot',
       rule: 'S4',
       find: 'await this.#syncing;\n      this.#unsyncedBytes',
       replace: 'this.#unsyncedBytes',
@@ -34,31 +35,31 @@ const writer = inFile(
   ],
 );
 
-const store = inFile(
+const fileSnapshotStore = inFile(
   'packages/snapshot/src/store/file-snapshot-store.ts',
-  [freeing],
+  [throttledDeleterTest],
   [
     {
-      name: 'a snapshot is freed in steps under its reader',
+      name: 'truncates a deleted snapshot while it is being read',
       rule: 'S6',
-      find: 'const isAtOnce = isRead || ',
-      replace: 'const isAtOnce = ',
+      find: 'const isInstant = isBeingRead ||',
+      replace: 'const isInstant =',
     },
     {
-      name: 'a snapshot is freed in steps while it is opened',
+      name: 'truncates a deleted snapshot while it is being opened',
       rule: 'S6',
-      find: 'this.#opening > 0 || ',
+      find: 'this.#pendingOpens > 0 ||',
       replace: '',
     },
   ],
 );
 
-const links = inFile(
+const throttledDeleter = inFile(
   'packages/snapshot/src/store/throttled-deleter.ts',
-  [freeing],
+  [throttledDeleterTest],
   [
     {
-      name: 'a snapshot is freed in steps though it has another name',
+      name: 'truncates a deleted snapshot that has another hard link',
       rule: 'S6',
       find: 'if ((await file.linkCount()) > 0) return;',
       replace: '',
@@ -66,12 +67,12 @@ const links = inFile(
   ],
 );
 
-const direct = inFile(
+const directFile = inFile(
   'packages/snapshot/src/store/direct-file.ts',
   ['packages/snapshot/test/store/direct-io.test.ts'],
   [
     {
-      name: 'a direct write that failed is tried again through the cache',
+      name: 'retries any failed direct write as a buffered write',
       rule: 'S4',
       find: "if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;",
       replace: '',
@@ -79,18 +80,18 @@ const direct = inFile(
   ],
 );
 
-const reader = inFile(
+const snapshotReader = inFile(
   'packages/snapshot/src/store/snapshot-reader.ts',
   ['packages/snapshot/test/store/reader.test.ts'],
   [
     {
-      name: 'a chunk that was read ahead is given for another one',
+      name: 'returns a read-ahead chunk for the wrong offset',
       rule: 'S6',
-      find: 'if (!isNext) await this.#rested();',
+      find: 'if (!isSequential) await this.#dropReadAhead();',
       replace: '',
     },
     {
-      name: 'a chunk that was given away is read into again',
+      name: 'reuses the buffer of a chunk that was returned to the caller',
       rule: 'P12',
       find: 'this.#content = undefined;\n    return content;',
       replace: 'return content;',
@@ -98,11 +99,10 @@ const reader = inFile(
   ],
 );
 
-/** What goes on beside a writer or a reader of snapshots takes nothing from them. */
 export const snapshotIoMutants: readonly Mutant[] = [
-  ...writer,
-  ...reader,
-  ...store,
-  ...links,
-  ...direct,
+  ...snapshotWriter,
+  ...snapshotReader,
+  ...fileSnapshotStore,
+  ...throttledDeleter,
+  ...directFile,
 ];

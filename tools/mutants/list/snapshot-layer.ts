@@ -1,68 +1,69 @@
+/** Mutants of fetching and installing snapshots, and of log truncation. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const stories = 'packages/snapshot/test/protocol/far-behind.test.ts';
-const fetching = 'packages/snapshot/test/protocol/fetching.property.test.ts';
-const around = 'packages/snapshot/test/protocol/snapshot-layer.test.ts';
-const wishes = 'packages/snapshot/test/protocol/fetch-target.test.ts';
-const windows = 'packages/snapshot/test/protocol/chunk-window.test.ts';
+const farBehindTest = 'packages/snapshot/test/protocol/far-behind.test.ts';
+const fetchingPropertyTest = 'packages/snapshot/test/protocol/fetching.property.test.ts';
+const snapshotLayerTest = 'packages/snapshot/test/protocol/snapshot-layer.test.ts';
+const fetchTargetTest = 'packages/snapshot/test/protocol/fetch-target.test.ts';
+const chunkWindowTest = 'packages/snapshot/test/protocol/chunk-window.test.ts';
 
-/** Installing is one turn for the protocol (R8). */
-const installing: readonly Mutant[] = inFile(
+const snapshotLayer: readonly Mutant[] = inFile(
   'packages/snapshot/src/protocol/snapshot-layer.ts',
-  [around],
+  [snapshotLayerTest],
   [
     {
-      name: 'the protocol hears messages while a snapshot is installed',
+      name: 'buffers messages during a snapshot install',
       rule: 'R8',
       find: "case 'message':\n      case 'layer-message':",
       replace: "case 'layer-message':",
     },
     {
-      name: 'the protocol has ticks while a snapshot is installed',
+      name: 'buffers ticks during a snapshot install',
       rule: 'R8',
-      find: "case 'tick':\n        // Messages",
-      replace: '// Messages',
+      find: `case 'layer-message':
+      case 'tick':`,
+      replace: "case 'layer-message':",
     },
     {
-      name: 'what was kept is heard before the snapshot',
+      name: 'delivers buffered inputs before reporting the installed snapshot',
       rule: 'R8',
-      find: 'this.#bytes.truncateBefore(slot + 1);',
-      replace: 'this.#giveKept(nowMs);',
+      find: 'this.#logSizes.truncateBefore(slot + 1);',
+      replace: 'this.#flushBuffered(nowMs);',
     },
     {
-      name: 'what was kept during an install is forgotten',
+      name: 'drops the inputs buffered during a snapshot install',
       rule: 'R8',
-      find: 'for (const input of this.#kept.drain()) this.#give(input, nowMs);',
-      replace: 'this.#kept.drain();',
+      find: 'for (const input of this.#buffered.drain()) this.#deliver(input, nowMs);',
+      replace: 'this.#buffered.drain();',
     },
     {
-      name: 'after an install that failed nothing that was kept is heard',
+      name: 'does not deliver buffered inputs after a failed install',
       rule: 'R8',
-      find: 'if (wasInstalling && !this.#fetcher.isInstalling) this.#giveKept(nowMs);',
+      find: 'if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);',
       replace: '',
     },
     {
-      name: 'proposals are kept while a snapshot is installed',
+      name: 'buffers proposals during a snapshot install',
       rule: 'R8',
       find: "case 'propose': {",
       replace: `case 'campaign': {
         if (input.kind !== ('propose' as string)) return;`,
     },
     {
-      name: 'a leader has room while a snapshot is installed',
+      name: 'reports free slots during a snapshot install',
       rule: 'R8',
       find: 'return this.#fetcher.isInstalling ? { ...view, freeSlots: 0 } : view;',
       replace: 'return view;',
     },
     {
-      name: 'the host hears that a replica is behind',
+      name: 'forwards the behind effect to the engine',
       rule: 'R8',
-      killers: [stories],
+      killers: [farBehindTest],
       find: "isBehind ? effects.filter(({ kind }) => kind !== 'behind') : effects",
       replace: 'effects',
     },
     {
-      name: 'a group falls asleep over a fetch',
+      name: 'quiesces during a snapshot fetch',
       rule: 'L6',
       find: 'this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle',
       replace: 'this.#inner.isIdle && this.#server.isIdle',
@@ -70,37 +71,36 @@ const installing: readonly Mutant[] = inFile(
   ],
 );
 
-/** How much of the log can go. */
-const cutting: readonly Mutant[] = inFile(
+const truncation: readonly Mutant[] = inFile(
   'packages/snapshot/src/protocol/truncation.ts',
   ['packages/snapshot/test/protocol/truncation.test.ts'],
   [
     {
-      name: 'the log is cut above the newest durable snapshot',
+      name: 'truncates the log beyond the newest durable snapshot',
       rule: 'P11',
-      find: 'Math.min(Math.max(wanted, floor, 0), newest + 1, executedThrough + 1)',
+      find: 'Math.min(Math.max(desired, floor, 0), newest + 1, executedThrough + 1)',
       replace: 'executedThrough + 1',
     },
     {
-      name: 'what was not executed here is cut',
+      name: 'truncates the log to a snapshot beyond the executed slots',
       rule: 'P11',
       find: 'newest + 1, executedThrough + 1)',
       replace: 'newest + 1)',
     },
     {
-      name: 'the log behind a snapshot that a peer copies is cut',
+      name: 'truncates the log after a snapshot that a peer is copying',
       rule: 'L6',
       find: ', ...pinned.map((slot) => slot + 1)',
       replace: '',
     },
     {
-      name: 'what pins the log pins it for ever',
+      name: 'does not limit how much of the log can be pinned',
       rule: 'S5',
-      find: 'Math.max(wanted, floor, 0)',
-      replace: 'Math.max(wanted, 0)',
+      find: 'Math.max(desired, floor, 0)',
+      replace: 'Math.max(desired, 0)',
     },
     {
-      name: 'the log behind a spare snapshot is cut',
+      name: 'truncates the log after a spare snapshot',
       rule: 'S6',
       find: 'Math.min(retained, spare + 1,',
       replace: 'Math.min(retained,',
@@ -108,128 +108,132 @@ const cutting: readonly Mutant[] = inFile(
   ],
 );
 
-/** A copy goes on where it stopped, from whoever has it. */
-const copying: readonly Mutant[] = [
+const fetching: readonly Mutant[] = [
   ...inFile(
     'packages/snapshot/src/protocol/snapshot-fetcher.ts',
-    [stories, fetching],
+    [farBehindTest, fetchingPropertyTest],
     [
       {
-        name: 'a late answer of the store is taken for the next copy',
+        name: 'applies a late store response to the next copy',
         rule: 'L6',
-        killers: [around],
-        find: 'if (answer.requestId !== state.copy.requestId) return;',
+        killers: [snapshotLayerTest],
+        find: 'if (response.requestId !== state.copy.requestId) return;',
         replace: '',
       },
       {
-        name: 'a snapshot is installed that the log has overtaken',
+        name: 'continues a fetch after the log has caught up',
         rule: 'P7',
-        killers: [stories],
-        find: 'if (this.#wish.isObsolete) return this.#leave(nowMs, out);',
+        killers: [farBehindTest],
+        find: 'if (this.#target.isObsolete) return this.#cancel(nowMs, out);',
         replace: '',
       },
       {
-        name: 'a copy is never given up',
+        name: 'never abandons a copy that has no source',
         rule: 'L6',
-        find: 'if (!copy.hasNoLiveSource(forMs, nowMs)) return false;',
+        find: 'if (!copy.hasNoLiveSource(timeoutMs, nowMs)) return false;',
         replace: 'return false;',
       },
       {
-        name: 'whoever was cut off gives its copy up',
+        name: 'abandons a copy after being partitioned from all peers',
         rule: 'L6',
-        killers: [stories],
-        find: 'if (!wasAlone) return;',
+        killers: [farBehindTest],
+        find: 'if (!wasIsolated) return;',
         replace: 'if (nowMs >= 0) return;',
       },
       {
-        name: 'a copy is given up at once',
+        name: 'abandons a copy as soon as it has no source',
         rule: 'L6',
-        find: 'copy.hasNoLiveSource(forMs, nowMs)',
+        find: 'copy.hasNoLiveSource(timeoutMs, nowMs)',
         replace: 'copy.hasNoLiveSource(0, nowMs)',
       },
       {
-        name: 'one that is gone before any of it has come is waited for',
+        name: 'waits for a deleted snapshot although nothing has been copied',
         rule: 'L6',
-        find: 'const forMs = copy.isEmpty ? 0 : this.#options.giveUpMs;',
-        replace: 'const forMs = this.#options.giveUpMs;',
+        find: 'const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;',
+        replace: 'const timeoutMs = this.#options.giveUpMs;',
       },
       {
-        name: 'a copy that is no good is repeated at once, for ever',
+        name: 'retries a corrupt copy without backoff',
         rule: 'L6',
-        killers: [stories],
+        killers: [farBehindTest],
         find: `const waitMs =
       this.#failures === 1 ? 0 :`,
         replace: 'const waitMs = this.#failures > 0 ? 0 :',
       },
       {
-        name: 'whoever gave what is no good is asked again first',
+        name: 'does not penalize a peer that served a corrupt snapshot',
         rule: 'L6',
-        killers: [stories],
-        find: 'for (const peer of givers) this.#sources.recordFailure(peer, 4);',
+        killers: [farBehindTest],
+        find: 'for (const peer of sources) this.#sources.recordFailure(peer, 4);',
         replace: '',
       },
       {
-        name: 'what could not be installed is tried again as it is',
+        name: 'retries the same local snapshot after it failed to install',
         rule: 'S6',
-        killers: [around],
-        find: ' && own.digest !== this.#refused',
+        killers: [snapshotLayerTest],
+        find: '&& local.digest !== this.#failedDigest',
         replace: '',
       },
       {
-        name: 'a full medium loses what is there of a copy',
+        name: 'discards a partial copy when the disk is full',
         rule: 'S5',
-        killers: [stories],
-        find: `this.#wish.onCopyStarted(copy.meta, nowMs);
-      return this.#ask(this`,
-        replace: `this.#wish.clearPartialCopy();
-      return this.#ask(this`,
+        killers: [farBehindTest],
+        find: `this.#target.onCopyStarted(copy.meta, nowMs);
+      return this.#discover(this`,
+        replace: `this.#target.clearPartialCopy();
+      return this.#discover(this`,
       },
       {
-        name: 'nobody is told that a copy is over',
+        name: 'does not notify the sources when a copy completes',
         rule: 'L6',
-        killers: [stories],
-        find: `for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest: meta.digest });
-    this.#giver`,
-        replace: 'this.#giver',
+        killers: [farBehindTest],
+        find:
+          'for (const peer of copy.usedSources) out.send(peer, ' +
+          "{ kind: 'done', digest: meta.digest });",
+        replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/snapshot/src/protocol/fetch-target.ts',
-    [stories, wishes],
+    [farBehindTest, fetchTargetTest],
     [
       {
-        name: 'a newer snapshot takes the place of the one that was begun',
+        name: 'prefers a newer snapshot to resuming a partial copy',
         rule: 'L6',
-        find: 'if (same !== undefined) return same;',
+        find: 'if (offer !== undefined) return offer;',
         replace: '',
       },
       {
-        name: 'the one that was begun is not waited for',
+        name: 'does not wait for an offer that matches the partial copy',
         rule: 'L6',
-        find: 'if (!allPeersResponded && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find:
+          'if (!allPeersResponded && ' +
+          'nowMs - sinceMs < this.#context.giveUpMs) return undefined;',
         replace: '',
       },
       {
-        name: 'the one that was begun is waited for although all say that it is gone',
+        name: 'waits to resume a partial copy after all peers have responded without it',
         rule: 'L6',
         find: '!allPeersResponded &&',
         replace: '',
       },
       {
-        name: 'the one that was begun is waited for for ever',
+        name: 'waits forever to resume a partial copy',
         rule: 'L6',
-        find: 'if (!allPeersResponded && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;',
+        find:
+          'if (!allPeersResponded && ' +
+          'nowMs - sinceMs < this.#context.giveUpMs) return undefined;',
         replace: 'return undefined;',
       },
       {
-        name: 'what a copy left before the start is not gone on with',
+        name: 'does not resume a partial copy after a restart',
         rule: 'L6',
-        find: 'this.#begun ??= { name, sinceMs: undefined };',
+        find: 'this.#partial ??= { key, sinceMs: undefined };',
         replace: '',
       },
       {
-        name: 'a snapshot is fetched that does not cover what is needed',
+        name: 'fetches a snapshot that does not cover the needed slot',
         rule: 'R8',
         find: 'slot < this.goal.neededSlot',
         replace: 'slot < 0',
@@ -238,29 +242,29 @@ const copying: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/snapshot/src/protocol/snapshot-download.ts',
-    [stories, fetching],
+    [farBehindTest, fetchingPropertyTest],
     [
       {
-        name: 'a source that says nothing is waited for',
+        name: 'keeps waiting for a stalled source',
         rule: 'L6',
         find: 'if (isWaiting && this.#isStalled(nowMs)) {',
         replace: 'if (isWaiting && nowMs < 0) {',
       },
       {
-        name: 'a source that is gone is waited for',
+        name: 'keeps waiting for a lost source',
         rule: 'L6',
         killers: ['packages/snapshot/test/protocol/snapshot-download.test.ts'],
         find: 'if (from !== this.#source) return;',
         replace: 'if (from === this.#source) return;',
       },
       {
-        name: 'another source is not asked for what the last one did not give',
+        name: 'does not resend pending chunk requests to a new source',
         rule: 'L6',
-        find: 'isNew ? window.retryAll(nowMs) : window',
+        find: 'isNewSource ? window.retryAll(nowMs) : window',
         replace: 'window',
       },
       {
-        name: 'chunks are taken from whoever was not asked',
+        name: 'accepts chunks from a peer that was never a source',
         rule: 'S6',
         killers: ['packages/snapshot/test/protocol/snapshot-download.test.ts'],
         find: '|| !this.usedSources.has(from)',
@@ -270,46 +274,46 @@ const copying: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/snapshot/src/protocol/chunk-window.ts',
-    [windows, fetching],
+    [chunkWindowTest, fetchingPropertyTest],
     [
       {
-        name: 'more is asked for than the window holds',
+        name: 'requests more bytes than the window allows',
         rule: 'S5',
         find: 'this.inFlightBytes + bytes > this.#windowBytes',
         replace: 'this.inFlightBytes > this.#windowBytes',
       },
       {
-        name: 'what is on its way over a slow link is asked for again',
+        name: 'retries chunks that are still in flight on a slow link',
         rule: 'L6',
-        find: 'turn < this.#cameTurn && nowMs',
+        find: 'sequence < this.#answeredSequence && nowMs',
         replace: 'nowMs',
       },
       {
-        name: 'a lost chunk is not asked for again',
+        name: 'does not retry a lost chunk',
         rule: 'L6',
-        find: 'turn < this.#cameTurn && nowMs - atMs >= forMs',
-        replace: 'turn < 0 && nowMs - atMs >= forMs',
+        find: 'sequence < this.#answeredSequence && nowMs - atMs >= timeoutMs',
+        replace: 'sequence < 0 && nowMs - atMs >= timeoutMs',
       },
       {
-        name: 'the rest of a chunk is forgotten',
+        name: 'does not request the remainder of a short chunk',
         rule: 'L6',
-        find: 'if (rest > 0)',
-        replace: 'if (rest < 0)',
+        find: 'if (rest.bytes > 0)',
+        replace: 'if (rest.bytes < 0)',
       },
     ],
   ),
   ...inFile(
     'packages/snapshot/src/protocol/source-selector.ts',
-    [wishes],
+    [fetchTargetTest],
     [
       {
-        name: 'the leader is asked like any other',
+        name: 'does not prefer followers to the leader as a source',
         rule: 'L3',
-        find: '(leads ? leaderHandicap : 0)',
+        find: '(isLeader ? leaderPenalty : 0)',
         replace: '0',
       },
       {
-        name: 'a source that failed is asked again first',
+        name: 'does not penalize a source that failed',
         rule: 'L6',
         find: 'this.#failures.set(id, (this.#failures.get(id) ?? 0) + times);',
         replace: '',
@@ -318,4 +322,8 @@ const copying: readonly Mutant[] = [
   ),
 ];
 
-export const snapshotLayerMutants: readonly Mutant[] = [...installing, ...cutting, ...copying];
+export const snapshotLayerMutants: readonly Mutant[] = [
+  ...snapshotLayer,
+  ...truncation,
+  ...fetching,
+];

@@ -1,49 +1,49 @@
+/** Mutants of the limit on snapshot callers and of the accounting for replayed log bytes. */
 import type { Mutant } from '../mutant.ts';
 
-const layer = 'packages/snapshot/src/protocol/snapshot-layer.ts';
-const wishes = 'packages/snapshot/test/service/save-triggers.test.ts';
-const around = 'packages/snapshot/test/protocol/snapshot-layer.test.ts';
+const snapshotLayerSource = 'packages/snapshot/src/protocol/snapshot-layer.ts';
+const saveTriggersTest = 'packages/snapshot/test/service/save-triggers.test.ts';
+const snapshotLayerTest = 'packages/snapshot/test/protocol/snapshot-layer.test.ts';
 
-/** What is counted and bounded beside the state machine. */
 export const snapshotLimitMutants: readonly Mutant[] = [
   {
-    name: 'any number of callers waits for a snapshot',
+    name: 'does not limit the callers waiting for a snapshot',
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-saver.ts',
-    killers: [wishes],
-    find: 'if (this.#callers >= saveCallersMax) return Promise.reject(tooManyCallers());',
+    killers: [saveTriggersTest],
+    find: 'if (this.#callers >= saveCallersMax) return Promise.reject(overloadedError());',
     replace: '',
   },
   {
-    name: 'callers that were answered count for ever',
+    name: 'keeps counting snapshot callers after they are answered',
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-saver.ts',
-    killers: [wishes],
+    killers: [saveTriggersTest],
     find: 'this.#callers -= 1;',
     replace: '',
   },
   {
-    name: 'what a start executes again is not told',
+    name: 'does not report the bytes replayed at startup',
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [wishes],
+    killers: [saveTriggersTest],
     find: 'this.#countReplayed(slot, value.bytes.length);',
     replace: '',
   },
   {
-    name: 'what is executed for the first time is told as executed again',
+    name: 'reports live slots as replayed',
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [wishes],
-    find: 'this.#replayed = undefined;',
+    killers: [saveTriggersTest],
+    find: 'this.#replayedBytes = undefined;',
     replace: '',
   },
   {
-    name: 'what a start executes again does not count',
+    name: 'does not count replayed slots towards the log size',
     rule: 'S5',
-    file: layer,
-    killers: [around],
-    find: 'if (slot > this.#bytes.lastSlot) this.#bytes.add(slot, bytes);',
+    file: snapshotLayerSource,
+    killers: [snapshotLayerTest],
+    find: 'if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);',
     replace: '',
   },
 ];

@@ -1,51 +1,51 @@
+/** Mutants of serving snapshots to peers, and of the limits on their requests. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const server = 'packages/snapshot/test/protocol/snapshot-server.test.ts';
+const snapshotServerTest = 'packages/snapshot/test/protocol/snapshot-server.test.ts';
 
-/** What peers can make a replica do. */
 export const snapshotServerMutants: readonly Mutant[] = [
   ...inFile(
     'packages/snapshot/src/protocol/snapshot-server.ts',
-    [server],
+    [snapshotServerTest],
     [
       {
-        name: 'a peer can ask for any number of chunks at a time',
+        name: 'does not limit a peer’s pending chunk requests',
         rule: 'S5',
-        find: 'isKnown || open.length >= this.#options.requestsPerPeerMax',
-        replace: 'isKnown',
+        find: 'isDuplicate || pending.length >= this.#options.requestsPerPeerMax',
+        replace: 'isDuplicate',
       },
       {
-        name: 'a peer can ask for any number of bytes at a time',
+        name: 'does not limit the size of a requested chunk',
         rule: 'S5',
         find: 'Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset)',
         replace: 'Math.min(bytesMax, meta.bytes - offset)',
       },
       {
-        name: 'any number of chunks is read at a time',
+        name: 'does not limit concurrent chunk reads',
         rule: 'S5',
         find: 'while (this.#reading.size < this.#options.readsMax) {',
         replace: 'for (;;) {',
       },
       {
-        name: 'the bandwidth has no limit',
+        name: 'does not limit the bandwidth for serving snapshots',
         rule: 'S5',
-        find: 'ask === undefined || !this.#allowance.tryConsume(ask.bytesMax, nowMs)',
-        replace: 'ask === undefined',
+        find: 'request === undefined || !this.#tokenBucket.tryConsume(request.bytesMax, nowMs)',
+        replace: 'request === undefined',
       },
       {
-        name: 'what a peer reads is not offered to it any more',
+        name: 'stops offering a discarded snapshot that a peer is still reading',
         rule: 'L6',
-        find: 'return [...others, ...this.#listed]',
-        replace: 'return [...this.#listed]',
+        find: 'return [...others, ...this.#snapshots]',
+        replace: 'return [...this.#snapshots]',
       },
       {
-        name: 'what cannot be read is gone for nobody',
+        name: 'does not notify peers when a snapshot becomes unreadable',
         rule: 'L6',
-        find: "for (const each of peers) out.send(each, { kind: 'unavailable', digest });",
+        find: "for (const id of peers) out.send(id, { kind: 'unavailable', digest });",
         replace: '',
       },
       {
-        name: 'what nobody reads stays open',
+        name: 'never releases a snapshot that has no readers',
         rule: 'S5',
         find: `=== digest);
       out.request({ kind: 'release', digest });`,
@@ -55,28 +55,30 @@ export const snapshotServerMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/snapshot/src/protocol/snapshot-pins.ts',
-    [server],
+    [snapshotServerTest],
     [
       {
-        name: 'whoever asks for the same again and again pins it for ever',
+        name: 'extends a pin on a repeated request without progress',
         rule: 'S5',
         find: '} else if (through > reader.through) {',
         replace: '} else {',
       },
       {
-        name: 'any number of snapshots stays for peers',
+        name: 'does not limit the number of pinned snapshots',
         rule: 'S5',
         find: 'if (idle === undefined) return undefined;',
         replace: 'if (idle === undefined) return { meta, readers: new Map(), isOpen: true };',
       },
       {
-        name: 'the log goes as soon as a peer has its snapshot',
+        name: 'unpins the log as soon as a peer has copied its snapshot',
         rule: 'L6',
-        find: 'reader.untilMs = nowMs + this.#pinMs;\n  }\n\n  /** Nobody can',
-        replace: 'reader.untilMs = nowMs;\n  }\n\n  /** Nobody can',
+        find: `reader.untilMs = nowMs + this.#pinMs;
+  }`,
+        replace: `reader.untilMs = nowMs;
+  }`,
       },
       {
-        name: 'a peer pins any number of snapshots',
+        name: 'lets one peer pin several snapshots',
         rule: 'S5',
         find: 'if (other !== pin) other.readers.delete(peer);',
         replace: 'if (other === undefined) return false;',
@@ -88,26 +90,25 @@ export const snapshotServerMutants: readonly Mutant[] = [
     ['packages/snapshot/test/protocol/snapshot-codec.test.ts'],
     [
       {
-        name: 'a list of snapshots of any length is read',
+        name: 'accepts an offer with too many snapshots',
         rule: 'S5',
-        find: `if (count > offeredSnapshotsMax)
-    throw`,
-        replace: 'if (count > 255) throw',
+        find: 'if (count > offeredSnapshotsMax) {',
+        replace: 'if (count > 255) {',
       },
       {
-        name: 'a snapshot with the membership of a later slot is believed',
+        name: 'accepts a snapshot whose membership starts after its slot',
         rule: 'R8',
         find: 'if (membership.firstSlot > slot + 1) {',
         replace: 'if (membership.firstSlot < 0) {',
       },
       {
-        name: 'a chunk of any length is read',
+        name: 'accepts a chunk of any size',
         rule: 'S5',
         find: 'bytes.length === 0 || bytes.length > wireChunkBytesMax',
         replace: 'bytes.length === 0',
       },
       {
-        name: 'chunks travel with votes',
+        name: 'sends chunks on the votes lane',
         rule: 'L1',
         find: "=== 'chunk' ? 'bulk' : 'votes'",
         replace: "=== 'offer' ? 'bulk' : 'votes'",

@@ -1,25 +1,26 @@
+/** Mutants of saving, storing and loading snapshots. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const state = 'packages/core/src/application/replicated-state.test.ts';
-const start = 'packages/core/src/application/snapshot-source.test.ts';
-const kit = 'packages/snapshot/test/store/conformance.test.ts';
-const governs = 'packages/snapshot/src/service/applied-membership.test.ts';
-const crash = 'packages/snapshot/test/store/crash.test.ts';
-const keeperPace = 'packages/snapshot/test/service/throttling.test.ts';
-const keeperCrash = 'packages/snapshot/test/service/crash.test.ts';
-const orders = 'packages/snapshot/test/service/requests.test.ts';
-const stories = 'packages/snapshot/test/service/scenarios.test.ts';
-const bad = 'packages/snapshot/test/service/disk-faults.test.ts';
-const policy = 'packages/snapshot/src/service/save-policy.test.ts';
-const generators = 'packages/snapshot/test/generator-save.test.ts';
-const telling = 'packages/snapshot/src/protocol/membership-notifier.test.ts';
+const replicatedStateTest = 'packages/core/src/application/replicated-state.test.ts';
+const snapshotSourceTest = 'packages/core/src/application/snapshot-source.test.ts';
+const conformanceTest = 'packages/snapshot/test/store/conformance.test.ts';
+const appliedMembershipTest = 'packages/snapshot/src/service/applied-membership.test.ts';
+const storeCrashTest = 'packages/snapshot/test/store/crash.test.ts';
+const throttlingTest = 'packages/snapshot/test/service/throttling.test.ts';
+const serviceCrashTest = 'packages/snapshot/test/service/crash.test.ts';
+const requestsTest = 'packages/snapshot/test/service/requests.test.ts';
+const scenariosTest = 'packages/snapshot/test/service/scenarios.test.ts';
+const diskFaultsTest = 'packages/snapshot/test/service/disk-faults.test.ts';
+const savePolicyTest = 'packages/snapshot/src/service/save-policy.test.ts';
+const generatorSaveTest = 'packages/snapshot/test/generator-save.test.ts';
+const membershipNotifierTest = 'packages/snapshot/src/protocol/membership-notifier.test.ts';
 
 const image = inFile(
   'packages/core/src/application/image.ts',
-  [state],
+  [replicatedStateTest],
   [
     {
-      name: 'the header of an image is believed unchecked',
+      name: 'does not verify the checksum of an image header',
       rule: 'S6',
       find: 'if (crc32(header) !== checksum) {',
       replace: 'if (checksum < 0) {',
@@ -27,24 +28,24 @@ const image = inFile(
   ],
 );
 
-const execution = inFile(
+const stateMachineRunner = inFile(
   'packages/core/src/application/state-machine-runner.ts',
-  [state],
+  [replicatedStateTest],
   [
     {
-      name: 'session table missing from the snapshot',
+      name: 'does not restore sessions from a snapshot',
       rule: 'P9',
       find: 'this.sessions.replaceWith(sessions);',
       replace: '',
     },
     {
-      name: 'group time missing from the snapshot',
+      name: 'does not restore group time from a snapshot',
       rule: 'P10',
       find: 'this.executedThrough = slot;\n    this.timeMs = timeMs;',
       replace: 'this.executedThrough = slot;',
     },
     {
-      name: 'what was sent before a snapshot was installed is sent again',
+      name: 'resends commands that were sent before a snapshot install',
       rule: 'P9',
       find: 'this.#proposals.onSnapshotInstalled();',
       replace: '',
@@ -52,123 +53,124 @@ const execution = inFile(
   ],
 );
 
-const sessions = inFile(
+const sessionTable = inFile(
   'packages/core/src/sessions/session-table.ts',
-  [state],
+  [replicatedStateTest],
   [
     {
-      name: 'the order in which results are forgotten is missing from the snapshot',
+      name: 'does not restore the result eviction order from a snapshot',
       rule: 'P9',
-      find: 'for (const session of restored.sessionsWithResults()) this.#holding.set(session.id, session);',
+      find: `for (const session of restored.sessionsWithResults())
+      this.#withResults.set(session.id, session);`,
       replace: '',
     },
   ],
 );
 
-const replicated = inFile(
+const replicatedState = inFile(
   'packages/core/src/application/replicated-state.ts',
-  [state],
+  [replicatedStateTest],
   [
     {
-      name: 'a snapshot of another slot is loaded',
+      name: 'loads an image of the wrong slot',
       rule: 'P9',
-      find: 'if (found !== slot) throw',
-      replace: 'if (found < 0) throw',
+      find: 'if (actual !== slot) throw',
+      replace: 'if (actual < 0) throw',
     },
     {
-      name: 'a snapshot takes the state back',
+      name: 'loads an image of a slot that has already executed',
       rule: 'P7',
-      find: 'if (slot <= execution.executedThrough) {',
+      find: 'if (slot <= runner.executedThrough) {',
       replace: 'if (slot < 0) {',
     },
     {
-      name: 'a newer state of its own is replaced by an older snapshot',
+      name: 'overwrites the state machine’s newer durable state with a snapshot',
       rule: 'P7',
-      find: 'if (!this.#execution.hasApplied(slot)) await',
+      find: 'if (!this.#runner.hasApplied(slot)) await',
       replace: 'await',
-      killers: [start],
+      killers: [snapshotSourceTest],
     },
     {
-      name: 'a state machine that is ahead is saved as if it were not',
+      name: 'saves a snapshot while the state machine is ahead of execution',
       rule: 'P9',
-      find: 'return !this.isLoading && !this.#execution.isMachineAhead;',
+      find: 'return !this.isLoading && !this.#runner.isMachineAhead;',
       replace: 'return !this.isLoading;',
-      killers: [start],
+      killers: [snapshotSourceTest],
     },
   ],
 );
 
-const saved = inFile(
+const savedImage = inFile(
   'packages/core/src/application/saved-image.ts',
-  [state],
+  [replicatedStateTest],
   [
     {
-      name: 'a frozen view that nobody walks is never given back',
+      name: 'does not release the frozen view of a save that is never read',
       rule: 'P9',
-      find: 'const isMore = first === undefined || (await first).done !== true;',
-      replace: 'const isMore = first === undefined;',
+      find: 'const hasMore = first === undefined || (await first).done !== true;',
+      replace: 'const hasMore = first === undefined;',
     },
     {
-      name: 'the first chunk of a save is requested late',
+      name: 'does not request the first chunk of a save immediately',
       rule: 'P9',
-      killers: [generators],
+      killers: [generatorSaveTest],
       find: 'this.#first = this.#nextChunk();',
       replace: '',
     },
     {
-      name: 'a map that changed during a save can still be frozen',
+      name: 'freezes a map that has changed since the save began',
       rule: 'P9',
       file: 'packages/snapshot/src/snapshot-map.ts',
-      killers: [generators],
+      killers: [generatorSaveTest],
       find: 'checkFreeze(this.#lastChange);',
       replace: '',
     },
   ],
 );
 
-const recovery = inFile(
-  'packages/core/src/engine/recovery.ts',
-  [start],
+const restore = inFile(
+  'packages/core/src/application/restore.ts',
+  [snapshotSourceTest],
   [
     {
-      name: 'empty on all bad',
+      name: 'starts empty when the log is truncated and no snapshot loads',
       rule: 'S6',
       find: 'if (executedThrough >= firstSlot - 1) return;',
       replace: 'if (executedThrough >= 0) return;',
     },
     {
-      name: 'a state that nobody will give is waited for',
+      name: 'inverts the choice between awaiting a snapshot and failing to start',
       rule: 'S6',
-      find: "if (begun !== 'awaiting-snapshot') throw",
-      replace: "if (begun === 'awaiting-snapshot') throw",
+      find: "if (result !== 'awaiting-snapshot') throw",
+      replace: "if (result === 'awaiting-snapshot') throw",
     },
     {
-      name: 'what was executed in an earlier life is live again behind a state that was found',
+      name: 'treats replayed slots as live after an awaited snapshot',
       rule: 'P7',
-      find: 'execution.awaitSnapshot(decidedThrough);',
-      replace: 'execution.awaitSnapshot(0);',
+      find: 'runner.awaitSnapshot(decidedThrough);',
+      replace: 'runner.awaitSnapshot(0);',
     },
   ],
 );
 
-const loading = inFile(
+const snapshotLoader = inFile(
   'packages/snapshot/src/service/snapshot-loader.ts',
-  [bad],
+  [diskFaultsTest],
   [
     {
-      name: 'a snapshot of another group is loaded',
+      name: 'loads a snapshot from another group',
       rule: 'S10',
-      find: 'if (other === undefined) return metas;',
-      replace: 'if (other !== null) return metas;',
+      find: 'if (foreign === undefined) return metas;',
+      replace: 'if (foreign !== null) return metas;',
     },
     {
-      name: 'a snapshot is loaded unverified at a start',
+      name: 'loads a snapshot at startup without verifying it',
       rule: 'S6',
-      find: "if (how === 'verify') await reader.verify();",
+      find: "if (mode === 'verify') await reader.verify();",
       replace: '',
     },
     {
-      name: 'a keeper begins empty on all bad',
+      name: 'does not await a snapshot when all local ones are corrupt',
       rule: 'S6',
       find: 'if (firstSlot > 1) return',
       replace: 'if (firstSlot < 0) return',
@@ -176,30 +178,30 @@ const loading = inFile(
   ],
 );
 
-const keeper = inFile(
+const snapshotService = inFile(
   'packages/snapshot/src/service/snapshot-service.ts',
-  [orders],
+  [requestsTest],
   [
     {
-      name: 'half an install',
+      name: 'continues after a partial snapshot load',
       rule: 'R8',
-      find: "if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return host.fail(error);",
+      find: "if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);",
       replace: '',
     },
     {
-      name: 'what could not be installed is offered again',
+      name: 'does not quarantine a snapshot that failed to install',
       rule: 'S6',
-      find: "if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await kept.quarantine(meta, error);",
-      replace: '',
+      find: "!== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);",
+      replace: "!== 'RSL_STORAGE_FAILED') {}",
     },
     {
-      name: 'a medium that cannot be read for a while costs the last snapshot',
+      name: 'quarantines a snapshot after a transient I/O error',
       rule: 'S6',
       find: "if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await",
       replace: 'await',
     },
     {
-      name: 'a save goes on while another state is installed',
+      name: 'continues a save during a snapshot install',
       rule: 'R8',
       find: `await saver.suspend();
     try {`,
@@ -208,45 +210,46 @@ const keeper = inFile(
   ],
 );
 
-const governing = inFile(
+const appliedMembership = inFile(
   'packages/snapshot/src/service/applied-membership.ts',
-  [governs],
+  [appliedMembershipTest],
   [
     {
-      name: 'snapshot with the wrong membership',
+      name: 'saves a snapshot at a stop with the old membership',
       rule: 'R8',
-      find: 'this.#stop = slot;\n      this.#membership = undefined;',
-      replace: 'this.#stop = slot;',
-      killers: [governs, orders],
+      find: `this.#stopSlot = slot;
+      this.#membership = undefined;`,
+      replace: 'this.#stopSlot = slot;',
+      killers: [appliedMembershipTest, requestsTest],
     },
     {
-      name: 'snapshot with the newest membership that was heard of',
+      name: 'saves a snapshot with a membership that is not in effect yet',
       rule: 'R8',
-      find: 'if (fromSlot > this.#slot + 1) return;',
+      find: 'if (fromSlot > this.#executedThrough + 1) return;',
       replace: '',
     },
   ],
 );
 
-const readers = inFile(
+const readerPool = inFile(
   'packages/snapshot/src/service/reader-pool.ts',
-  [orders],
+  [requestsTest],
   [
     {
-      name: 'what a peer copies is not pinned',
+      name: 'does not pin a snapshot that a peer is copying',
       rule: 'R8',
-      find: 'this.#open.set(digest, reader);',
+      find: 'this.#readers.set(digest, reader);',
       replace: '',
     },
   ],
 );
 
-const kept = inFile(
+const snapshotCatalog = inFile(
   'packages/snapshot/src/service/snapshot-catalog.ts',
-  [stories, bad],
+  [scenariosTest, diskFaultsTest],
   [
     {
-      name: 'one snapshot fewer is kept',
+      name: 'retains one snapshot too few',
       rule: 'S6',
       find: 'const oldest = this.snapshots[this.#keep - 1];',
       replace: 'const oldest = this.snapshots[this.#keep - 2];',
@@ -254,58 +257,58 @@ const kept = inFile(
   ],
 );
 
-const saver = inFile(
+const snapshotSaver = inFile(
   'packages/snapshot/src/service/snapshot-saver.ts',
-  [stories, bad],
+  [scenariosTest, diskFaultsTest],
   [
     {
-      name: 'a full disk is written to again at once',
+      name: 'retries a failed save without a delay',
       rule: 'S5',
       find: 'this.#retryAtMs = clock.nowMs() + saveRetryMs;',
       replace: 'this.#retryAtMs = clock.nowMs() + 1;',
     },
     {
-      name: 'a save that failed is not tried again',
+      name: 'does not retry a failed save',
       rule: 'S5',
       find: 'policy.markMissing();',
       replace: '',
     },
     {
-      name: 'a save does not wait for its pace',
+      name: 'does not throttle a save',
       rule: 'L3',
-      find: 'pace.recordWrite(bytes, clock.nowMs());',
+      find: 'throttle.recordWrite(bytes, clock.nowMs());',
       replace: '',
-      killers: [keeperPace],
+      killers: [throttlingTest],
     },
     {
-      name: 'a save that is given up waits for its pace',
+      name: 'waits out the throttle before aborting a save',
       rule: 'L3',
-      find: 'const waitMs = Math.min(Math.ceil(pace.waitMs(clock.nowMs())), restMsMax);',
-      replace: 'const waitMs = Math.ceil(pace.waitMs(clock.nowMs()));',
-      killers: [keeperPace],
+      find: 'const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);',
+      replace: 'const waitMs = Math.ceil(throttle.waitMs(clock.nowMs()));',
+      killers: [throttlingTest],
     },
   ],
 );
 
-const saves = inFile(
+const savePolicy = inFile(
   'packages/snapshot/src/service/save-policy.ts',
-  [policy],
+  [savePolicyTest],
   [
     {
-      name: 'members save at the same time',
+      name: 'does not stagger saves across members',
       rule: 'L3',
-      find: 'this.#offset = Math.floor((this.#every * place) / members);',
+      find: 'this.#offset = Math.floor((this.#interval * index) / members);',
       replace: 'this.#offset = 0;',
     },
   ],
 );
 
-const tells = inFile(
+const membershipNotifier = inFile(
   'packages/snapshot/src/protocol/membership-notifier.ts',
-  [telling],
+  [membershipNotifierTest],
   [
     {
-      name: 'what governs behind a stop is not said',
+      name: 'does not report the membership after a stop',
       rule: 'R8',
       find: "this.#membership = valueKindOf(value) === 'stop' ? undefined : membership;",
       replace: 'this.#membership = membership;',
@@ -313,12 +316,12 @@ const tells = inFile(
   ],
 );
 
-const file = inFile(
+const fileFormat = inFile(
   'packages/snapshot/src/store/file-format.ts',
-  [bad, kit, stories],
+  [diskFaultsTest, conformanceTest, scenariosTest],
   [
     {
-      name: 'chunk checksum unchecked',
+      name: 'does not verify the checksum of a snapshot chunk',
       rule: 'S6',
       find: 'return bytes.readUInt32LE(4) === chunkChecksum(number, stored) ? stored',
       replace: 'return bytes.readUInt32LE(4) >= 0 ? stored',
@@ -326,69 +329,71 @@ const file = inFile(
   ],
 );
 
-const writer = inFile(
+const snapshotWriter = inFile(
   'packages/snapshot/src/store/snapshot-writer.ts',
-  [crash, keeperCrash],
+  [storeCrashTest, serviceCrashTest],
   [
     {
-      name: 'a snapshot is renamed without directory sync',
+      name: 'does not sync the directory after committing a snapshot',
       rule: 'S6',
       find: 'await files.syncDirectory(directory);',
       replace: '',
     },
     {
-      name: 'a snapshot is renamed before it is durable',
+      name: 'renames a snapshot before it is durable',
       rule: 'S6',
-      find: 'await this.#opened.sync();\n      await this.#close();',
+      find: `await this.#openFile.sync();
+      await this.#close();`,
       replace: 'await this.#close();',
     },
     {
-      name: 'truncate before the snapshot is durable',
+      name: 'reports a snapshot as committed before it is durable',
       rule: 'R8',
       find: `await withStorageErrors(name, async () => {
-      await this.#opened.write([end]`,
+      await this.#openFile.write([end]`,
       replace: `void withStorageErrors(name, async () => {
-      await this.#opened.write([end]`,
+      await this.#openFile.write([end]`,
     },
     {
-      name: 'a copy is taken for what it was to be',
+      name: 'does not verify the size and digest of a copied snapshot',
       rule: 'S6',
       find: '(expected.bytes !== bytes || expected.digest !== digest)) {',
       replace: 'expected.bytes < 0) {',
-      killers: [kit],
+      killers: [conformanceTest],
     },
   ],
 );
 
-const fileStore = inFile(
+const fileSnapshotStore = inFile(
   'packages/snapshot/src/store/file-snapshot-store.ts',
-  [crash],
+  [storeCrashTest],
   [
     {
-      name: 'a condemned snapshot is set aside without directory sync',
+      name: 'does not sync the directory after quarantining a snapshot',
       rule: 'S6',
-      find: '(file, aside);\n      await this.#files.syncDirectory(this.#directory);',
-      replace: '(file, aside);',
+      find: `(file, target);
+      await this.#files.syncDirectory(this.#directory);`,
+      replace: '(file, target);',
     },
   ],
 );
 
 export const snapshotMutants: readonly Mutant[] = [
   ...image,
-  ...execution,
-  ...sessions,
-  ...replicated,
-  ...saved,
-  ...recovery,
-  ...loading,
-  ...keeper,
-  ...governing,
-  ...readers,
-  ...kept,
-  ...saver,
-  ...saves,
-  ...tells,
-  ...file,
-  ...writer,
-  ...fileStore,
+  ...stateMachineRunner,
+  ...sessionTable,
+  ...replicatedState,
+  ...savedImage,
+  ...restore,
+  ...snapshotLoader,
+  ...snapshotService,
+  ...appliedMembership,
+  ...readerPool,
+  ...snapshotCatalog,
+  ...snapshotSaver,
+  ...savePolicy,
+  ...membershipNotifier,
+  ...fileFormat,
+  ...snapshotWriter,
+  ...fileSnapshotStore,
 ];

@@ -1,109 +1,113 @@
+/** Mutants of detecting a store that was rolled back to an earlier version. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-/** Old copies and twins (S2a). */
-const memory: readonly Mutant[] = inFile(
+const rollbackDetector: readonly Mutant[] = inFile(
   'packages/core/src/engine/rollback-detector.ts',
   ['packages/core/src/engine/rollback-detector.test.ts'],
   [
     {
-      name: 'old copy votes',
+      name: 'never detects a store rollback',
       rule: 'S2a',
       find: 'const isRollback = known !== undefined && !isSameStart && isLater(known, atStartup);',
       replace: 'const isRollback = false;',
     },
     {
-      name: 'an earlier position goes unseen',
+      name: 'misses a rollback to an earlier position',
       rule: 'S2a',
       find: 'if (a.count > b.count || a.position > b.position) return true;',
       replace: 'if (a.count > b.count) return true;',
     },
     {
-      name: 'two starts with one count are one',
+      name: 'misses a rollback with the same start count and another nonce',
       rule: 'S2a',
       find: 'return a.count === b.count && a.nonce !== b.nonce;',
       replace: 'return false;',
     },
     {
-      name: 'a store takes part before a quorum knows it',
+      name: 'admits a store before a quorum has confirmed its version',
       rule: 'S2a',
-      find: 'if (quorum.isMetBy(new Set([...this.#agreed, this.#host.self.id]))) this.#admit();',
+      find:
+        'if (quorum.isMetBy(new Set([...this.#confirmed, ' +
+        'this.#context.self.id]))) this.#admit();',
       replace: 'this.#admit();',
     },
     {
-      name: 'an answer to an earlier start admits',
+      name: 'accepts a version reply meant for an earlier start',
       rule: 'S2a',
-      find: "if (nonce !== this.#host.currentVersion().nonce || this.#state === 'contradicted') return;",
-      replace: "if (this.#state === 'contradicted') return;",
+      find:
+        'if (nonce !== this.#context.currentVersion().nonce || ' +
+        "this.#state === 'rolled-back') return;",
+      replace: "if (this.#state === 'rolled-back') return;",
     },
     {
-      name: 'who is no member admits',
+      name: 'accepts a version reply from a non-voter',
       rule: 'S2, S2a',
-      find: 'if (!this.#isMember(from)) return;',
+      find: 'if (!this.#isVoter(from)) return;',
       replace: '',
     },
     {
-      name: 'what was contradicted is remembered',
+      name: 'tracks the version of a rolled-back store',
       rule: 'S2a',
-      find: 'if (!isRollback && !wantsReply) this.#remember(',
-      replace: 'if (!wantsReply) this.#remember(',
+      find: 'if (!isRollback && !wantsReply) this.#track(',
+      replace: 'if (!wantsReply) this.#track(',
     },
     {
-      name: 'a start that was never written down is remembered',
+      name: 'tracks the version of a store that is not admitted yet',
       rule: 'S2a',
-      find: 'if (!isRollback && !wantsReply) this.#remember(',
-      replace: 'if (!isRollback) this.#remember(',
+      find: 'if (!isRollback && !wantsReply) this.#track(',
+      replace: 'if (!isRollback) this.#track(',
     },
     {
-      name: 'a member that is connected is not waited for',
+      name: 'admits a store without waiting for every connected voter',
       rule: 'S2a',
-      find: 'if ([...this.#host.connectedPeers()].some(isOpen)) return;',
+      find: 'if ([...this.#context.connectedPeers()].some(isUnconfirmed)) return;',
       replace: '',
     },
     {
-      name: 'who is admitted is not told that it is an older copy',
+      name: 'does not report a rollback to a store that is already admitted',
       rule: 'S2a',
       find: 'if (!wantsReply && !isRollback) return;',
       replace: 'if (!wantsReply) return;',
     },
     {
-      name: 'what is remembered is written without room',
+      name: 'records store versions while the disk is low on space',
       rule: 'S5',
-      find: "if (this.#state !== 'admitted' || !this.#host.hasFreeSpace()) return false;",
+      find: "if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;",
       replace: "if (this.#state !== 'admitted') return false;",
     },
     {
-      name: 'an orderly end forgets what was remembered',
+      name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
       find: "if (this.#growth > 0 && this.#state === 'admitted') this.#record(Infinity);",
       replace: '',
     },
     {
-      name: 'a store goes on that was contradicted',
+      name: 'continues after a peer reports a rollback',
       rule: 'S2a',
-      find: 'return this.#host.onRollbackDetected(position);',
+      find: 'return this.#context.onRollbackDetected(position);',
       replace: '',
     },
   ],
 );
 
-const admission: readonly Mutant[] = inFile(
+const localEngine: readonly Mutant[] = inFile(
   'packages/core/src/engine/local-engine.ts',
   ['packages/core/src/engine/local-engine.test.ts'],
   [
     {
-      name: 'low room is not told again after admission',
+      name: 'does not report low disk space to a newly started protocol',
       rule: 'S5',
-      find: "if (this.#parts.diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });",
+      find: "if (this.#diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });",
       replace: '',
     },
     {
-      name: 'an older copy is admitted while it is renewed',
+      name: 'starts the protocol while a rolled-back store is being renewed',
       rule: 'S2a',
-      find: 'if (!this.#renewing) this.#begin();',
-      replace: 'this.#begin();',
+      find: 'if (!this.#renewing) this.#startProtocol();',
+      replace: 'this.#startProtocol();',
     },
     {
-      name: 'an older copy goes on while it is renewed',
+      name: 'keeps the protocol running while a rolled-back store is being renewed',
       rule: 'S2a',
       find: 'this.#protocol = undefined;',
       replace: '',
@@ -111,4 +115,4 @@ const admission: readonly Mutant[] = inFile(
   ],
 );
 
-export const storeRollbackMutants: readonly Mutant[] = [...memory, ...admission];
+export const storeRollbackMutants: readonly Mutant[] = [...rollbackDetector, ...localEngine];

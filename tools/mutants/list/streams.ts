@@ -1,68 +1,68 @@
+/** Mutants of the stream of executed slots, and of the slot reported with a query result. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const units = 'packages/core/src/application/executed-slots.test.ts';
-const histories = 'packages/core/test/properties/executed-stream.test.ts';
-const sessions = 'packages/core/test/properties/slot-plan.test.ts';
-const cluster = 'packages/core/test/executed-stream.test.ts';
+const executedSlotsTest = 'packages/core/src/application/executed-slots.test.ts';
+const executedStreamPropertyTest = 'packages/core/test/properties/executed-stream.test.ts';
+const slotPlanPropertyTest = 'packages/core/test/properties/slot-plan.test.ts';
+const executedStreamTest = 'packages/core/test/executed-stream.test.ts';
 
-/** What those are told who follow a group from outside. */
-const kept = inFile(
+const stateMachineRunner = inFile(
   'packages/core/src/application/state-machine-runner.ts',
-  [histories],
+  [executedStreamPropertyTest],
   [
     {
-      name: 'a stream tells of commands that are void or skipped',
+      name: 'streams the commands of void and skipped batches',
       rule: 'P9',
-      find: 'this.#keep(slot, isTaken && !isSkipped ? value : undefined);',
-      replace: "this.#keep(slot, valueKindOf(value) === 'batch' ? value : undefined);",
+      find: 'this.#retain(slot, isValidBatch && !isSkipped ? value : undefined);',
+      replace: "this.#retain(slot, valueKindOf(value) === 'batch' ? value : undefined);",
     },
     {
-      name: 'a stream tells of repeated commands, and of words about sessions',
+      name: 'streams repeated commands and session control commands',
       rule: 'P9',
       find: ': { value: batch, positions: plan.positions };',
       replace: ': { value: batch, positions: undefined };',
-      killers: [sessions],
+      killers: [slotPlanPropertyTest],
     },
   ],
 );
 
-const slots = inFile(
+const executedSlots = inFile(
   'packages/core/src/application/executed-slots.ts',
-  [units, histories],
+  [executedSlotsTest, executedStreamPropertyTest],
   [
     {
-      name: 'a stream passes over what is not kept any more',
+      name: 'silently skips evicted slots in a stream',
       rule: 'P7',
       find: 'if (slot < this.#first) throw new StreamBehindError(slot, this.#first);',
       replace: 'if (slot < this.#first) return this.#slots.get(this.#first);',
     },
     {
-      name: 'what is kept for streams grows without a bound',
+      name: 'retains slots for streams without a limit',
       rule: 'L6',
       find: 'while (this.#bytes > this.#limits.streamBytesMax &&',
       replace: 'while (this.#bytes > Infinity &&',
     },
     {
-      name: 'the newest slot is forgotten if it is large',
+      name: 'evicts the newest slot if it is large',
       rule: 'P7',
       find: 'this.#first < this.#next - 1) {',
       replace: 'this.#first < this.#next) {',
     },
     {
-      name: 'slots without commands take no room',
+      name: 'does not count the overhead of empty slots retained for streams',
       rule: 'L6',
-      find: 'slotBytes + (value?.bytes.length ?? 0)',
+      find: 'slotOverheadBytes + (value?.bytes.length ?? 0)',
       replace: '(value?.bytes.length ?? 0)',
     },
     {
-      name: 'a stream waits for ever for a replica that has ended',
+      name: 'does not wake waiting streams when the replica stops',
       rule: 'L6',
       find: `this.reset(this.#next - 1);
     this.#wake();`,
       replace: 'this.reset(this.#next - 1);',
     },
     {
-      name: 'the end of a replica is not the end of its streams',
+      name: 'does not fail streams when the replica stops',
       rule: 'L6',
       find: 'if (this.#closed !== undefined) throw this.#closed;',
       replace: '',
@@ -70,39 +70,39 @@ const slots = inFile(
   ],
 );
 
-const streams = inFile(
+const executedStream = inFile(
   'packages/core/src/application/executed-stream.ts',
-  [cluster],
+  [executedStreamTest],
   [
     {
-      name: 'a replica has no turn while a stream is read',
+      name: 'never yields to the event loop while streaming',
       rule: 'L1',
       find: 'bytes >= turnBytesMax',
       replace: 'bytes >= Infinity',
     },
     {
-      name: 'a stream gives a slot twice',
+      name: 'streams a slot twice',
       rule: 'P7',
       find: '      next += 1;\n',
       replace: '',
-      killers: [histories],
+      killers: [executedStreamPropertyTest],
     },
     {
-      name: 'a signal does not end a stream',
+      name: 'ignores the abort signal of a stream',
       rule: 'L6',
       find: 'if (signal?.aborted) throw new AbortedError(signal.reason);',
       replace: '',
-      killers: [units],
+      killers: [executedSlotsTest],
     },
   ],
 );
 
-const queries = inFile(
+const gatewayConnection = inFile(
   'packages/core/src/client/gateway-connection.ts',
   ['packages/core/src/client/gateway-connection.test.ts'],
   [
     {
-      name: 'an answer says an older slot than its state reflects',
+      name: 'reports an older slot than a query result reflects',
       rule: 'Q3',
       find: 'slot: replica.executedThrough,',
       replace: 'slot: replica.executedThrough - 1,',
@@ -110,4 +110,9 @@ const queries = inFile(
   ],
 );
 
-export const streamMutants: readonly Mutant[] = [...kept, ...slots, ...streams, ...queries];
+export const streamMutants: readonly Mutant[] = [
+  ...stateMachineRunner,
+  ...executedSlots,
+  ...executedStream,
+  ...gatewayConnection,
+];

@@ -1,45 +1,48 @@
+/** Mutants of peer links, client connections and the shared runtime. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const strangers = 'packages/transport-tcp/test/misbehaving-peers.test.ts';
-const handshake = 'packages/peering/test/handshake.test.ts';
-const links = 'packages/transport-tcp/test/links.test.ts';
-const flood = 'packages/transport-tcp/test/integration/flood.test.ts';
-const groups = 'packages/transport-tcp/test/groups.test.ts';
-const runtime = 'packages/core/test/runtime.test.ts';
-const clientKit = 'packages/transport-tcp/test/client-conformance.test.ts';
-const clientHandshake = 'packages/transport-tcp/test/client-handshake.test.ts';
-const clients = 'packages/transport-tcp/test/clients.test.ts';
-const clientTime = 'packages/transport-tcp/test/client-timeouts.test.ts';
-const memoryClients = 'packages/core/test/client-network.test.ts';
-const lanes = 'packages/core/src/lanes/lanes.test.ts';
-const liveness = 'packages/peering/test/liveness.test.ts';
+const misbehavingPeersTest = 'packages/transport-tcp/test/misbehaving-peers.test.ts';
+const handshakeTest = 'packages/peering/test/handshake.test.ts';
+const linksTest = 'packages/transport-tcp/test/links.test.ts';
+const floodTest = 'packages/transport-tcp/test/integration/flood.test.ts';
+const groupsTest = 'packages/transport-tcp/test/groups.test.ts';
+const runtimeTest = 'packages/core/test/runtime.test.ts';
+const clientConformanceTest = 'packages/transport-tcp/test/client-conformance.test.ts';
+const clientHandshakeTest = 'packages/transport-tcp/test/client-handshake.test.ts';
+const clientsTest = 'packages/transport-tcp/test/clients.test.ts';
+const clientTimeoutsTest = 'packages/transport-tcp/test/client-timeouts.test.ts';
+const clientNetworkTest = 'packages/core/test/client-network.test.ts';
+const lanesTest = 'packages/core/src/lanes/lanes.test.ts';
+const livenessTest = 'packages/peering/test/liveness.test.ts';
 
 export const transportMutants: readonly Mutant[] = [
   ...inFile(
     'packages/peering/src/connection/handshake.ts',
-    [handshake],
+    [handshakeTest],
     [
       {
-        name: 'the checksum of a greeting is not checked',
+        name: 'does not verify the checksum of a peer handshake',
         rule: 'S8',
-        find: "demand(crc32(bytes.subarray(0, crcAt)) === bytes.readUInt32LE(crcAt), 'checksum');",
+        find:
+          'checkField(crc32(bytes.subarray(0, crcOffset)) ' +
+          "=== bytes.readUInt32LE(crcOffset), 'checksum');",
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/peering/src/link/admission.ts',
-    [strangers],
+    [misbehavingPeersTest],
     [
       {
-        name: 'a join for another replica is accepted',
+        name: 'accepts a join addressed to another replica',
         rule: 'S2',
         find: 'if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return',
         replace: 'if (join.id === 0) return',
-        killers: [strangers, groups],
+        killers: [misbehavingPeersTest, groupsTest],
       },
       {
-        name: 'a hello of another version is welcome',
+        name: 'accepts a peer handshake of another version',
         rule: 'S8',
         find: 'hello.versionMin > protocolVersion || hello.versionMax < protocolVersion',
         replace: 'hello.versionMin < 0',
@@ -48,54 +51,54 @@ export const transportMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/peering/src/link/remote-process.ts',
-    [strangers, links],
+    [misbehavingPeersTest, linksTest],
     [
       {
-        name: 'a bulk lane of another link joins a link',
+        name: 'attaches a bulk lane to the wrong link',
         rule: 'S2a',
         find: ' && link.number === hello.link',
         replace: '',
       },
       {
-        name: 'two that dial each other drop both links',
+        name: 'drops both links when two processes dial each other',
         rule: 'L6',
         find: 'this.context.processId() < this.processId',
         replace: 'this.context.processId() !== this.processId',
-        killers: [links],
+        killers: [linksTest],
       },
     ],
   ),
   ...inFile(
     'packages/peering/src/link/link.ts',
-    [strangers],
+    [misbehavingPeersTest],
     [
       {
-        name: 'a number of a channel comes again',
+        name: 'accepts a reused channel number',
         rule: 'bounds',
-        find: ' || number <= this.#theirHighest) {',
+        find: '|| number <= this.#highestInbound) {',
         replace: ') {',
       },
       {
-        name: 'a link has two replicas of a group',
+        name: 'accepts two replicas of one group on a link',
         rule: 'S2',
-        find: 'before !== undefined && before.peer?.id !== peer.id',
-        replace: 'before?.peer?.id === 0',
+        find: 'existing !== undefined && existing.peer?.id !== peer.id',
+        replace: 'existing?.peer?.id === 0',
       },
       {
-        name: 'a bad frame of one group ends the link of all',
+        name: 'closes the whole link on one group’s invalid frame',
         rule: 'bounds',
         find: 'if (!(error instanceof FrameError)) throw error;',
         replace: 'if (!(error instanceof FrameError) || this.isUp) throw error;',
       },
       {
-        name: 'answers to joins have no bound',
+        name: 'queues join replies without a limit',
         rule: 'bounds',
         find: 'if (this.votes.controlBytes > controlBytesMax) {',
         replace: 'if (this.votes.controlBytes < 0) {',
-        killers: [flood],
+        killers: [floodTest],
       },
       {
-        name: 'a link that nobody uses stays for ever',
+        name: 'never closes an idle link',
         rule: 'bounds',
         find: 'isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs',
         replace: 'isIdle && nowMs < this.#idleSinceMs',
@@ -104,87 +107,87 @@ export const transportMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/peering/src/transport/peer.ts',
-    [links, groups],
+    [linksTest, groupsTest],
     [
       {
-        name: 'a twin on another link takes the place of a live peer',
+        name: 'lets a duplicate replica on another link replace a live peer',
         rule: 'S2',
-        find: 'else if (channel.link !== offer.link) this.#wait(offer);',
-        replace: 'else if (channel.link !== offer.link && this.#closed) this.#wait(offer);',
-        killers: [strangers],
+        find: 'else if (channel.link !== join.link) this.#holdJoin(join);',
+        replace: 'else if (channel.link !== join.link && this.#closed) this.#holdJoin(join);',
+        killers: [misbehavingPeersTest],
       },
       {
-        name: 'whoever answers a join is the one that was asked for',
+        name: 'does not check which replica accepted a join',
         rule: 'S2',
-        find: 'peer.id !== this.id || peer.targetId !== this.#host.local.id',
+        find: 'peer.id !== this.id || peer.targetId !== this.#owner.local.id',
         replace: 'peer.id === 0',
-        killers: [strangers],
+        killers: [misbehavingPeersTest],
       },
       {
-        name: 'two that join each other take both joins back',
+        name: 'withdraws both joins when two replicas join each other',
         rule: 'L6',
-        find: 'this.#attempt !== undefined && this.#host.local.id > this.id',
+        find: 'this.#attempt !== undefined && this.#owner.local.id > this.id',
         replace: 'this.#attempt !== undefined && this.#closed',
-        killers: [groups],
+        killers: [groupsTest],
       },
       {
-        name: 'a join that is not opened holds its id for ever',
+        name: 'never times out an accepted join that is not opened',
         rule: 'bounds',
         find: "channel.phase === 'accepted' && nowMs >= channel.deadlineMs",
         replace: "channel.phase === 'accepted' && nowMs < 0",
-        killers: [strangers],
+        killers: [misbehavingPeersTest],
       },
     ],
   ),
   ...inFile(
     'packages/peering/src/connection/write-scheduler.ts',
-    [groups],
+    [groupsTest],
     [
       {
-        name: 'one group’s flood goes before what others have to say',
+        name: 'lets one group’s traffic starve the others',
         rule: 'bounds',
-        find: 'this.#pieces.takeFrames(channelQuantumBytes)',
-        replace: 'this.#pieces.takeAll()',
+        find: 'this.#chunks.takeFrames(channelQuantumBytes)',
+        replace: 'this.#chunks.takeAll()',
       },
       {
-        name: 'one group’s queue has no bound',
+        name: 'does not limit a group’s send queue',
         rule: 'bounds',
-        find: ' && whole <= sendQueueBytesMax - this.queuedBytes',
+        find: '&& totalBytes <= sendQueueBytesMax - this.queuedBytes',
         replace: '',
       },
       {
-        name: 'a drain without room for what was refused',
+        name: 'signals drain before the rejected frame fits',
         rule: 'bounds',
-        find: 'if (queuedBytes + this.#owedBytes > sendQueueBytesMax) return false;',
+        find: 'if (queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;',
         replace: '',
-        killers: [clients],
+        killers: [clientsTest],
       },
     ],
   ),
   ...inFile(
     'packages/core/src/runtime.ts',
-    [runtime],
+    [runtimeTest],
     [
       {
-        name: 'a replica that closes closes what others share',
+        name: 'closes the shared transport when one replica closes',
         rule: 'bounds',
         find: '        endpoint?.close();',
         replace: '        await shared.close();',
       },
       {
-        name: 'a runtime that closes forgets replicas that are starting',
+        name: 'does not close starting replicas when the runtime closes',
         rule: 'bounds',
         find: '    this.#replicas.add(starting);',
         replace: '',
       },
       {
-        name: 'a replica has limits of its own for what is shared',
+        name: 'lets a replica override the runtime’s shared limits',
         rule: 'bounds',
-        find: 'if (given === undefined || given === limits[name]) continue;',
-        replace: 'if (given !== limits) continue;',
+        find: 'if (value === undefined || value === limits[name]) continue;',
+        replace: 'if (value !== limits) continue;',
       },
       {
-        name: 'a start that fails holds its group for ever',
+        name: 'does not release the group name after a failed start',
         rule: 'bounds',
         find: '      this.#groups.delete(group);\n      this.#replicas.delete(starting);',
         replace: '      this.#replicas.delete(starting);',
@@ -193,35 +196,35 @@ export const transportMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/peering/src/connection/connection.ts',
-    [clientTime],
+    [clientTimeoutsTest],
     [
       {
-        name: 'a side that is paused takes the other for dead',
+        name: 'times out the peer while reading is paused',
         rule: 'bounds',
         find: 'if (this.#paused) {',
-        replace: 'if (this.#paused && this.#over) {',
+        replace: 'if (this.#paused && this.#closed) {',
       },
       {
-        name: 'a side that is paused gives no sign of life',
+        name: 'sends no keep-alives while reading is paused',
         rule: 'bounds',
         find: `if (this.#liveness.isPingDue(nowMs))
-        this.#pinged`,
-        replace: 'if (this.#over) this.#pinged',
+        this.#sendPong`,
+        replace: 'if (this.#closed) this.#sendPong',
       },
     ],
   ),
   ...inFile(
     'packages/transport-tcp/src/client-handshake.ts',
-    [clientHandshake],
+    [clientHandshakeTest],
     [
       {
-        name: 'the checksum of a client’s hello is not checked',
+        name: 'does not verify the checksum of a client handshake',
         rule: 'S8',
-        find: 'if (crc32(bytes.subarray(0, crcAt)) !== bytes.readUInt32LE(crcAt)) {',
-        replace: 'if (bytes.length < crcAt) {',
+        find: 'if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32LE(crcOffset)) {',
+        replace: 'if (bytes.length < crcOffset) {',
       },
       {
-        name: 'a client’s hello of another version is welcome',
+        name: 'accepts a client handshake of another version',
         rule: 'S8',
         find: 'if (bytes[4] !== version || bytes.readUIntLE(5, 3) !== 0) {',
         replace: 'if (bytes.readUIntLE(5, 3) !== 0) {',
@@ -230,60 +233,60 @@ export const transportMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/transport-tcp/src/tcp-client-connection.ts',
-    [clients, clientKit],
+    [clientsTest, clientConformanceTest],
     [
       {
-        name: 'what the other side takes does not bound our frames',
+        name: 'ignores the other side’s frame size limit',
         rule: 'bounds',
         find: 'Math.min(frameBytesMax, this.#frameBytesMax)',
         replace: 'this.#frameBytesMax',
       },
       {
-        name: 'a frame is of any length',
+        name: 'sends a client frame of any size',
         rule: 'bounds',
         find: 'if (bytes === 0 || bytes > this.#frameBytesMax) {',
         replace: 'if (bytes === 0) {',
       },
       {
-        name: 'whoever throws from a frame keeps the connection',
+        name: 'keeps a connection open after its frame handler throws',
         rule: 'P9',
-        find: 'this.fail(why);',
+        find: 'this.fail(cause);',
         replace: '',
-        killers: [clientKit],
+        killers: [clientConformanceTest],
       },
     ],
   ),
   ...inFile(
     'packages/transport-tcp/src/tcp-client-listener.ts',
-    [clients],
+    [clientsTest],
     [
       {
-        name: 'connections of clients without a bound',
+        name: 'does not limit the number of client connections',
         rule: 'bounds',
         find: 'this.context.sockets.size >= this.#connectionsMax',
         replace: 'this.context.sockets.size < 0',
       },
       {
-        name: 'clients are taken in before serve',
+        name: 'accepts clients before serve is called',
         rule: 'S2',
         find: 'this.#accept === undefined || ',
         replace: '',
-        killers: [clientKit],
+        killers: [clientConformanceTest],
       },
     ],
   ),
   ...inFile(
     'packages/transport-tcp/src/tcp-client-connector.ts',
-    [clientTime],
+    [clientTimeoutsTest],
     [
       {
-        name: 'a dial that nobody answers waits for ever',
+        name: 'never times out an unanswered dial',
         rule: 'bounds',
         find: 'if (time.nowMs < deadlineMs) continue;',
         replace: 'if (deadlineMs > 0) continue;',
       },
       {
-        name: 'a connector ticks for ever',
+        name: 'keeps ticking when the connector has no connections',
         rule: 'bounds',
         find: 'if (sockets.size > 0) return;',
         replace: 'if (sockets.size >= 0) return;',
@@ -292,74 +295,74 @@ export const transportMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/core/src/testing/memory-client-connection.ts',
-    [memoryClients],
+    [clientNetworkTest],
     [
       {
-        name: 'in memory a fast frame overtakes a slow one',
+        name: 'reorders frames on an in-memory connection',
         rule: 'P9',
         find: 'if (item?.arrived !== true) return undefined;',
-        replace:
-          'const first = this.#sent.findIndex(({ arrived }) => arrived);\n' +
-          '    if (item === undefined || first < 0) return undefined;\n' +
-          '    if (first > 0) this.#sent.unshift(...this.#sent.splice(first, 1));\n' +
-          '    if (first > 0) return this.#sent[0];',
+        replace: `const first = this.#inFlight.findIndex(({ arrived }) => arrived);
+    if (item === undefined || first < 0) return undefined;
+    if (first > 0) this.#inFlight.unshift(...this.#inFlight.splice(first, 1));
+    if (first > 0) return this.#inFlight[0];`,
       },
       {
-        name: 'in memory what is on its way survives a break',
+        name: 'delivers frames in flight after an in-memory connection is reset',
         rule: 'P9',
-        find: 'if (this.#over) return;',
+        find: 'if (this.#isClosed) return;',
         replace: '',
       },
       {
-        name: 'in memory pause holds nothing up',
+        name: 'delivers frames while an in-memory connection is paused',
         rule: 'bounds',
-        find: 'other.#paused && !other.#over ? undefined : item',
-        replace: 'other.#paused && other.#over ? undefined : item',
+        find: 'other.#isPaused && !other.#isClosed ? undefined : item',
+        replace: 'other.#isPaused && other.#isClosed ? undefined : item',
       },
       {
-        name: 'in memory a drain without room for what was refused',
+        name: 'signals drain on an in-memory connection before the rejected frame fits',
         rule: 'bounds',
-        find: 'if (this.#queuedBytes + this.#owedBytes > sendQueueBytesMax) return;',
+        find: 'if (this.#queuedBytes + this.#refusedBytes > sendQueueBytesMax) return;',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/peering/src/connection/connection.ts',
-    [liveness],
+    [livenessTest],
     [
       {
-        name: 'who takes long to read is taken for dead',
+        name: 'times out a slow reader although writes are making progress',
         rule: 'bounds',
-        find: 'if (waitingBytes < this.#waitingBytes) this.#liveness.recordActivity(nowMs);',
+        find: 'if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/core/src/lanes/lanes-endpoint.ts',
-    [lanes],
+    [lanesTest],
     [
       {
-        name: 'a twin on the other of two transports is heard',
+        name: 'accepts frames from a duplicate replica on the other transport',
         rule: 'S2',
-        find: 'if (!contact.isActiveOn(way)) {',
-        replace: 'if (contact.activePeer === undefined) {',
+        find: 'if (!routes.isActiveOn(transport)) {',
+        replace: 'if (routes.activePeer === undefined) {',
       },
       {
-        name: 'nobody is told when one of two transports has lost frames',
+        name: 'does not report lost frames when one of two transports disconnects',
         rule: 'L6',
-        find: 'const breaks = !isUp && contact.isActiveOn(way);',
-        replace: 'const breaks = !isUp && contact.isActiveOn(way) && !contact.isSamePeerOnBoth;',
+        find: 'const isLost = !isUp && routes.isActiveOn(transport);',
+        replace:
+          'const isLost = !isUp && routes.isActiveOn(transport) && !routes.isSamePeerOnBoth;',
       },
     ],
   ),
   ...inFile(
     'packages/core/src/lanes/peer-routes.ts',
-    [lanes],
+    [lanesTest],
     [
       {
-        name: 'a lane does not take the other transport when its own is gone',
+        name: 'does not fail the votes lane over to the other transport',
         rule: 'L6',
         find: "this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;",
         replace: "this.transportByLane.votes = votes ? 'votes' : undefined;",

@@ -1,101 +1,99 @@
+/** Mutants of the communication between the application and an engine on a worker thread. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const properties = 'packages/core/test/properties/ring.test.ts';
-const beside = 'packages/core/test/worker/startup.test.ts';
+const ringPropertyTest = 'packages/core/test/properties/ring.test.ts';
+const startupTest = 'packages/core/test/worker/startup.test.ts';
 
-/** Records between two threads. */
 const ring = inFile(
   'packages/core/src/worker/ring.ts',
-  ['packages/core/src/worker/ring.test.ts', properties],
+  ['packages/core/src/worker/ring.test.ts', ringPropertyTest],
   [
     {
-      name: 'a record is written over one that was not read',
+      name: 'overwrites an unread ring record',
       rule: 'P7',
       find: 'if (this.usedBytes + skipped + needed > this.capacity) return false;',
       replace: 'if (needed > this.capacity) return false;',
     },
     {
-      name: 'a record is seen before it is whole',
+      name: 'delivers the last fragment of a ring record as the whole record',
       rule: 'P7',
-      find: 'else if (this.#pieces.length > 0) {',
-      replace: 'else if (this.#pieces.length > 1e9) {',
+      find: 'else if (this.#fragments.length > 0) {',
+      replace: 'else if (this.#fragments.length > 1e9) {',
     },
     {
-      name: 'a record overtakes what is left of a large one',
+      name: 'lets a ring record overtake the rest of a fragmented one',
       rule: 'P7',
       find: 'if (!this.flush()) return false;',
       replace: '',
     },
     {
-      name: 'who falls asleep does not look once more',
+      name: 'does not check the ring again before sleeping',
       rule: 'P7',
-      find: 'if (this.headNow() === Atomics.load(this.control, word.tail)) return true;',
+      find: 'if (this.loadHead() === Atomics.load(this.control, word.tail)) return true;',
       replace: 'return true;',
     },
     {
-      name: 'who sleeps is not woken',
+      name: 'does not wake a sleeping ring reader',
       rule: 'P7',
-      find: 'if (Atomics.exchange(this.control, word.asleep, 0) === 1) this.#wake();',
+      find: 'if (Atomics.exchange(this.control, word.wantsWakeup, 0) === 1) this.#wake();',
       replace: '',
     },
   ],
 );
 
-/** Slots on their way to the application. */
-const feed = inFile(
+const slotFeed = inFile(
   'packages/core/src/worker/slot-feed.ts',
   ['packages/core/src/worker/slot-feed.test.ts'],
   [
     {
-      name: 'a slot that did not fit is left out',
+      name: 'skips a slot that did not fit in the ring',
       rule: 'P7',
-      find: 'const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#reading;',
+      find: 'const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;',
       replace: 'const isNext = true;',
     },
     {
-      name: 'slots are read from the log before they are durable',
+      name: 'reads slots back from the log before they are durable',
       rule: 'P7',
-      find: 'this.#options.whenDurable(() => this.#read(from, through, jumps));',
-      replace: 'this.#read(from, through, jumps);',
+      find: 'this.#options.whenDurable(() => this.#read(from, through, skipCount));',
+      replace: 'this.#read(from, through, skipCount);',
     },
     {
-      name: 'what does not fit is read again and again',
+      name: 'spins on log reads while the ring is full',
       rule: 'L1',
       find: 'if (stored.every(({ slot, value }) => this.#send(slot, value))) this.pump();',
       replace: `for (const { slot, value } of stored) if (!this.#send(slot, value)) break;
         if (this.logReadCount < 100) this.pump();`,
     },
     {
-      name: 'a replayed slot counts as live',
+      name: 'marks a replayed slot as live',
       rule: 'P7',
-      find: 'const live = slot > this.#replayThrough;',
-      replace: 'const live = true;',
+      find: 'live: slot > this.#replayThrough,',
+      replace: 'live: true,',
     },
   ],
 );
 
-/** Commands on their way to the leader. */
 const commands: readonly Mutant[] = [
   ...inFile(
     'packages/core/src/worker/staged-segments.ts',
     ['packages/core/src/worker/staged-segments.test.ts'],
     [
       {
-        name: 'commands taken for one leader go to the next',
+        name: 'gives commands staged for one leader to the next',
         rule: 'P9',
-        find: 'this.#keep((segment) => sameBallot(segment.ballot, ballot));',
+        find: 'this.#retain((segment) => sameBallot(segment.ballot, ballot));',
         replace: '',
       },
       {
-        name: 'the first commands that wait speak for those of another leader',
+        name: 'checks the ballot of only the first staged segment',
         rule: 'P9',
-        find: '(!this.#isMixed && isKept(first))',
-        replace: 'isKept(first)',
+        find: '(!this.#isMixed && shouldRetain(first))',
+        replace: 'shouldRetain(first)',
       },
       {
-        name: 'room for commands is never given back',
+        name: 'never returns the credit for staged commands',
         rule: 'S5',
-        find: 'Atomics.add(this.#done, 0, bytes);',
+        find: 'Atomics.add(this.#releasedBytes, 0, bytes);',
         replace: '',
       },
     ],
@@ -105,47 +103,46 @@ const commands: readonly Mutant[] = [
     ['packages/core/src/worker/command-feed.test.ts'],
     [
       {
-        name: 'the engine is given more commands than it may hold',
+        name: 'sends commands to the engine without credit',
         rule: 'S5',
         find: 'commands.queuedCount > 0 && credit.availableBytes > 0',
         replace: 'commands.queuedCount > 0',
       },
       {
-        name: 'commands that were taken are lost when there is no room',
+        name: 'drops commands when the ring is full',
         rule: 'P9',
         find: 'if (!this.#options.ring.tryWrite(segmentRecordKind, next)) return false;',
         replace: 'this.#options.ring.tryWrite(segmentRecordKind, next);',
       },
       {
-        name: 'what never executes is not sent again',
+        name: 'does not requeue commands from void batches',
         rule: 'P9',
         find: 'commands.requeueBelow(progress.highestBatchBallot);',
         replace: '',
       },
       {
-        name: 'the rest of a large command stays behind',
+        name: 'does not flush the rest of a fragmented command',
         rule: 'P9',
-        find: 'if (ring.flush() && this.#tellProgress()',
-        replace: 'if (this.#tellProgress()',
+        find: 'if (ring.flush() && this.#sendProgress()',
+        replace: 'if (this.#sendProgress()',
       },
       {
-        name: 'the engine is not told what was executed',
+        name: 'does not report execution progress to the engine',
         rule: 'Q1',
-        find: 'if (executedThrough === this.#toldThrough) return true;',
+        find: 'if (executedThrough === this.#reportedThrough) return true;',
         replace: 'if (executedThrough >= 0) return true;',
       },
     ],
   ),
 ];
 
-/** What the threads tell each other. */
-const words: readonly Mutant[] = [
+const signaling: readonly Mutant[] = [
   ...inFile(
     'packages/core/src/worker/shared-status.ts',
     ['packages/core/src/worker/shared-status.test.ts'],
     [
       {
-        name: 'a half-written outlook is believed',
+        name: 'accepts a torn read of the shared leader info',
         rule: 'P9',
         find: "if (version % 2 !== 0 || version !== this.load('version')) continue;",
         replace: '',
@@ -157,34 +154,34 @@ const words: readonly Mutant[] = [
     ['packages/core/src/worker/engine-event-queue.test.ts'],
     [
       {
-        name: 'a leadership that ended is forgotten to end',
+        name: 'drops leadership-ended when coalescing events',
         rule: 'L2',
-        find: 'return at >= ended;',
-        replace: 'return at > ended;',
+        find: 'return index >= lastEndIndex;',
+        replace: 'return index > lastEndIndex;',
       },
       {
-        name: 'what happens while nobody listens is kept for ever',
+        name: 'queues events without a limit while the application is stalled',
         rule: 'S5',
-        find: 'this.#waiting = coalesceEvents(this.#waiting);',
+        find: 'this.#queue = coalesceEvents(this.#queue);',
         replace: '',
       },
     ],
   ),
   ...inFile(
     'packages/core/src/worker/engine-worker.ts',
-    [beside],
+    [startupTest],
     [
       {
-        name: 'an engine takes part before the log is replayed',
+        name: 'starts the engine before the log is replayed',
         rule: 'P7',
-        find: 'if (executedThrough >= this.#replayThrough) this.#run(',
-        replace: 'if (executedThrough >= 0) this.#run(',
+        find: 'if (executedThrough >= this.#replayThrough) this.#start(',
+        replace: 'if (executedThrough >= 0) this.#start(',
       },
       {
-        name: 'an engine takes part before its application takes slots',
+        name: 'starts the engine before the application accepts slots',
         rule: 'P7',
-        find: 'this.#hasBegun && opened !== undefined',
-        replace: 'opened !== undefined',
+        find: 'this.#hasBegun && resources !== undefined',
+        replace: 'resources !== undefined',
       },
     ],
   ),
@@ -193,7 +190,7 @@ const words: readonly Mutant[] = [
     ['packages/core/src/worker/remote-engine.test.ts'],
     [
       {
-        name: 'an engine goes on without its application',
+        name: 'leaves the engine running after the application closes',
         rule: 'P7',
         find: "this.#options.send({ kind: 'close' });",
         replace: '',
@@ -205,13 +202,13 @@ const words: readonly Mutant[] = [
     ['packages/core/src/worker/worker-handle.test.ts'],
     [
       {
-        name: 'a thread that ends is not noticed',
+        name: 'ignores an unexpected exit of the worker thread',
         rule: 'S4',
-        find: "this.onError(new Error('its thread has ended'));",
+        find: "this.onError(new Error('it exited unexpectedly'));",
         replace: '',
       },
     ],
   ),
 ];
 
-export const workerMutants: readonly Mutant[] = [...ring, ...feed, ...commands, ...words];
+export const workerMutants: readonly Mutant[] = [...ring, ...slotFeed, ...commands, ...signaling];

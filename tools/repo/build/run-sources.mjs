@@ -1,8 +1,10 @@
-// Lets Node run the TypeScript sources, on the main thread and on every worker thread:
-// `node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs some-file.ts`
+/**
+ * Lets Node run the TypeScript sources, on the main thread and on every worker thread:
+ * `node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs some-file.ts`
+ */
 import { register } from 'node:module';
 
-// Contracts are on wherever they are on in the packages: in sources and in the development build.
+// Enable contracts exactly when the packages have them: in sources and in the development build.
 globalThis.CONTRACTS = !import.meta.resolve('@rsl/core').includes('/dist/production/');
 
 register('./strip-types.mjs', import.meta.url);

@@ -1,7 +1,9 @@
-// A module hook that replaces type annotations with spaces, so stack traces need no source map.
-//
-// Every worker thread loads this file, and the tests start hundreds of threads. It therefore caches
-// its output by content and loads the TypeScript parser only on a cache miss.
+/**
+ * A module hook that replaces type annotations with spaces, so stack traces need no source map.
+ *
+ * Every worker thread loads this file, and the tests start hundreds of threads. It therefore caches
+ * its output by content and loads the TypeScript parser only on a cache miss.
+ */
 import { hash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -26,7 +28,7 @@ async function stripTypes(source, url) {
 
 function writeAtomically(file, text) {
   mkdirSync(cache, { recursive: true });
-  const draft = `${file}.${randomUUID()}`;
-  writeFileSync(draft, text);
-  renameSync(draft, file);
+  const tempFile = `${file}.${randomUUID()}`;
+  writeFileSync(tempFile, text);
+  renameSync(tempFile, file);
 }

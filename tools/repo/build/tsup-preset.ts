@@ -13,17 +13,20 @@ export type PackageBuildOptions = {
 
 /**
  * Builds dist/production (without contracts), dist/development (with them) and dist/types.
- * `tsup --out-dir dist/production` builds only that one.
+ * `tsup --out-dir dist/production` builds only that folder.
  */
 export function createBuildConfig(
-  wanted: PackageBuildOptions,
+  buildOptions: PackageBuildOptions,
 ): (commandLine: Options) => Options[] {
-  const builds = [javascript('production', wanted), javascript('development', wanted)];
-  if (wanted.dts !== false) builds.push(declarations(wanted));
+  const builds = [
+    configureJavaScript('production', buildOptions),
+    configureJavaScript('development', buildOptions),
+  ];
+  if (buildOptions.dts !== false) builds.push(configureDeclarations(buildOptions));
   return ({ outDir }) => builds.filter((build) => outDir === undefined || build.outDir === outDir);
 }
 
-function declarations({ entry }: PackageBuildOptions): Options {
+function configureDeclarations({ entry }: PackageBuildOptions): Options {
   const compilerOptions = {
     // Read other packages' declarations instead of checking their sources again.
     customConditions: [],
@@ -41,19 +44,22 @@ function declarations({ entry }: PackageBuildOptions): Options {
   };
 }
 
-function javascript(name: 'development' | 'production', wanted: PackageBuildOptions): Options {
-  const bundle = wanted.bundle ?? [];
+function configureJavaScript(
+  name: 'development' | 'production',
+  buildOptions: PackageBuildOptions,
+): Options {
+  const bundle = buildOptions.bundle ?? [];
   return {
-    entry: { ...wanted.entry },
+    entry: { ...buildOptions.entry },
     outDir: `dist/${name}`,
     format: ['esm'],
     platform: 'node',
     target: 'node20',
-    // A second pass: esbuild inlines the empty contracts only after it has dropped unused code.
+    // esbuild inlines the empty contracts after dropping unused code, so a second pass is needed.
     treeshake: name === 'production',
     clean: true,
     silent: true,
-    // Contracts vanish only when they are inlined as source; a call to an import would stay.
+    // Contract calls can be removed only if their package is inlined as source.
     noExternal: [
       '@rsl/addon',
       '@rsl/contracts',

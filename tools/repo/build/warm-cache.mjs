@@ -1,5 +1,7 @@
-// Fills the cache of strip-types.mjs for every TypeScript file below the given folders. A virtual
-// machine can read the cache, but its own writes are lost, and an emulated CPU parses slowly.
+/**
+ * Fills the cache of strip-types.mjs for every TypeScript file under the given folders. A virtual
+ * machine can read the cache, but its own writes are discarded, and an emulated CPU parses slowly.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,6 +1,6 @@
 /**
- * What the contracts cost: the same seeds of the simulator with contracts and without, in turns, in
- * processor time. The last line is JSON. `--seeds 20` is the default.
+ * Measures the CPU time that contracts cost by running the same simulator seeds with and without
+ * them. `--seeds` defaults to 20. Prints the result as JSON.
  *
  *   node --conditions=@rsl/source --import ./tools/repo/build/run-sources.mjs \
  *     tools/repo/contracts/cost.ts
@@ -10,15 +10,15 @@ import { parseArgs } from 'node:util';
 
 const { values: options } = parseArgs({ options: { seeds: { type: 'string', default: '20' } } });
 const seeds = Number(options.seeds);
-const short = { durationMs: 10_000, faultPhaseMs: 4_000 };
+const durations = { durationMs: 10_000, faultPhaseMs: 4_000 };
 
-// The sources ask the global each time; in a build the calls are gone altogether.
-const world = globalThis as { CONTRACTS?: boolean };
+// The sources read this global on every check, so it can be toggled at run time.
+const globals = globalThis as { CONTRACTS?: boolean };
 
 async function run(seed: number, contracts: boolean): Promise<{ ms: number; traceHash: string }> {
-  world.CONTRACTS = contracts;
+  globals.CONTRACTS = contracts;
   const before = process.cpuUsage();
-  const { traceHash } = await new Simulation({ seed, ...short }).run();
+  const { traceHash } = await new Simulation({ seed, ...durations }).run();
   const { user, system } = process.cpuUsage(before);
   return { ms: (user + system) / 1_000, traceHash: String(traceHash) };
 }
@@ -29,7 +29,7 @@ let [withMs, withoutMs] = [0, 0];
 for (let seed = 1; seed <= seeds; seed += 1) {
   const on = await run(seed, true);
   const off = await run(seed, false);
-  if (on.traceHash !== off.traceHash) throw new Error(`contracts change what seed ${seed} does`);
+  if (on.traceHash !== off.traceHash) throw new Error(`contracts change the trace of seed ${seed}`);
   withMs += on.ms;
   withoutMs += off.ms;
 }

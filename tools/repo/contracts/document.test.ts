@@ -1,3 +1,4 @@
+/** Tests how docs/internals/contracts.md selects the tests and mutants of each contract. */
 import { expect, test } from 'vitest';
 import { renderContractsDocument, parseDocumentedTests } from './document.ts';
 import type { TestCoverage } from './test-coverage.ts';
@@ -12,30 +13,30 @@ const contract: Contract = {
   scope: 'X.add',
   isConditional: true,
 };
-const [mine, other] = [contract.sentence, 'y-1 another'];
+const [sentence, otherSentence] = [contract.sentence, 'y-1 another'];
 
-const heard = (file: string, title: string, ...spoke: string[]): TestCoverage => ({
+const createCoverage = (file: string, title: string, ...sentences: string[]): TestCoverage => ({
   file: `packages/core/${file}`,
   title,
-  applied: new Set(spoke),
-  checked: new Set(spoke),
+  applied: new Set(sentences),
+  checked: new Set(sentences),
 });
 
-/** The cells of the contract's row. */
-function cells(
+/** Returns the test, property and mutants cells of the contract's row. */
+function renderCells(
   tests: readonly TestCoverage[],
   mutants: ReadonlyMap<string, readonly string[]> = new Map(),
-  before = '',
+  previousDocument = '',
 ): string[] {
   const rows = renderContractsDocument([contract], {
     tests,
     mutants,
-    previous: parseDocumentedTests(before),
+    previous: parseDocumentedTests(previousDocument),
   }).split('\n');
   return (rows.find((row) => row.startsWith('| x-1 ')) ?? '').split(' | ').slice(4);
 }
 
-test('a contract has a row below its file', () => {
+test('lists a contract under the heading of its file', () => {
   const text = renderContractsDocument([contract], {
     tests: [],
     mutants: new Map(),
@@ -45,51 +46,61 @@ test('a contract has a row below its file', () => {
   expect(text).toContain('| x-1 | `X.add` | a \\| b | ensures, *when* |  |  |  |\n');
 });
 
-test('the test with the sentence as its title comes before any that only gets there', () => {
-  const targeted = heard('test/contracts/x.test.ts', mine, mine, other);
-  expect(cells([heard('src/a.test.ts', 'short', mine), targeted])[0]).toBe('`contracts/x`');
+test('prefers a test that targets the contract over one that only reaches it', () => {
+  const targeted = createCoverage('test/contracts/x.test.ts', sentence, sentence, otherSentence);
+  expect(renderCells([createCoverage('src/a.test.ts', 'short', sentence), targeted])[0]).toBe(
+    '`contracts/x`',
+  );
 });
 
-test('else it is the test of that very file, or the one that reaches the fewest others', () => {
+test('otherwise prefers the test of the same file, then the one reaching fewest contracts', () => {
   const tests = [
-    heard('src/host/a.test.ts', 'in real time', mine),
-    heard('src/paxos/b.test.ts', 'far', mine, other),
-    heard('src/paxos/c.test.ts', 'near', mine),
-    heard('src/paxos/d.test.ts', 'past it', other),
-    heard('test/properties/e.test.ts', 'random', mine),
+    createCoverage('src/engine/a.test.ts', 'in real time', sentence),
+    createCoverage('src/paxos/b.test.ts', 'far', sentence, otherSentence),
+    createCoverage('src/paxos/c.test.ts', 'near', sentence),
+    createCoverage('src/paxos/d.test.ts', 'past it', otherSentence),
+    createCoverage('test/properties/e.test.ts', 'random', sentence),
   ];
-  expect(cells(tests)[0]).toBe('*c: “near”*');
-  expect(cells([...tests, heard('src/paxos/x.test.ts', 'own', mine, other)])[0]).toBe('*x: “own”*');
+  expect(renderCells(tests)[0]).toBe('*c: “near”*');
+  expect(
+    renderCells([
+      ...tests,
+      createCoverage('src/paxos/x.test.ts', 'own', sentence, otherSentence),
+    ])[0],
+  ).toBe('*x: “own”*');
 });
 
-test('what was named before stays while it still reaches the contract', () => {
-  const [a, b] = [heard('src/a.test.ts', 'one', mine), heard('src/b.test.ts', 'two', mine)];
-  const before = renderContractsDocument([contract], {
+test('retains the previously listed test while it still reaches the contract', () => {
+  const [a, b] = [
+    createCoverage('src/a.test.ts', 'one', sentence),
+    createCoverage('src/b.test.ts', 'two', sentence),
+  ];
+  const previousDocument = renderContractsDocument([contract], {
     tests: [b],
     mutants: new Map(),
     previous: new Map(),
   });
-  expect(cells([a, b], new Map(), before)[0]).toBe('*b: “two”*');
-  expect(cells([a], new Map(), before)[0]).toBe('*a: “one”*');
+  expect(renderCells([a, b], new Map(), previousDocument)[0]).toBe('*b: “two”*');
+  expect(renderCells([a], new Map(), previousDocument)[0]).toBe('*a: “one”*');
 });
 
-test('of the properties in which it spoke the most particular one is named', () => {
+test('lists the property test that reaches the fewest contracts', () => {
   const tests = [
-    heard('test/properties/a.test.ts', 'one', mine),
-    heard('test/properties/a.test.ts', 'two', other),
-    heard('test/properties/b.test.ts', 'one', mine),
-    heard('test/simulate.test.ts', 'seeds', mine),
+    createCoverage('test/properties/a.test.ts', 'one', sentence),
+    createCoverage('test/properties/a.test.ts', 'two', otherSentence),
+    createCoverage('test/properties/b.test.ts', 'one', sentence),
+    createCoverage('test/simulate.test.ts', 'seeds', sentence),
   ];
-  expect(cells(tests)[1]).toBe('`b`');
-  expect(cells(tests.slice(-1))[1]).toBe('`simulate`');
+  expect(renderCells(tests)[1]).toBe('`b`');
+  expect(renderCells(tests.slice(-1))[1]).toBe('`simulate`');
 });
 
-test('mutants that it was the first to report are named, others are not', () => {
+test('lists only the mutants that the contract detected first', () => {
   const mutants = groupByContract([
     { mutant: 'vote below', contract: 'x-1 a | b' },
     { mutant: 'no raise', contract: 'x-1' },
     { mutant: 'by a test', contract: null },
   ]);
   expect(mutants).toEqual(new Map([['x-1', ['no raise', 'vote below']]]));
-  expect(cells([], mutants)[2]).toBe('no raise, vote below |');
+  expect(renderCells([], mutants)[2]).toBe('no raise, vote below |');
 });

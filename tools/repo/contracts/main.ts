@@ -1,6 +1,6 @@
 /**
- * `npm run check -- contracts`: fails if no test reaches a contract, or if docs/internals/contracts.md is out
- * of date.
+ * `npm run check -- contracts`: fails if a contract is not reached by any test, or if
+ * docs/internals/contracts.md is out of date.
  *
  *   --write            updates docs/internals/contracts.md instead of comparing it
  *   --reports FOLDER   uses what both test tiers wrote under RSL_CONTRACT_REPORTS=FOLDER,
@@ -29,32 +29,32 @@ const { values: options } = parseArgs({
   options: { write: { type: 'boolean', default: false }, reports: { type: 'string' } },
 });
 
-const { contracts, problems: written } = scanContracts(shippedFiles().map(source.parse));
+const { contracts, problems: scanProblems } = scanContracts(shippedFiles().map(source.parse));
 const tests = collectTestCoverage(
-  options.reports === undefined ? heard() : readReports(options.reports),
+  options.reports === undefined ? runTestsWithReports() : readReports(options.reports),
 );
-const faults = [
-  ...written,
+const problems = [
+  ...scanProblems,
   ...findUncoveredContracts(contracts, tests),
   ...findUnknownContracts(contracts, tests),
 ];
 const mutants = loadMutantsByContract(join(source.root, 'tools/mutants/results.json'));
 const path = join(source.root, document);
-const there = existsSync(path) ? readFileSync(path, 'utf8') : '';
-const text = renderContractsDocument(contracts, {
+const currentText = existsSync(path) ? readFileSync(path, 'utf8') : '';
+const expectedText = renderContractsDocument(contracts, {
   tests,
   mutants,
-  previous: parseDocumentedTests(there),
+  previous: parseDocumentedTests(currentText),
 });
 
-if (options.write) writeFileSync(path, text);
-else faults.push(...differences(text));
-for (const fault of faults) console.error(fault);
-console.log(`${contracts.length} contracts in ${tests.length} tests, ${faults.length} faults`);
-process.exitCode = faults.length === 0 && contracts.length > 0 ? 0 : 1;
+if (options.write) writeFileSync(path, expectedText);
+else problems.push(...describeDifference(expectedText));
+for (const problem of problems) console.error(problem);
+console.log(`${contracts.length} contracts in ${tests.length} tests, ${problems.length} problems`);
+process.exitCode = problems.length === 0 && contracts.length > 0 ? 0 : 1;
 
 /** Runs both test tiers and records which contracts they reach. */
-function heard(): readonly ContractReport[] {
+function runTestsWithReports(): readonly ContractReport[] {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-contracts-'));
   const env = { ...process.env, RSL_CONTRACT_REPORTS: folder };
   const options = { cwd: source.root, stdio: 'inherit', env } as const;
@@ -64,17 +64,18 @@ function heard(): readonly ContractReport[] {
   const reports = readReports(folder);
   rmSync(folder, { recursive: true });
   if (!havePassed) {
-    console.error('the tests failed, so nothing is known of the contracts');
+    console.error('cannot check contract coverage because the tests failed');
     process.exit(1);
   }
   return reports;
 }
 
-/** The first line of the document that should be another. */
-function differences(wanted: string): readonly string[] {
-  if (wanted === there) return [];
-  const [lines, known] = [wanted.split('\n'), there.split('\n')];
-  const at = lines.findIndex((line, i) => line !== known[i]);
-  const wrong = `${document} is not what \`npm run check -- contracts --write\` writes`;
-  return at === -1 ? [`${wrong}: it goes on`] : [`${wrong}; line ${at + 1} should be ${lines[at]}`];
+/** Describes the first line of the document that is out of date, if any. */
+function describeDifference(expected: string): readonly string[] {
+  if (expected === currentText) return [];
+  const [expectedLines, currentLines] = [expected.split('\n'), currentText.split('\n')];
+  const index = expectedLines.findIndex((line, i) => line !== currentLines[i]);
+  const message = `${document} is out of date (run \`npm run check -- contracts --write\`)`;
+  if (index === -1) return [`${message}: it has extra lines at the end`];
+  return [`${message}: line ${index + 1} should be ${expectedLines[index]}`];
 }

@@ -1,14 +1,14 @@
-/** Which contract was the first to report a mutant, from what the run of the mutants wrote. */
+/** Reads from the mutant results which contract detected each mutant first. */
 import { existsSync, readFileSync } from 'node:fs';
 
-/** One line of the results, as far as it matters here. */
+/** The relevant fields of an entry in tools/mutants/results.json. */
 export interface MutantResult {
   readonly mutant: string;
-  /** The sentence of the contract that reported it before anything else. */
+  /** The sentence of the first contract that the mutant violated. */
   readonly contract: string | null;
 }
 
-/** Names of mutants by the id of the contract. Empty if no mutants have been run. */
+/** Returns mutant names keyed by contract ID. Empty if the results file does not exist. */
 export function loadMutantsByContract(file: string): ReadonlyMap<string, readonly string[]> {
   if (!existsSync(file)) return new Map();
   return groupByContract(JSON.parse(readFileSync(file, 'utf8')) as readonly MutantResult[]);
@@ -17,10 +17,10 @@ export function loadMutantsByContract(file: string): ReadonlyMap<string, readonl
 export function groupByContract(
   results: readonly MutantResult[],
 ): ReadonlyMap<string, readonly string[]> {
-  const found = new Map<string, string[]>();
+  const mutantsById = new Map<string, string[]>();
   for (const { contract, mutant } of results) {
     const id = contract?.split(' ', 1)[0];
-    if (id !== undefined) found.set(id, [...(found.get(id) ?? []), mutant].toSorted());
+    if (id !== undefined) mutantsById.set(id, [...(mutantsById.get(id) ?? []), mutant].toSorted());
   }
-  return found;
+  return mutantsById;
 }

@@ -1,15 +1,16 @@
+/** Tests finding contracts in source text. */
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { scanContracts } from './scan.ts';
 
-const file = (text: string, name = 'a.ts'): ts.SourceFile =>
+const parse = (text: string, name = 'a.ts'): ts.SourceFile =>
   ts.createSourceFile(name, text, ts.ScriptTarget.ES2023, true);
 
-const faultsOf = (text: string): readonly string[] => scanContracts([file(text)]).problems;
+const findProblems = (text: string): readonly string[] => scanContracts([parse(text)]).problems;
 
-test('a contract is known by its id, its sentence, its kind and its place', () => {
-  const found = scanContracts([
-    file(`
+test('extracts the ID, sentence, kind and scope of a contract', () => {
+  const result = scanContracts([
+    parse(`
       class Acceptor {
         vote() {
           const run = () => requires(() => a > 1, 'vote-1 not too low (P1)');
@@ -20,7 +21,7 @@ test('a contract is known by its id, its sentence, its kind and its place', () =
     `),
   ]);
   const common = { file: 'a.ts', isConditional: false };
-  expect(found).toEqual({
+  expect(result).toEqual({
     problems: [],
     contracts: [
       {
@@ -43,28 +44,28 @@ test('a contract is known by its id, its sentence, its kind and its place', () =
   });
 });
 
-test('a table is found where it stands, and is what it is checked as, in whatever file', () => {
+test('takes the kind of a clause table from the call that checks it, in any file', () => {
   const table = `export const clauses = {
     '2a-1 always': (s) => s.ok,
     '2a-2 at times': { when: (s) => s.now, holds: (s) => s.ok },
   } satisfies Clauses<Step>;`;
   const use = 'invariantAll(clauses, () => step);';
-  const { contracts, problems } = scanContracts([file(table), file(use, 'b.ts')]);
+  const { contracts, problems } = scanContracts([parse(table), parse(use, 'b.ts')]);
   expect(problems).toEqual([]);
   expect(contracts.map(({ id, isConditional, kind }) => [id, kind, isConditional])).toEqual([
     ['2a-1', 'invariant', false],
     ['2a-2', 'invariant', true],
   ]);
-  expect(faultsOf(table)).toEqual(['a.ts:1 nobody checks the table clauses']);
+  expect(findProblems(table)).toEqual(['a.ts:1 the table clauses is never checked']);
 });
 
-test('a sentence is a plain string that begins with an id', () => {
-  expect(faultsOf('requires(() => true);')).toEqual(['a.ts:1 a contract has no sentence']);
-  expect(faultsOf('requires(() => true, sentence);')).toEqual([
-    'a.ts:1 a sentence is no plain string',
+test('requires the sentence to be a string literal that begins with an ID', () => {
+  expect(findProblems('requires(() => true);')).toEqual(['a.ts:1 a contract has no sentence']);
+  expect(findProblems('requires(() => true, sentence);')).toEqual([
+    'a.ts:1 the sentence is not a string literal',
   ]);
-  expect(faultsOf('requires(() => true, `a-1 ${b}`);')).toEqual([
-    'a.ts:1 a sentence is no plain string',
+  expect(findProblems('requires(() => true, `a-1 ${b}`);')).toEqual([
+    'a.ts:1 the sentence is not a string literal',
   ]);
   for (const sentence of [
     'not too low',
@@ -74,22 +75,22 @@ test('a sentence is a plain string that begins with an id', () => {
     'I0 so',
     'vote 1 so',
   ]) {
-    expect(faultsOf(`requires(() => true, '${sentence}');`)).toEqual([
-      `a.ts:1 “${sentence}” does not begin with an id`,
+    expect(findProblems(`requires(() => true, '${sentence}');`)).toEqual([
+      `a.ts:1 "${sentence}" does not begin with an ID`,
     ]);
   }
 });
 
-test('an id is used once, in whatever file', () => {
-  const one = `requires(() => a, 'x-1 so');`;
-  expect(scanContracts([file(one), file(one, 'b.ts')]).problems).toEqual([
+test('reports a duplicate ID across files', () => {
+  const text = `requires(() => a, 'x-1 so');`;
+  expect(scanContracts([parse(text), parse(text, 'b.ts')]).problems).toEqual([
     'b.ts: x-1 is also in a.ts',
   ]);
 });
 
-test('clauses that are not written out are not taken on trust', () => {
+test('rejects a clause table with a spread or without an object literal', () => {
   const spread = `const c = { ...others } satisfies Clauses<S>; ensuresAll(c, () => s);`;
-  expect(faultsOf(spread)).toEqual(['a.ts:1 a contract has no sentence']);
+  expect(findProblems(spread)).toEqual(['a.ts:1 a contract has no sentence']);
   const built = `const c: Clauses<S> = build(); ensuresAll(c, () => s);`;
-  expect(faultsOf(built)).toEqual(['a.ts:1 the table c is not written out']);
+  expect(findProblems(built)).toEqual(['a.ts:1 the table c is not an object literal']);
 });

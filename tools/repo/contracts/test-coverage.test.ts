@@ -1,3 +1,4 @@
+/** Tests the detection of contracts that no test exercises. */
 import { expect, test } from 'vitest';
 import type { ContractCounts } from '../test/record-contracts.ts';
 import {
@@ -17,39 +18,44 @@ const contract: Contract = {
   isConditional: true,
 };
 
-const heard = (title: string, contracts: Record<string, ContractCounts>): readonly TestCoverage[] =>
+const createCoverage = (
+  title: string,
+  contracts: Record<string, ContractCounts>,
+): readonly TestCoverage[] =>
   collectTestCoverage([{ file: 'packages/x/x.test.ts', tests: [{ title, contracts }] }]);
 
-test('a contract that some test reaches, in the case that it speaks of, is fine', () => {
-  const tests = heard('small ones', { [contract.sentence]: { checked: 4, applied: 1 } });
+test('accepts a contract whose condition some test meets', () => {
+  const tests = createCoverage('small ones', { [contract.sentence]: { checked: 4, applied: 1 } });
   expect(findUncoveredContracts([contract], tests)).toEqual([]);
 });
 
-test('a contract that no test reaches is named', () => {
-  const unreached = ['x.ts: no test reaches “x-1 small numbers are even”'];
+test('reports a contract that no test reaches', () => {
+  const unreached = ['x.ts: no test reaches "x-1 small numbers are even"'];
   expect(findUncoveredContracts([contract], [])).toEqual(unreached);
-  expect(findUncoveredContracts([contract], heard('others', {}))).toEqual(unreached);
+  expect(findUncoveredContracts([contract], createCoverage('others', {}))).toEqual(unreached);
 });
 
-test('a contract whose case never comes up is named', () => {
-  const tests = heard('large ones', { [contract.sentence]: { checked: 4, applied: 0 } });
+test('reports a contract whose condition no test meets', () => {
+  const tests = createCoverage('large ones', { [contract.sentence]: { checked: 4, applied: 0 } });
   expect(findUncoveredContracts([contract], tests)).toEqual([
-    'x.ts: in no test is there the case that “x-1 small numbers are even” speaks of',
+    'x.ts: no test meets the condition of "x-1 small numbers are even"',
   ]);
 });
 
-test('a test that breaks a contract on purpose is no proof that the code gets there', () => {
+test('does not count a test that violates the contract on purpose', () => {
   for (const title of [contract.sentence, `breaking > ${contract.sentence}`, 'x-1 in short']) {
-    const tests = heard(title, { [contract.sentence]: { checked: 1, applied: 1 } });
+    const tests = createCoverage(title, { [contract.sentence]: { checked: 1, applied: 1 } });
     expect(findUncoveredContracts([contract], tests)).toHaveLength(1);
   }
-  const other = heard('x-11 is another', { [contract.sentence]: { checked: 1, applied: 1 } });
+  const other = createCoverage('x-11 is another', {
+    [contract.sentence]: { checked: 1, applied: 1 },
+  });
   expect(findUncoveredContracts([contract], other)).toEqual([]);
 });
 
-test('a sentence that was heard and is in no source shows that the scan is blind', () => {
-  const tests = heard('any', { 'x-2 hidden': { checked: 1, applied: 1 } });
+test('reports a contract that the tests checked but the scan did not find', () => {
+  const tests = createCoverage('any', { 'x-2 hidden': { checked: 1, applied: 1 } });
   expect(findUnknownContracts([contract], tests)).toEqual([
-    'tests heard “x-2 hidden”, which no source has',
+    'tests checked "x-2 hidden", but the scan did not find it in the sources',
   ]);
 });

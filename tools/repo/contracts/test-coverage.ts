@@ -1,31 +1,33 @@
-/** What the tests heard of the contracts, put together from the reports of all test files. */
+/** Combines the reports of all test files into the contract coverage of each test. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContractReport, TestContractCounts } from '../test/record-contracts.ts';
 import type { Contract } from './scan.ts';
 
-/** One test, with the sentences that spoke in it. */
 export interface TestCoverage {
   readonly file: string;
   readonly title: string;
+  /** The sentences of the contracts that were checked and whose `when` condition held. */
   readonly applied: ReadonlySet<string>;
   readonly checked: ReadonlySet<string>;
 }
 
-/** Tests of packages, then of apps, in the order of their files and titles, whoever ran first. */
+/** Returns the tests of packages and then of apps, sorted by file and title. */
 export function collectTestCoverage(reports: readonly ContractReport[]): readonly TestCoverage[] {
-  const own = reports.filter(({ file }) => /^(packages|apps)\//.test(file));
-  const tests = own.flatMap(({ file, tests: of }) => of.map((test) => heardTest(file, test)));
-  const isOfApp = (file: string): string => (file.startsWith('apps/') ? '1' : '0');
-  const key = ({ file, title }: TestCoverage): string => `${isOfApp(file)} ${file}\n${title}`;
-  return tests.toSorted((a, b) => (key(a) < key(b) ? -1 : 1));
+  const productReports = reports.filter(({ file }) => /^(packages|apps)\//.test(file));
+  const tests = productReports.flatMap(({ file, tests }) =>
+    tests.map((test) => toTestCoverage(file, test)),
+  );
+  const rankOf = (file: string): string => (file.startsWith('apps/') ? '1' : '0');
+  const sortKey = ({ file, title }: TestCoverage): string => `${rankOf(file)} ${file}\n${title}`;
+  return tests.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 
-function heardTest(file: string, { title, contracts }: TestContractCounts): TestCoverage {
-  const heard = Object.entries(contracts);
-  const spoke = heard.filter(([, each]) => each.applied > 0).map(([sentence]) => sentence);
-  const checked = heard.filter(([, each]) => each.checked > 0).map(([sentence]) => sentence);
-  return { file, title, applied: new Set(spoke), checked: new Set(checked) };
+function toTestCoverage(file: string, { title, contracts }: TestContractCounts): TestCoverage {
+  const entries = Object.entries(contracts);
+  const applied = entries.filter(([, counts]) => counts.applied > 0).map(([sentence]) => sentence);
+  const checked = entries.filter(([, counts]) => counts.checked > 0).map(([sentence]) => sentence);
+  return { file, title, applied: new Set(applied), checked: new Set(checked) };
 }
 
 export function readReports(folder: string): readonly ContractReport[] {
@@ -34,15 +36,15 @@ export function readReports(folder: string): readonly ContractReport[] {
     .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as ContractReport);
 }
 
-/** True if the test is about this contract: it shows that the contract can fail. */
+/** Whether the test's title shows that it violates this contract on purpose. */
 export function targetsContract({ title }: TestCoverage, { id, sentence }: Contract): boolean {
-  const last = title.split(' > ').at(-1) ?? '';
-  return last === sentence || last.startsWith(`${id} `);
+  const ownTitle = title.split(' > ').at(-1) ?? '';
+  return ownTitle === sentence || ownTitle.startsWith(`${id} `);
 }
 
 /**
- * Contracts that say nothing: no test checks them, or none has the case that they speak of. A test
- * that breaks a contract on purpose does not count: the rest of the code never gets there.
+ * Reports contracts that no test reaches, or whose condition no test meets. A test that violates a
+ * contract on purpose does not count, because it does not show that normal operation reaches it.
  */
 export function findUncoveredContracts(
   contracts: readonly Contract[],
@@ -52,26 +54,26 @@ export function findUncoveredContracts(
     const { file, sentence } = contract;
     const others = tests.filter((test) => !targetsContract(test, contract));
     if (!others.some(({ checked }) => checked.has(sentence))) {
-      return [`${file}: no test reaches “${sentence}”`];
+      return [`${file}: no test reaches "${sentence}"`];
     }
     if (others.some(({ applied }) => applied.has(sentence))) return [];
-    return [`${file}: in no test is there the case that “${sentence}” speaks of`];
+    return [`${file}: no test meets the condition of "${sentence}"`];
   });
 }
 
-/** Sentences that a test of our own packages heard and the scan did not find: it is blind there. */
+/** Reports contracts that the tests checked but the scan missed, which is a gap in the scan. */
 export function findUnknownContracts(
   contracts: readonly Contract[],
   tests: readonly TestCoverage[],
 ): readonly string[] {
   const known = new Set(contracts.map(({ sentence }) => sentence));
-  const heard = new Set(
+  const checkedSentences = new Set(
     tests
       .filter(({ file }) => !file.startsWith('packages/contracts/'))
       .flatMap(({ checked }) => [...checked]),
   );
-  return [...heard]
+  return [...checkedSentences]
     .filter((sentence) => !known.has(sentence))
     .toSorted()
-    .map((sentence) => `tests heard “${sentence}”, which no source has`);
+    .map((sentence) => `tests checked "${sentence}", but the scan did not find it in the sources`);
 }

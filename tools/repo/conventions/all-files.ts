@@ -7,7 +7,7 @@ export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 const generated = /(^|\/)(node_modules|dist|prebuilds|\.turbo)$|^(coverage|data|docs\/api|\.git)$/;
 
-/** Every file of the project, as paths from its root. */
+/** Returns every file that is not generated, as a path relative to the repository root. */
 export function allFiles(folder = ''): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`;

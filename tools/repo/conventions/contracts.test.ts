@@ -1,19 +1,20 @@
+/** Checks that contracts are well formed and that the protocol handlers have them. */
 import { expect, test } from 'vitest';
 import { scanContracts, shippedFiles } from '../contracts/scan.ts';
 import { parse } from './source-files.ts';
 
 const { contracts, problems } = scanContracts(shippedFiles().map(parse));
 
-test('every contract has a sentence that begins with an id of its own', () => {
+test('every contract has a sentence that begins with a unique ID', () => {
   expect(problems).toEqual([]);
 });
 
-test('the handler of 2a has at least 16 contracts', () => {
+test('the 2a handler has at least 16 contracts', () => {
   const on2a = contracts.filter(({ id }) => id.startsWith('2a-'));
   expect(on2a.length).toBeGreaterThanOrEqual(16);
 });
 
-/** What changes the state of the protocol, and where it says what it guarantees. */
+/** The methods that change protocol state, and the clause tables that check them. */
 const handlers = [
   'Acceptor.on2a',
   'Acceptor.promiseOwnBallot',
@@ -36,7 +37,7 @@ const handlers = [
   'stepInvariants',
 ];
 
-test('what changes the state of the protocol keeps its contracts', () => {
-  const places = new Set(contracts.map(({ scope }) => scope));
-  expect(handlers.filter((place) => !places.has(place))).toEqual([]);
+test('every handler that changes protocol state has contracts', () => {
+  const scopes = new Set(contracts.map(({ scope }) => scope));
+  expect(handlers.filter((handler) => !scopes.has(handler))).toEqual([]);
 });

@@ -1,3 +1,4 @@
+/** Checks that the documents match the code, and that no file contains leftovers. */
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import * as source from './source-files.ts';
@@ -6,16 +7,16 @@ const files = source.allFiles();
 const documents = files.filter((path) => path.endsWith('.md') && !path.startsWith('.changeset/'));
 
 test('every document has one title', () => {
-  const wrong = documents.filter((path) => titlesOf(source.read(path)) !== 1);
+  const wrong = documents.filter((path) => countTitles(source.read(path)) !== 1);
   expect(wrong).toEqual([]);
 });
 
-function titlesOf(text: string): number {
-  const outsideOfCode = text.replace(/^(```|~~~)[\s\S]*?^\1/gm, '');
-  return outsideOfCode.match(/^# /gm)?.length ?? 0;
+function countTitles(text: string): number {
+  const prose = text.replace(/^(```|~~~)[\s\S]*?^\1/gm, '');
+  return prose.match(/^# /gm)?.length ?? 0;
 }
 
-test('every error code is in docs/reference/errors.md, and no other', () => {
+test('docs/reference/errors.md lists exactly the error codes', () => {
   const [code, document] = ['packages/core/src/errors/codes.ts', 'docs/reference/errors.md'];
   expect(codesIn(source.read(document))).toEqual(codesIn(source.read(code)));
 });
@@ -24,7 +25,7 @@ function codesIn(text: string): string[] {
   return [...new Set(text.match(/\bRSL_[A-Z_]+\b/g))].toSorted();
 }
 
-test('every invariant is in docs/internals/invariants.md, by its name', () => {
+test('docs/internals/invariants.md lists every invariant by name', () => {
   const [code, document] = [
     'packages/core/src/paxos/contracts/invariants.ts',
     'docs/internals/invariants.md',
@@ -40,8 +41,8 @@ test('every invariant is in docs/internals/invariants.md, by its name', () => {
 });
 
 const isText = (path: string): boolean => !/\.(png|jpg|ico|woff2?|bin)$/.test(path);
-/** `file:line` of every line of the project that matches, but for this folder's own words. */
-function linesWith(pattern: RegExp): string[] {
+/** Returns `file:line` for every matching line outside this folder, which holds the patterns. */
+function findLines(pattern: RegExp): string[] {
   return files
     .filter((path) => isText(path) && !path.startsWith('tools/repo/conventions/'))
     .flatMap((path) =>
@@ -52,16 +53,16 @@ function linesWith(pattern: RegExp): string[] {
     );
 }
 
-test('nothing is left to do in a comment', () => {
-  expect(linesWith(/\b(TODO|FIXME|XXX)\b/)).toEqual([]);
+test('no file contains a to-do marker', () => {
+  expect(findLines(/\b(TODO|FIXME|XXX)\b/)).toEqual([]);
 });
 
-test('nothing depends on the machine it was written on', () => {
-  expect(linesWith(/(^|[\s"'`(=:])\/(work|home|root)(\/|\b)/)).toEqual([]);
+test("no file contains a path from a developer's machine", () => {
+  expect(findLines(/(^|[\s"'`(=:])\/(work|home|root)(\/|\b)/)).toEqual([]);
 });
 
-test('no registry is named: everyone uses their own', () => {
-  expect(linesWith(/\b(registry|npm|mirror|proxy)\.[a-z0-9-]+\.[a-z]{2,}\b/)).toEqual([]);
+test('no file names a specific package registry', () => {
+  expect(findLines(/\b(registry|npm|mirror|proxy)\.[a-z0-9-]+\.[a-z]{2,}\b/)).toEqual([]);
   const lockfile = source.read('pnpm-lock.yaml').split('\n');
   expect(lockfile.filter((line) => /https?:\/\//.test(line))).toEqual([]);
 });

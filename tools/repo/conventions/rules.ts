@@ -1,7 +1,10 @@
-/** The rules that source.test.ts enforces. Oxlint checks sizes and import cycles. */
+/** The rules that the tests in this folder enforce. Oxlint checks file sizes and import cycles. */
 export const lineCharactersMax = 100;
 
-/** Which packages a package may import, from outside or from here. Tests may import more. */
+/** The limit for src/ and each folder under it, not counting tests or subfolders. */
+export const filesPerFolderMax = 25;
+
+/** The workspace and third-party packages that each package may import. Tests may import more. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/addon': ['@rsl/core'],
   'packages/contracts': [],
@@ -44,7 +47,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** For tests only, also inside the package that has them; and for what measures. */
+/** Only tests and `benchmarkPackages` may import these entry points. */
 export const testOnlyEntries = [
   '@rsl/core/conformance',
   '@rsl/core/simulator',
@@ -52,14 +55,14 @@ export const testOnlyEntries = [
 ];
 export const benchmarkPackages: readonly string[] = ['apps/bench'];
 
-/** All below them, and all that it imports, is pure: time and chance are arguments. */
+/** These folders and their imports must be pure: time and randomness are passed as arguments. */
 export const pureFolders = [
   'packages/config-change/src/protocol/',
   'packages/core/src/paxos/',
   'packages/snapshot/src/protocol/',
 ];
 
-/** What is pure may import of other packages: contracts, words and errors. */
+/** The packages that pure code may import, for contracts, message types and errors. */
 export const pureImports = ['@rsl/contracts', '@rsl/core', '@rsl/core/protocol'];
 
 export const impureNames: readonly string[] = [
@@ -72,3 +75,81 @@ export const impureNames: readonly string[] = [
   'setImmediate',
   'queueMicrotask',
 ];
+
+/** The foundations of packages/core, which every folder above `ports` may import. */
+const coreBase = [
+  'codec',
+  'errors',
+  'paxos',
+  'ports',
+  'sessions',
+  'api.ts',
+  'events.ts',
+  'limits.ts',
+  'options.ts',
+  'unreachable.ts',
+];
+
+/**
+ * For each folder under a package's src/, the other folders and top-level files that it may import,
+ * lowest layer first. Every folder needs an entry. A top-level file is restricted only if it has
+ * one. Tests may import more.
+ */
+export const allowedFolderImports: Readonly<Record<string, Record<string, readonly string[]>>> = {
+  'packages/core': {
+    'limits.ts': [],
+    paxos: ['limits.ts', 'unreachable.ts'],
+    errors: ['paxos'],
+    codec: ['errors', 'paxos', 'unreachable.ts'],
+    sessions: ['codec', 'errors', 'paxos'],
+    ports: ['codec', 'errors', 'limits.ts', 'paxos', 'sessions'],
+    'api.ts': coreBase,
+    'events.ts': coreBase,
+    'options.ts': coreBase,
+    'boundary.ts': coreBase,
+    metrics: coreBase,
+    proposals: coreBase,
+    lanes: coreBase,
+    client: [...coreBase, 'proposals', 'raw-codec.ts'],
+    // The engine and the application know each other only through boundary.ts.
+    engine: [...coreBase, 'boundary.ts', 'metrics'],
+    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
+    worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics', 'running-replica.ts'],
+    conformance: [...coreBase, 'application'],
+    testing: [
+      ...coreBase,
+      'application',
+      'proposals',
+      'running-replica.ts',
+      'start-replica.ts',
+      'worker',
+    ],
+    simulator: [...coreBase, 'client', 'start-replica.ts', 'testing'],
+  },
+  'packages/log-file': {
+    format: [],
+    read: ['format'],
+    write: ['format', 'options.ts', 'read'],
+    shared: ['format', 'options.ts', 'read', 'write'],
+    inspect: ['format', 'read', 'write'],
+  },
+  'packages/peering': {
+    connection: ['address.ts', 'options.ts'],
+    link: ['address.ts', 'backoff.ts', 'connection'],
+    transport: ['address.ts', 'backoff.ts', 'connection', 'link', 'options.ts'],
+  },
+  'packages/snapshot': {
+    store: ['errors.ts', 'integer-options.ts'],
+    protocol: ['image-layout.ts', 'integer-options.ts', 'messages.ts'],
+    service: [
+      'errors.ts',
+      'image-layout.ts',
+      'integer-options.ts',
+      'late-freeze.ts',
+      'messages.ts',
+      'stream-content.ts',
+    ],
+    inspect: ['store'],
+    offline: ['errors.ts', 'image-layout.ts', 'inspect', 'service', 'store', 'stream-content.ts'],
+  },
+};

@@ -14,7 +14,7 @@ export function isTest(path: string): boolean {
   return path.endsWith('.test.ts') || /^(packages|apps)\/[^/]+\/test\//.test(path);
 }
 
-/** The package a file belongs to: `packages/core`, `apps/server`, `tools`. */
+/** Returns the package of a file, such as `packages/core`, `apps/server` or `tools`. */
 export function packageOf(path: string): string {
   return /^(packages|apps)\/[^/]+/.exec(path)?.[0] ?? 'tools';
 }
@@ -22,38 +22,38 @@ export function packageOf(path: string): string {
 const parsed = new Map<string, ts.SourceFile>();
 
 export function parse(path: string): ts.SourceFile {
-  const known = parsed.get(path);
-  if (known !== undefined) return known;
+  const cached = parsed.get(path);
+  if (cached !== undefined) return cached;
   const file = ts.createSourceFile(path, read(path), ts.ScriptTarget.ES2023, true);
   parsed.set(path, file);
   return file;
 }
 
-/** Every node of a file except comments, parents first. */
+/** Returns every node under `top`, parents first. */
 export function nodes(top: ts.Node): ts.Node[] {
-  const found: ts.Node[] = [];
+  const result: ts.Node[] = [];
   const visit = (node: ts.Node): void => {
-    found.push(node);
+    result.push(node);
     ts.forEachChild(node, visit);
   };
   visit(top);
-  return found;
+  return result;
 }
 
 const imports = new Map<string, readonly string[]>();
 
-/** The names that a file imports from, types included. */
+/** Returns the module specifiers that a file imports, including type-only imports. */
 export function importsOf(path: string): readonly string[] {
-  const names =
+  const specifiers =
     imports.get(path) ??
     ts.preProcessFile(read(path)).importedFiles.map(({ fileName }) => fileName);
-  imports.set(path, names);
-  return names;
+  imports.set(path, specifiers);
+  return specifiers;
 }
 
-/** A relative import as a path from the root; undefined for the name of a package. */
-export function resolveImport(path: string, name: string): string | undefined {
-  return name.startsWith('.') ? join(path, '..', name) : undefined;
+/** Resolves a relative import to a path from the root. Returns undefined for a package name. */
+export function resolveImport(path: string, specifier: string): string | undefined {
+  return specifier.startsWith('.') ? join(path, '..', specifier) : undefined;
 }
 
 export function lineOf(file: ts.SourceFile, node: ts.Node): number {

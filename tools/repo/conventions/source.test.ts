@@ -1,20 +1,22 @@
+/** Checks the conventions for source files: layout, purity and imports. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import * as rules from './rules.ts';
 import * as source from './source-files.ts';
 
-const { lineCharactersMax } = rules;
+const { filesPerFolderMax, lineCharactersMax } = rules;
 const files = source.allFiles();
 const scripts = files.filter((path) => /\.(ts|mts|mjs)$/.test(path));
-/** Their lines are as short as the others'; nothing else here can read them. */
-const inC = files.filter((path) => /^packages\/.*\.(cc|h)$/.test(path));
+/** No formatter covers the C++ files, so their line length is checked here too. */
+const cppFiles = files.filter((path) => /^packages\/.*\.(cc|h)$/.test(path));
 const inPackages = scripts.filter((path) => /^(packages|apps)\/[^/]+\/(src|test)\//.test(path));
 const shipped = inPackages.filter((path) => !source.isTest(path));
+const inSrc = files.filter((path) => /(^|\/)src\/.*\.ts$/.test(path) && !source.isTest(path));
 
 test(`no line is longer than ${lineCharactersMax} characters`, () => {
-  const long = [...scripts, ...inC].flatMap((path) =>
+  const long = [...scripts, ...cppFiles].flatMap((path) =>
     source
       .read(path)
       .split('\n')
@@ -23,35 +25,47 @@ test(`no line is longer than ${lineCharactersMax} characters`, () => {
   expect(long).toEqual([]);
 });
 
-test('what decides is pure, and so is everything that it imports', () => {
+test('every source file opens with a comment', () => {
+  const opensWithComment = /^(#!.*\n)?\/[*/]/;
+  expect(inSrc).not.toEqual([]);
+  expect(inSrc.filter((path) => !opensWithComment.test(source.read(path)))).toEqual([]);
+});
+
+test(`no source folder holds more than ${filesPerFolderMax} files`, () => {
+  const counts = new Map<string, number>();
+  for (const path of inSrc) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
+  expect([...counts].filter(([, count]) => count > filesPerFolderMax)).toEqual([]);
+});
+
+test('the protocol code and everything it imports is pure', () => {
   const pure = new Set<string>();
   const add = (path: string): void => {
     if (pure.has(path)) return;
     pure.add(path);
     for (const name of source.importsOf(path)) {
-      const to = source.resolveImport(path, name);
-      if (to !== undefined && existsSync(join(source.root, to))) add(to);
+      const target = source.resolveImport(path, name);
+      if (target !== undefined && existsSync(join(source.root, target))) add(target);
     }
   };
   for (const path of shipped) {
     if (rules.pureFolders.some((folder) => path.startsWith(folder))) add(path);
   }
 
-  expect([...pure].flatMap(impurities)).toEqual([]);
+  expect([...pure].flatMap(findImpurities)).toEqual([]);
 });
 
-function impurities(path: string): string[] {
+function findImpurities(path: string): string[] {
   const file = source.parse(path);
   const packages = source
     .importsOf(path)
     .filter((name) => source.resolveImport(path, name) === undefined)
     .filter((name) => !rules.pureImports.includes(name))
     .map((name) => `${path} imports ${name}`);
-  const named = source.nodes(file).flatMap((node) => {
+  const usages = source.nodes(file).flatMap((node) => {
     const impure = impurityOf(node, file);
-    return impure === undefined ? [] : [`${path}:${source.lineOf(file, node)} names ${impure}`];
+    return impure === undefined ? [] : [`${path}:${source.lineOf(file, node)} uses ${impure}`];
   });
-  return [...packages, ...named];
+  return [...packages, ...usages];
 }
 
 function impurityOf(node: ts.Node, file: ts.SourceFile): string | undefined {
@@ -65,32 +79,36 @@ function impurityOf(node: ts.Node, file: ts.SourceFile): string | undefined {
 
 test('packages import only what the architecture allows', () => {
   const forbidden = shipped.flatMap((path) => {
-    const of = source.packageOf(path);
-    const allowed = rules.allowedImports[of] ?? [];
-    const kits = rules.benchmarkPackages.includes(of) ? [] : rules.testOnlyEntries;
+    const packagePath = source.packageOf(path);
+    const allowed = rules.allowedImports[packagePath] ?? [];
+    const forbiddenEntries = rules.benchmarkPackages.includes(packagePath)
+      ? []
+      : rules.testOnlyEntries;
     return source
       .importsOf(path)
       .filter((name) => source.resolveImport(path, name) === undefined && !name.startsWith('node:'))
-      .filter((name) => !allowed.includes(packageNamed(name)) || kits.includes(name))
+      .filter((name) => !allowed.includes(packageNameOf(name)) || forbiddenEntries.includes(name))
       .map((name) => `${path} imports ${name}`);
   });
   expect(forbidden).toEqual([]);
 });
 
-function packageNamed(name: string): string {
+function packageNameOf(name: string): string {
   return name
     .split('/')
     .slice(0, name.startsWith('@') ? 2 : 1)
     .join('/');
 }
 
-test('relative imports name a file that exists, with its ending, in the same package', () => {
+test('relative imports name an existing file in the same package, with its extension', () => {
   const wrong = inPackages.flatMap((path) =>
     source.importsOf(path).flatMap((name) => {
-      const to = source.resolveImport(path, name);
-      if (to === undefined) return [];
-      const same = source.packageOf(to) === source.packageOf(path);
-      return same && existsSync(join(source.root, to)) ? [] : [`${path} imports ${name}`];
+      const target = source.resolveImport(path, name);
+      if (target === undefined) return [];
+      const isSamePackage = source.packageOf(target) === source.packageOf(path);
+      return isSamePackage && existsSync(join(source.root, target))
+        ? []
+        : [`${path} imports ${name}`];
     }),
   );
   expect(wrong).toEqual([]);

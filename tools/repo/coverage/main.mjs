@@ -1,5 +1,7 @@
-// How much of the protocol its own unit tests reach, with contracts taken out, so that none counts
-// as a branch. Fails below 95 % of the branches. The last line is JSON.
+/**
+ * Measures how much of the protocol its unit tests cover, with contracts removed so that they do
+ * not count as branches. Fails below 95% branch coverage. Prints a JSON summary as the last line.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,13 +1,14 @@
+/** Tests the removal of contracts for coverage. */
 import { expect, test } from 'vitest';
 import { withoutContracts } from './without-contracts.ts';
 
-const trimmed = (text: string): string[] =>
+const remainingLines = (text: string): string[] =>
   withoutContracts('some.ts', text)
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
 
-test('contracts go, and what only they used goes with them', () => {
+test('removes contracts and the code that only they use', () => {
   const text = `
     const isFine = (n: number): boolean => n > 0 || n < -5;
     export class Some {
@@ -27,7 +28,7 @@ test('contracts go, and what only they used goes with them', () => {
         return this.#n;
       }
     }`;
-  expect(trimmed(text)).toEqual([
+  expect(remainingLines(text)).toEqual([
     'export class Some {',
     '#n = 0;',
     'change(by: number): number {',
@@ -38,7 +39,7 @@ test('contracts go, and what only they used goes with them', () => {
   ]);
 });
 
-test('no line moves, and what is used or exported stays', () => {
+test('preserves line numbers and code that is used or exported', () => {
   const text = `import { requires } from '@rsl/contracts';
 export const kept = (n: number): number => {
   requires(
@@ -51,9 +52,9 @@ function used(n: number): number {
   return n;
 }
 `;
-  const left = withoutContracts('some.ts', text);
-  expect(left.split('\n')).toHaveLength(text.split('\n').length);
-  expect(left).toContain('return used(n);');
-  expect(left).toContain('function used');
-  expect(left).not.toContain('some-1');
+  const result = withoutContracts('some.ts', text);
+  expect(result.split('\n')).toHaveLength(text.split('\n').length);
+  expect(result).toContain('return used(n);');
+  expect(result).toContain('function used');
+  expect(result).not.toContain('some-1');
 });

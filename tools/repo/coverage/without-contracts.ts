@@ -1,16 +1,14 @@
+/** Removes contracts from source text, so that coverage counts only production code. */
 import ts from 'typescript';
 
-/**
- * Takes contracts out of a source, and what only they used, without moving a line: what is counted
- * then is what ships. The bundler does the same to production by other means.
- */
+/** Replaces contracts, and any code that only they use, with spaces. Preserves line numbers. */
 export function withoutContracts(path: string, text: string): string {
   let source = text;
   for (;;) {
     const file = ts.createSourceFile(path, source, ts.ScriptTarget.ES2023, true);
-    const spans = [...contractsIn(file), ...unusedIn(file)];
+    const spans = [...findContracts(file), ...findUnused(file)];
     if (spans.length === 0) return source;
-    for (const { pos, end } of spans) source = blanked(source, pos, end);
+    for (const { pos, end } of spans) source = blankOut(source, pos, end);
   }
 }
 
@@ -23,14 +21,14 @@ interface Span {
 
 const spanOf = (node: ts.Node): Span => ({ pos: node.getStart(), end: node.end });
 
-const blanked = (text: string, pos: number, end: number): string =>
+const blankOut = (text: string, pos: number, end: number): string =>
   text.slice(0, pos) + text.slice(pos, end).replaceAll(/[^\n]/g, ' ') + text.slice(end);
 
-/** Statements that check, that remember for a check, or that stand under `if (CONTRACTS)`. */
-function contractsIn(node: ts.Node): Span[] {
+/** Finds contract calls, `old(…)` declarations and `if (CONTRACTS)` statements. */
+function findContracts(node: ts.Node): Span[] {
   if (ts.isStatement(node) && isContract(node)) return [spanOf(node)];
   const spans: Span[] = [];
-  ts.forEachChild(node, (child) => void spans.push(...contractsIn(child)));
+  ts.forEachChild(node, (child) => void spans.push(...findContracts(child)));
   return spans;
 }
 
@@ -46,20 +44,20 @@ function isContract(node: ts.Statement): boolean {
 const isCallOf = (node: ts.Expression, names: ReadonlySet<string>): boolean =>
   ts.isCallExpression(node) && names.has(node.expression.getText());
 
-/** Private methods, and functions and constants of the file, that nothing names any more. */
-function unusedIn(file: ts.SourceFile): Span[] {
+/** Finds unreferenced private methods, and unreferenced file-local functions and constants. */
+function findUnused(file: ts.SourceFile): Span[] {
   const uses = new Map<string, number>();
-  const count = (node: ts.Node): void => {
+  const countUses = (node: ts.Node): void => {
     if (ts.isIdentifier(node) || ts.isPrivateIdentifier(node)) {
       uses.set(node.text, (uses.get(node.text) ?? 0) + 1);
     }
-    ts.forEachChild(node, count);
+    ts.forEachChild(node, countUses);
   };
-  count(file);
+  countUses(file);
   const isUnused = (name: ts.Node | undefined): boolean =>
     name !== undefined && uses.get((name as ts.Identifier).text) === 1;
   const spans: Span[] = [];
-  const look = (node: ts.Node): void => {
+  const visit = (node: ts.Node): void => {
     if (ts.isMethodDeclaration(node) && ts.isPrivateIdentifier(node.name) && isUnused(node.name)) {
       spans.push(spanOf(node));
     } else if (ts.isFunctionDeclaration(node) && !isExported(node) && isUnused(node.name)) {
@@ -68,9 +66,9 @@ function unusedIn(file: ts.SourceFile): Span[] {
       if (node.declarationList.declarations.every(({ name }) => isUnused(name))) {
         spans.push(spanOf(node));
       }
-    } else ts.forEachChild(node, look);
+    } else ts.forEachChild(node, visit);
   };
-  look(file);
+  visit(file);
   return spans;
 }
 

@@ -1,4 +1,4 @@
-/** Builds the native addons before their tests run, so that no test sees an outdated one. */
+/** Builds the native addons before their tests run, so that no test loads an outdated addon. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';

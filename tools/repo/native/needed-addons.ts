@@ -1,4 +1,4 @@
-/** Says which native addons a test file needs. */
+/** Determines which native addons a test file needs. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../conventions/all-files.ts';

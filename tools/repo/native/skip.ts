@@ -6,6 +6,6 @@ import { addonsNeededBy } from './needed-addons.ts';
 
 const reason = addonsNeededBy(relative(root, expect.getState().testPath ?? ''))
   .map((folder) => inject('addonSkipReasons')[folder])
-  .find((each) => each !== '');
+  .find((skipReason) => skipReason !== '');
 
 if (reason !== undefined) beforeEach((context) => context.skip(reason));

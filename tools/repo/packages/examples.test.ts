@@ -1,3 +1,4 @@
+/** Checks that the examples' manifests and README are up to date. */
 import { expect, test } from 'vitest';
 import * as source from '../conventions/source-files.ts';
 
@@ -7,19 +8,19 @@ interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
-const manifestAt = (path: string): Manifest => JSON.parse(source.read(path)) as Manifest;
+const readManifest = (path: string): Manifest => JSON.parse(source.read(path)) as Manifest;
 const paths = source.allFiles('examples').filter((path) => path.endsWith('/package.json'));
 
-test.each(paths)('%s asks for what is here, in exactly these versions', (path) => {
-  const { dependencies = {}, devDependencies = {} } = manifestAt(path);
+test.each(paths)('%s pins the same versions as this repository', (path) => {
+  const { dependencies = {}, devDependencies = {} } = readManifest(path);
   for (const [name, version] of Object.entries(dependencies)) {
-    // Of others' packages one version, which is the one that it was tried with.
+    // A third-party dependency is pinned to the exact version that the example was tested with.
     if (!name.startsWith('@rsl/')) {
       expect(version).toMatch(/^\d+\.\d+\.\d+$/);
       continue;
     }
-    const ours = manifestAt(`packages/${name.replace('@rsl/', '')}/package.json`);
-    expect([name, version]).toEqual([name, ours.version]);
+    const workspaceManifest = readManifest(`packages/${name.replace('@rsl/', '')}/package.json`);
+    expect([name, version]).toEqual([name, workspaceManifest.version]);
   }
   const catalog = source.read('pnpm-workspace.yaml').split('\ncatalog:')[1] ?? '';
   for (const [name, version] of Object.entries(devDependencies)) {
@@ -28,14 +29,14 @@ test.each(paths)('%s asks for what is here, in exactly these versions', (path) =
   }
 });
 
-test('a log store of one’s own takes no more than 150 lines, beside its table', () => {
+test('the custom log store fits in 150 lines, excluding its table', () => {
   const lines = source.read('examples/custom-log-store/sqlite-log.ts').trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(150);
 });
 
-test('examples/README.md names every example', () => {
-  const named = [...source.read('examples/README.md').matchAll(/^\| \[([a-z-]+)\]\(\1\)/gm)];
+test('examples/README.md lists every example', () => {
+  const listed = [...source.read('examples/README.md').matchAll(/^\| \[([a-z-]+)\]\(\1\)/gm)];
   const folders = source.allFiles('examples').map((path) => path.split('/')[1] ?? '');
-  const all = new Set(folders.filter((name) => name !== 'README.md'));
-  expect(new Set(named.map(([, name]) => name))).toEqual(all);
+  const examples = new Set(folders.filter((name) => name !== 'README.md'));
+  expect(new Set(listed.map(([, name]) => name))).toEqual(examples);
 });

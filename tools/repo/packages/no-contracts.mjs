@@ -1,56 +1,64 @@
-// After a build: production has no trace of a contract, development has them all, to the sentence.
-// The second half shows that the first can fail.
+/**
+ * Checks that the production builds contain no trace of a contract. Also checks that the
+ * development builds contain every contract sentence, which shows that the search works.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const trace = /\b(requires|ensures|invariant)\d*\(|\bclass ContractViolation\b|\bCONTRACTS\b/;
+const contractPattern =
+  /\b(requires|ensures|invariant)\d*\(|\bclass ContractViolation\b|\bCONTRACTS\b/;
 
-/** `'2a-3 a vote raises …'`: an id, then its sentence. */
-const sentence = /(['"])((?:[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*) [^'"\n]+)\1/g;
+/** Matches a string literal that starts with a contract ID, such as `'2a-3 …'`. */
+const sentencePattern = /(['"])((?:[a-z0-9]+(?:-[a-z]+)*-[1-9]\d*|I[1-9]\d*) [^'"\n]+)\1/g;
 
-const wrong = [];
-let checked = 0;
-let contracts = 0;
+const problems = [];
+let checkedFiles = 0;
+let contractCount = 0;
 for (const folder of ['packages', 'apps'].flatMap(packagesIn)) {
-  const { name, private: isPrivate } = JSON.parse(text(join(folder, 'package.json')));
+  const { name, private: isPrivate } = JSON.parse(read(join(folder, 'package.json')));
   if (isPrivate) continue;
 
-  const production = scriptsBelow(join(folder, 'dist/production'));
-  const development = scriptsBelow(join(folder, 'dist/development'));
-  if (production.length === 0 || development.length === 0) wrong.push(`${name} is not built`);
+  const production = listScripts(join(folder, 'dist/production'));
+  const development = listScripts(join(folder, 'dist/development'));
+  if (production.length === 0 || development.length === 0) problems.push(`${name} is not built`);
 
-  const sources = scriptsBelow(join(folder, 'src'))
+  const sources = listScripts(join(folder, 'src'))
     .filter((file) => !file.endsWith('.test.ts'))
-    .map(text)
+    .map(read)
     .filter((source) => source.includes("from '@rsl/contracts'"));
-  const sentences = sources.flatMap((source) => [...source.matchAll(sentence)].map(([, , s]) => s));
+  const sentences = sources.flatMap((source) =>
+    [...source.matchAll(sentencePattern)].map(([, , s]) => s),
+  );
   for (const file of production) {
-    const found = trace.exec(text(file));
-    if (found !== null) wrong.push(`${file} contains ${found[0]}`);
-    for (const left of containedIn(file, sentences)) wrong.push(`${file} contains “${left}”`);
+    const match = contractPattern.exec(read(file));
+    if (match !== null) problems.push(`${file} contains ${match[0]}`);
+    for (const leftover of findSentences(file, sentences))
+      problems.push(`${file} contains "${leftover}"`);
   }
-  if (sources.length > 0 && !development.some((file) => trace.test(text(file)))) {
-    wrong.push(`${name} uses contracts, but its development build has none`);
+  if (sources.length > 0 && !development.some((file) => contractPattern.test(read(file)))) {
+    problems.push(`${name} uses contracts, but its development build has none`);
   }
-  const developed = new Set(development.flatMap((file) => containedIn(file, sentences)));
-  for (const lost of sentences.filter((each) => !developed.has(each))) {
-    wrong.push(`${name} has lost “${lost}” in its development build`);
+  const inDevelopment = new Set(development.flatMap((file) => findSentences(file, sentences)));
+  for (const missing of sentences.filter((sentence) => !inDevelopment.has(sentence))) {
+    problems.push(`the development build of ${name} lacks "${missing}"`);
   }
-  contracts += sentences.length;
-  checked += production.length;
+  contractCount += sentences.length;
+  checkedFiles += production.length;
 }
-for (const line of wrong) console.error(line);
-console.log(`${checked} production files, ${contracts} contracts, ${wrong.length} faults`);
-process.exitCode = wrong.length === 0 && checked > 0 && contracts > 0 ? 0 : 1;
+for (const line of problems) console.error(line);
+console.log(
+  `${checkedFiles} production files, ${contractCount} contracts, ${problems.length} problems`,
+);
+process.exitCode = problems.length === 0 && checkedFiles > 0 && contractCount > 0 ? 0 : 1;
 
-/** Those that a built file contains, also where the build has escaped a letter. */
-function containedIn(file, sentences) {
-  const built = text(file).replace(/\\u([0-9a-fA-F]{4})/g, (_, code) =>
+/** Returns the sentences that a built file contains, allowing for Unicode escapes. */
+function findSentences(file, sentences) {
+  const built = read(file).replace(/\\u([0-9a-fA-F]{4})/g, (_, code) =>
     String.fromCharCode(Number.parseInt(code, 16)),
   );
-  return sentences.filter((each) => built.includes(each));
+  return sentences.filter((sentence) => built.includes(sentence));
 }
 
 function packagesIn(folder) {
@@ -59,13 +67,13 @@ function packagesIn(folder) {
     .filter((path) => existsSync(join(root, path, 'package.json')));
 }
 
-function scriptsBelow(folder) {
+function listScripts(folder) {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder), { recursive: true })
     .filter((file) => /\.(js|ts)$/.test(file) && !file.endsWith('.d.ts'))
     .map((file) => join(folder, file));
 }
 
-function text(file) {
+function read(file) {
   return readFileSync(join(root, file), 'utf8');
 }

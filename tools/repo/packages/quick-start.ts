@@ -1,5 +1,7 @@
-// The README's quick start, as a user gets it: from packed tarballs, in an empty folder, by npm and
-// by pnpm, without approving any install script. The last line is JSON.
+/**
+ * Installs the packed tarballs in an empty folder, with npm and with pnpm and without approving any
+ * install script, and runs the quick-start programs. Prints a JSON summary as the last line.
+ */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
@@ -20,31 +22,31 @@ const programs = [
 
 withTempDir('quick-start', (folder) => {
   const tarballs = packTarballs(folder);
-  const seconds = new StepTimer();
-  seconds.time('npm', () => withNpm(join(folder, 'npm'), tarballs));
-  seconds.time('pnpm', () => withPnpm(join(folder, 'pnpm'), tarballs));
+  const timer = new StepTimer();
+  timer.time('npm', () => runWithNpm(join(folder, 'npm'), tarballs));
+  timer.time('pnpm', () => runWithPnpm(join(folder, 'pnpm'), tarballs));
   const examples = [...programs, 'quick-start/files again'];
-  console.log(JSON.stringify({ packages, examples, seconds: seconds.secondsByStep }));
+  console.log(JSON.stringify({ packages, examples, seconds: timer.secondsByStep }));
 });
 
-function withNpm(cwd: string, tarballs: ReadonlyMap<string, string>): void {
+function runWithNpm(cwd: string, tarballs: ReadonlyMap<string, string>): void {
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
   run('npm', ['install', '--no-audit', '--no-fund', ...tarballs.values()], cwd);
-  examples(cwd);
+  runPrograms(cwd);
 }
 
-/** pnpm looks for a package's dependencies in the registry, where these are not: told where. */
-function withPnpm(cwd: string, tarballs: ReadonlyMap<string, string>): void {
+/** pnpm would look for dependencies between the packages in the registry, so override them. */
+function runWithPnpm(cwd: string, tarballs: ReadonlyMap<string, string>): void {
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
-  const overrides = Object.fromEntries([...tarballs].map(([name, at]) => [name, `file:${at}`]));
+  const overrides = Object.fromEntries([...tarballs].map(([name, path]) => [name, `file:${path}`]));
   writeFileSync(join(cwd, 'pnpm-workspace.yaml'), JSON.stringify({ overrides }));
   run('pnpm', ['add', ...tarballs.values()], cwd);
-  examples(cwd);
+  runPrograms(cwd);
 }
 
-function examples(cwd: string): void {
+function runPrograms(cwd: string): void {
   for (const program of programs) {
     copyFileSync(join(root, 'examples', `${program}.mjs`), join(cwd, `${basename(program)}.mjs`));
   }

@@ -1,4 +1,4 @@
-/** The packages as their users get them. */
+/** Helpers for testing the packed tarballs that users install. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ export const packages = [
   'transport-tcp',
 ];
 
-/** An empty folder, gone when the work is done. */
+/** Runs `work` in a temporary folder and deletes the folder afterwards. */
 export function withTempDir(name: string, work: (folder: string) => void): void {
   const folder = mkdtempSync(join(tmpdir(), `rsl-${name}-`));
   try {
@@ -26,19 +26,19 @@ export function withTempDir(name: string, work: (folder: string) => void): void 
   }
 }
 
-/** Name to tarball, of every package that is published for others. */
+/** Packs every published library. Returns a map from package name to tarball path. */
 export function packTarballs(folder: string): ReadonlyMap<string, string> {
-  const to = join(folder, 'packed');
-  mkdirSync(to);
+  const destination = join(folder, 'packed');
+  mkdirSync(destination);
   for (const name of packages) {
-    run('pnpm', ['pack', '--pack-destination', to], join(root, 'packages', name));
+    run('pnpm', ['pack', '--pack-destination', destination], join(root, 'packages', name));
   }
-  const files = readdirSync(to);
+  const files = readdirSync(destination);
   return new Map(
     packages.map((name) => {
-      const file = files.find((each) => each.startsWith(`rsl-${name}-`));
-      if (file === undefined) throw new Error(`no tarball of ${name}`);
-      return [`@rsl/${name}`, join(to, file)];
+      const file = files.find((fileName) => fileName.startsWith(`rsl-${name}-`));
+      if (file === undefined) throw new Error(`pnpm pack produced no tarball for ${name}`);
+      return [`@rsl/${name}`, join(destination, file)];
     }),
   );
 }
@@ -53,7 +53,7 @@ export function run(command: string, args: readonly string[], cwd: string): stri
   });
 }
 
-/** Seconds that each piece of work has taken, by name. */
+/** Records how long each named step takes. */
 export class StepTimer {
   readonly secondsByStep: Record<string, number> = {};
 

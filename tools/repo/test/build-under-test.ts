@@ -1,8 +1,7 @@
 /**
- * Which build the tests run against, from RSL_BUILD. `source` (the default) needs no build:
- * package names resolve to sources, contracts are on. `development` and `production` make
- * package names resolve to what is published; relative imports stay sources, with contracts
- * on or off to match.
+ * Selects the build that the tests run against, from RSL_BUILD. With `source`, the default, package
+ * names resolve to the sources and contracts are enabled. With `development` or `production`, they
+ * resolve to that build; relative imports still load sources, with contracts set to match.
  */
 const name = process.env['RSL_BUILD'] ?? 'source';
 
@@ -11,9 +10,11 @@ const customConditions = { source: ['@rsl/source'], development: ['development']
 function isBuild(text: string): text is keyof typeof customConditions {
   return Object.hasOwn(customConditions, text);
 }
-if (!isBuild(name)) throw new Error(`RSL_BUILD is source, development or production, not ${name}`);
+if (!isBuild(name)) {
+  throw new Error(`RSL_BUILD must be source, development or production, got ${name}`);
+}
 
-// Vite adds the condition `development` by itself, unless NODE_ENV says production.
+// Vite adds the `development` condition unless NODE_ENV is production.
 if (name === 'production') process.env['NODE_ENV'] = 'production';
 
 export const build = {

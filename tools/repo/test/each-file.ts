@@ -6,10 +6,10 @@ import { vi } from 'vitest';
 // which hold state and register hooks when they load.
 vi.resetModules();
 
-// Property tests see the same cases on every run, so that a failure points at the change under
+// Property tests use the same cases on every run, so that a failure points at the change under
 // test. RSL_PROPERTY_SEED sets another seed, or `fresh` for a random one.
 const seed = process.env['RSL_PROPERTY_SEED'] ?? '1';
 if (seed !== 'fresh' && !Number.isInteger(Number(seed))) {
-  throw new Error(`RSL_PROPERTY_SEED must be an integer or "fresh", not ${JSON.stringify(seed)}`);
+  throw new Error(`RSL_PROPERTY_SEED must be an integer or "fresh", got ${JSON.stringify(seed)}`);
 }
 configureGlobal(seed === 'fresh' ? {} : { seed: Number(seed) });

@@ -1,6 +1,6 @@
 /**
- * A set-up file of vitest, in use while RSL_CONTRACT_REPORTS names a folder: one report for each
- * test file, with the contracts that each of its tests checked and those that spoke.
+ * A vitest setup file that records which contracts each test checks. It writes one report per test
+ * file to the folder in RSL_CONTRACT_REPORTS.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -9,59 +9,58 @@ import { fileURLToPath } from 'node:url';
 import type { ContractListener } from '@rsl/contracts';
 import { afterAll, beforeEach, expect } from 'vitest';
 
-/** What one test file heard. */
 export interface ContractReport {
-  /** From the root of the repository. */
+  /** The test file, relative to the repository root. */
   readonly file: string;
   readonly tests: readonly TestContractCounts[];
 }
 
 export interface TestContractCounts {
   readonly title: string;
-  /** By sentence. */
+  /** Keyed by contract sentence. */
   readonly contracts: Readonly<Record<string, ContractCounts>>;
 }
 
-/** How often a contract was checked, and how often the case was one that it speaks of. */
+/** How often a contract was checked, and how often its `when` condition, if any, was met. */
 export interface ContractCounts {
   readonly checked: number;
   readonly applied: number;
 }
 
-type Heard = Map<string, { checked: number; applied: number }>;
+type CountsBySentence = Map<string, { checked: number; applied: number }>;
 
 const folder = process.env['RSL_CONTRACT_REPORTS'];
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-if (folder !== undefined) listen(folder);
+if (folder !== undefined) recordContracts(folder);
 
-function listen(reports: string): void {
-  const tests: { title: string; heard: Heard }[] = [];
-  // What is checked while a file loads belongs to no test.
-  let heard: Heard = new Map();
-  tests.push({ title: '', heard });
+function recordContracts(reportFolder: string): void {
+  const tests: { title: string; counts: CountsBySentence }[] = [];
+  // Checks made while the file loads are recorded under an empty title.
+  let currentCounts: CountsBySentence = new Map();
+  tests.push({ title: '', counts: currentCounts });
 
-  const world = globalThis as { rslContractListener?: ContractListener };
-  world.rslContractListener = (contract, spoke) => {
-    const known = heard.get(contract) ?? { checked: 0, applied: 0 };
-    if (known.checked === 0) heard.set(contract, known);
-    known.checked += 1;
-    if (spoke) known.applied += 1;
+  const globals = globalThis as { rslContractListener?: ContractListener };
+  globals.rslContractListener = (contract, applied) => {
+    const entry = currentCounts.get(contract) ?? { checked: 0, applied: 0 };
+    if (entry.checked === 0) currentCounts.set(contract, entry);
+    entry.checked += 1;
+    if (applied) entry.applied += 1;
   };
 
   beforeEach(() => {
-    heard = new Map();
-    tests.push({ title: expect.getState().currentTestName ?? '', heard });
+    currentCounts = new Map();
+    tests.push({ title: expect.getState().currentTestName ?? '', counts: currentCounts });
   });
 
   afterAll(() => {
     const file = relative(root, expect.getState().testPath ?? '');
     const report: ContractReport = {
       file,
-      tests: tests.map(({ title, heard: of }) => ({ title, contracts: Object.fromEntries(of) })),
+      tests: tests.map(({ title, counts }) => ({ title, contracts: Object.fromEntries(counts) })),
     };
-    mkdirSync(reports, { recursive: true });
+    mkdirSync(reportFolder, { recursive: true });
     const name = createHash('sha256').update(file).digest('hex').slice(0, 16);
-    writeFileSync(join(reports, `${name}.json`), JSON.stringify(report));
+    writeFileSync(join(reportFolder, `${name}.json`), JSON.stringify(report));
   });
 }

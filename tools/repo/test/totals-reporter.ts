@@ -14,20 +14,22 @@ export class TotalsReporter implements Reporter {
     reason: TestRunEndReason,
   ): void {
     const counts = { passed: 0, failed: unhandledErrors.length, skipped: 0 };
-    const missing = new Map<string, number>();
+    const skipCountsByReason = new Map<string, number>();
     for (const module of modules) {
       const results = [...module.children.allTests()].map((test) => test.result());
       for (const result of results) {
         counts[result.state === 'pending' ? 'failed' : result.state] += 1;
         const note = result.state === 'skipped' ? result.note : undefined;
-        if (note !== undefined) missing.set(note, (missing.get(note) ?? 0) + 1);
+        if (note !== undefined) {
+          skipCountsByReason.set(note, (skipCountsByReason.get(note) ?? 0) + 1);
+        }
       }
       // A file that does not load, or whose hook throws, has no failed test.
       if (!module.ok() && !results.some(({ state }) => state === 'failed')) counts.failed += 1;
     }
 
     const isRequired = process.env['RSL_REQUIRE_ALL'] === '1';
-    for (const [note, count] of missing) {
+    for (const [note, count] of skipCountsByReason) {
       const verdict = isRequired ? 'FAIL RSL_REQUIRE_ALL=1 forbids skipping' : 'Skipped';
       console.log(`${verdict} ${count} ${count === 1 ? 'test' : 'tests'}: ${note}`);
       if (!isRequired) continue;

@@ -1,37 +1,36 @@
+/**
+ * Measures the baseline: a bare pipeline with the same number of processes, bytes in flight and
+ * durability as the workload, but no protocol. It shows what the machine can currently do.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChildRpc } from '../child.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import type { BaselineReplicaFunctions } from './replica.ts';
 import type { BaselineClientFunctions } from './client.ts';
+import type { BaselineReplicaFunctions } from './replica.ts';
 
-/**
- * What the machine can do at this minute: the same bytes by way of as many processes, as many of
- * them on their way, as durable, and nothing else.
- */
+const startReplicaProcess = () => new ChildRpc<BaselineReplicaFunctions>('baseline-replica');
+
 export async function measureBaseline(workload: Workload, directory: string): Promise<Measurement> {
-  const { measureMs, replicas, store, warmUpMs } = workload;
-  const pipes = Array.from(
-    { length: replicas },
-    () => new ChildRpc<BaselineReplicaFunctions>('baseline-replica'),
-  );
-  const writer = new ChildRpc<BaselineClientFunctions>('baseline-client');
+  const { measureMs, store, warmUpMs } = workload;
+  const replicas = Array.from({ length: workload.replicas }, startReplicaProcess);
+  const client = new ChildRpc<BaselineClientFunctions>('baseline-client');
   try {
     const ports = await Promise.all(
-      pipes.map((pipe, i) => {
-        const folder = join(directory, `pipe-${i + 1}`);
+      replicas.map((replica, i) => {
+        const folder = join(directory, `baseline-${i + 1}`);
         mkdirSync(folder, { recursive: true });
-        return pipe.rpc.open({ folder, store });
+        return replica.rpc.open({ folder, store });
       }),
     );
-    await pipes[0]?.rpc.connectToFollowers(ports.slice(1));
-    await writer.rpc.start({ port: ports[0] as number, workload });
+    await replicas[0]?.rpc.connectToFollowers(ports.slice(1));
+    await client.rpc.start({ port: ports[0] as number, workload });
     await sleep(warmUpMs);
-    await writer.rpc.resetStats();
+    await client.rpc.resetStats();
     await sleep(measureMs);
-    return await writer.rpc.measurement();
+    return await client.rpc.measurement();
   } finally {
-    await Promise.all([writer, ...pipes].map((child) => child.kill()));
+    await Promise.all([client, ...replicas].map((child) => child.kill()));
   }
 }

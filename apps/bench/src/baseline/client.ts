@@ -1,10 +1,10 @@
-/** The client of a bare pipeline: keeps entries on their way, and takes the time of each. */
+/** The client process of the baseline: sends fixed-size entries and records their latency. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
-import { LatencyHistogram } from '../load/latency-histogram.ts';
 import { startFixedRate } from '../load/fixed-rate.ts';
+import { LatencyHistogram } from '../load/latency-histogram.ts';
 import { waitFor } from '../wait-for.ts';
 import type { Measurement, Workload } from '../workload.ts';
 import { onWatermark } from './watermark.ts';
@@ -14,90 +14,89 @@ export interface BaselineClientOptions {
   readonly workload: Pick<Workload, 'inFlight' | 'payloadBytes' | 'perSecond'>;
 }
 
-interface Sent {
-  /** The entry behind the last of them. */
+/** Entries that were sent in one write. */
+interface PendingWrite {
+  /** The index after the last entry. */
   readonly end: number;
-  readonly fromMs: number;
+  readonly startMs: number;
 }
 
-/** What a `baseline-client` can be asked. */
+/** The RPC functions of a `baseline-client` child process. */
 export const baselineClientFunctions = {
   start: async ({ port, workload }: BaselineClientOptions): Promise<void> => {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     await once(socket, 'connect');
-    writer = new Writer(socket, workload);
+    client = new BaselineClient(socket, workload);
   },
-  resetStats: async (): Promise<void> => writer?.begin(),
-  /** Extends the run until one entry is done, as the clients of a group do. */
+  resetStats: async (): Promise<void> => client?.resetStats(),
+  /** Extends the run until one entry has completed, as the clients of a group do. */
   measurement: (): Promise<Measurement> =>
-    waitFor('the first answer of the bare pipeline', () => {
-      const seen = writer?.seen;
-      return seen !== undefined && seen.done > 0 && seen;
+    waitFor('the first acknowledgement in the baseline', () => {
+      const measurement = client?.measurement;
+      return measurement !== undefined && measurement.completed > 0 && measurement;
     }),
 } as const;
 
 export type BaselineClientFunctions = typeof baselineClientFunctions;
 
-let writer: Writer | undefined;
+let client: BaselineClient | undefined;
 
-class Writer {
+class BaselineClient {
   readonly #socket: Socket;
   readonly #payloadBytes: number;
   readonly #entries: Uint8Array;
-  readonly #sent: Sent[] = [];
+  readonly #pending: PendingWrite[] = [];
   #sentCount = 0;
-  #doneCount = 0;
+  #completedCount = 0;
   #latencies = new LatencyHistogram();
-  #fromMs = performance.now();
+  #startMs = performance.now();
   #cpu = sampleCpu();
 
-  constructor(
-    socket: Socket,
-    { inFlight, payloadBytes, perSecond }: BaselineClientOptions['workload'],
-  ) {
+  constructor(socket: Socket, workload: BaselineClientOptions['workload']) {
+    const { inFlight, payloadBytes, perSecond } = workload;
     this.#socket = socket;
     this.#payloadBytes = payloadBytes;
     this.#entries = new Uint8Array(payloadBytes * Math.max(inFlight, perSecond ?? 0)).fill(1);
     onWatermark(socket, (bytes) => {
-      const count = this.#onMark(bytes / payloadBytes);
+      const count = this.#completeEntries(bytes / payloadBytes);
       if (perSecond === undefined) this.#send(count, performance.now());
     });
     if (perSecond === undefined) this.#send(inFlight, performance.now());
     else startFixedRate(perSecond, (count, dueMs) => this.#send(count, dueMs));
   }
 
-  begin(): void {
+  resetStats(): void {
     this.#latencies = new LatencyHistogram();
     this.#cpu = sampleCpu();
-    this.#fromMs = performance.now();
+    this.#startMs = performance.now();
   }
 
-  get seen(): Measurement {
-    const ms = performance.now() - this.#fromMs;
-    const { count: done, encoded: latencies } = this.#latencies;
-    const none = { errors: 0, firstError: undefined, completedPer100Ms: [] };
-    return { ...none, ms, done, latencies, cores: coresUsedSince(this.#cpu) };
+  get measurement(): Measurement {
+    const ms = performance.now() - this.#startMs;
+    const { count: completed, encoded: latencies } = this.#latencies;
+    const unused = { errors: 0, firstError: undefined, completedPer100Ms: [] };
+    return { ...unused, ms, completed, latencies, cores: coresUsedSince(this.#cpu) };
   }
 
-  #send(count: number, fromMs: number): void {
+  #send(count: number, startMs: number): void {
     if (count === 0) return;
     this.#sentCount += count;
-    this.#sent.push({ end: this.#sentCount, fromMs });
+    this.#pending.push({ end: this.#sentCount, startMs });
     this.#socket.write(this.#entries.subarray(0, count * this.#payloadBytes));
   }
 
-  /** How many more are done. Part of an entry is none. */
-  #onMark(mark: number): number {
-    const through = Math.floor(mark);
-    const before = this.#doneCount;
+  /** Returns the number of newly completed entries. A partly acknowledged entry does not count. */
+  #completeEntries(acknowledgedEntries: number): number {
+    const through = Math.floor(acknowledgedEntries);
+    const before = this.#completedCount;
     const nowMs = performance.now();
-    for (let [first] = this.#sent; first !== undefined && this.#doneCount < through; ) {
+    for (let [first] = this.#pending; first !== undefined && this.#completedCount < through; ) {
       const end = Math.min(first.end, through);
-      this.#latencies.record(nowMs - first.fromMs, end - this.#doneCount);
-      this.#doneCount = end;
-      if (end === first.end) this.#sent.shift();
-      [first] = this.#sent;
+      this.#latencies.record(nowMs - first.startMs, end - this.#completedCount);
+      this.#completedCount = end;
+      if (end === first.end) this.#pending.shift();
+      [first] = this.#pending;
     }
-    return this.#doneCount - before;
+    return this.#completedCount - before;
   }
 }

@@ -1,95 +1,99 @@
-/** The medium of a bare pipeline: one thread that blocks in one write after the other. */
+/** The log of a baseline replica: a worker thread that performs blocking writes one at a time. */
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { childCommand, programPath } from '../child.ts';
 
 const MiB = 1024 * 1024;
-/** One of two buffers, which are written in turns. */
+/** The size of each of two buffers. One is filled while the other is written. */
 const bufferBytes = 16 * MiB;
-/** Written over and over, so that the file is never made longer. */
+/** The file is preallocated and reused as a ring, so that no write extends it. */
 const fileBytes = 64 * MiB;
-const [ordersAt, lengthAt] = [0, 1];
+const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {
   readonly file: string;
-  /** Each write, before it is said to be done. */
+  /** Whether each write is synced before it is reported as complete. */
   readonly isSynced: boolean;
 }
 
-interface Given extends LogThreadOptions {
+interface ThreadData extends LogThreadOptions {
   readonly memory: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
 }
 
-/** What that thread does; it ends with its process. */
+/** The main loop of the worker thread. It runs until the process exits. */
 export function runWriteLoop(): void {
-  const { control: words, file, isSynced, memory } = workerData as Given;
+  const { control: controlBuffer, file, isSynced, memory } = workerData as ThreadData;
   const { O_CREAT, O_DSYNC, O_RDWR } = constants;
   const zeroes = new Uint8Array(4 * MiB);
-  const made = openSync(file, O_RDWR | O_CREAT);
-  for (let at = 0; at < fileBytes; at += zeroes.length) writeSync(made, zeroes, 0, undefined, at);
-  closeSync(made);
+  const initFd = openSync(file, O_RDWR | O_CREAT);
+  for (let at = 0; at < fileBytes; at += zeroes.length) writeSync(initFd, zeroes, 0, undefined, at);
+  closeSync(initFd);
   const fd = openSync(file, O_RDWR | (isSynced ? O_DSYNC : 0));
-  const control = new Int32Array(words);
+  const control = new Int32Array(controlBuffer);
   parentPort?.postMessage('ready');
-  for (let [orders, position] = [0, 0]; ; orders += 1) {
-    Atomics.wait(control, ordersAt, orders);
-    const length = control[lengthAt] ?? 0;
-    const buffer = new Uint8Array(memory, (orders % 2) * bufferBytes, length);
+  for (let [writeCount, position] = [0, 0]; ; writeCount += 1) {
+    Atomics.wait(control, writeCountIndex, writeCount);
+    const length = control[lengthIndex] ?? 0;
+    const buffer = new Uint8Array(memory, (writeCount % 2) * bufferBytes, length);
     if (position + length > fileBytes) position = 0;
-    for (let done = 0; done < length; ) {
-      done += writeSync(fd, buffer, done, length - done, position + done);
+    for (let written = 0; written < length; ) {
+      written += writeSync(fd, buffer, written, length - written, position + written);
     }
     position += length;
     parentPort?.postMessage(length);
   }
 }
 
-/** Whatever comes while one write is under way goes into the next. */
+/** Group commit: all bytes that arrive during one write go into the next. */
 export class LogThread {
   readonly #memory = new SharedArrayBuffer(2 * bufferBytes);
   readonly #bytes = new Uint8Array(this.#memory);
   readonly #control = new Int32Array(new SharedArrayBuffer(8));
   readonly #worker: Worker;
-  #orders = 0;
-  #staged = 0;
+  #writeCount = 0;
+  #stagedBytes = 0;
   #isWriting = true;
-  /** The file is as long as it will be. */
+  /** Resolves once the file is preallocated. */
   readonly ready: Promise<void>;
 
-  /** `durable` hears how many more bytes are. */
-  constructor(written: LogThreadOptions, durable: (bytes: number) => void) {
-    const given = {
-      ...written,
+  /** `onDurable` receives the size in bytes of each completed write. */
+  constructor(options: LogThreadOptions, onDurable: (bytes: number) => void) {
+    const data: ThreadData = {
+      ...options,
       memory: this.#memory,
       control: this.#control.buffer,
-    } satisfies Given;
-    const options = { argv: [childCommand, 'log-thread'], workerData: given };
-    this.#worker = new Worker(programPath(), options);
+    };
+    this.#worker = new Worker(programPath(), {
+      argv: [childCommand, 'log-thread'],
+      workerData: data,
+    });
     this.ready = new Promise((resolve) => {
       this.#worker.on('message', (bytes: number | 'ready') => {
         this.#isWriting = false;
         if (bytes === 'ready') resolve();
-        else durable(bytes);
-        this.#next();
+        else onDurable(bytes);
+        this.#flush();
       });
     });
   }
 
   append(bytes: Uint8Array): void {
-    if (this.#staged + bytes.length > bufferBytes) throw new RangeError('too much is in flight');
-    this.#bytes.set(bytes, (this.#orders % 2) * bufferBytes + this.#staged);
-    this.#staged += bytes.length;
-    this.#next();
+    if (this.#stagedBytes + bytes.length > bufferBytes) {
+      throw new RangeError(`the baseline supports at most ${bufferBytes} bytes in flight`);
+    }
+    this.#bytes.set(bytes, (this.#writeCount % 2) * bufferBytes + this.#stagedBytes);
+    this.#stagedBytes += bytes.length;
+    this.#flush();
   }
 
-  #next(): void {
-    if (this.#isWriting || this.#staged === 0) return;
+  #flush(): void {
+    if (this.#isWriting || this.#stagedBytes === 0) return;
     this.#isWriting = true;
-    this.#control[lengthAt] = this.#staged;
-    this.#staged = 0;
-    this.#orders += 1;
-    Atomics.store(this.#control, ordersAt, this.#orders);
-    Atomics.notify(this.#control, ordersAt);
+    this.#control[lengthIndex] = this.#stagedBytes;
+    this.#stagedBytes = 0;
+    this.#writeCount += 1;
+    Atomics.store(this.#control, writeCountIndex, this.#writeCount);
+    Atomics.notify(this.#control, writeCountIndex);
   }
 }

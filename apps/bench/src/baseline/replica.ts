@@ -1,4 +1,4 @@
-/** One of the processes of a bare pipeline: no protocol, no checksums, no commands; only bytes. */
+/** A replica process of the baseline: forwards and writes raw bytes, without any protocol. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -11,40 +11,40 @@ export interface BaselineReplicaOptions {
   readonly store: Workload['store'];
 }
 
-/** What a `pipe` can be asked. */
+/** The RPC functions of a `baseline-replica` child process. */
 export const baselineReplicaFunctions = {
-  /** Gives the port where whoever writes connects. */
-  open: async (setup: BaselineReplicaOptions): Promise<number> => {
-    const server = createServer({ noDelay: true }, (socket) => pipe?.serve(socket));
+  /** Returns the port to which the client or the leader connects. */
+  open: async (options: BaselineReplicaOptions): Promise<number> => {
+    const server = createServer({ noDelay: true }, (socket) => replica?.serve(socket));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    pipe = new Pipe(setup);
-    await pipe.ready;
+    replica = new BaselineReplica(options);
+    await replica.ready;
     return (server.address() as AddressInfo).port;
   },
 
-  /** What it is given goes there too, from now on; a quorum is needed before it is answered. */
+  /** Makes this replica the leader, which forwards all bytes and waits for a majority. */
   connectToFollowers: async (ports: readonly number[]): Promise<void> => {
-    for (const port of ports) await pipe?.follow(port);
+    for (const port of ports) await replica?.addFollower(port);
   },
 } as const;
 
 export type BaselineReplicaFunctions = typeof baselineReplicaFunctions;
 
-let pipe: Pipe | undefined;
+let replica: BaselineReplica | undefined;
 
-class Pipe {
+class BaselineReplica {
   readonly #log: LogThread | undefined;
-  /** Bytes that are durable here, then at each of the others. */
-  readonly #durable = [0];
-  readonly #others: Socket[] = [];
-  #writer: Socket | undefined;
-  #answered = 0;
+  /** The number of durable bytes on this replica (index 0) and on each follower. */
+  readonly #durableBytes = [0];
+  readonly #followers: Socket[] = [];
+  #upstream: Socket | undefined;
+  #acknowledgedBytes = 0;
 
   constructor({ folder, store }: BaselineReplicaOptions) {
-    // Nothing that writes to persistent memory waits for anybody.
+    // Writes to volatile or persistent memory never wait for I/O, so they need no log thread.
     if (store !== 'file' && store !== 'unsynced') return;
-    const given = { file: join(folder, 'baseline'), isSynced: store === 'file' };
-    this.#log = new LogThread(given, (bytes) => this.#onDurable(bytes));
+    const options = { file: join(folder, 'baseline'), isSynced: store === 'file' };
+    this.#log = new LogThread(options, (bytes) => this.#onDurable(bytes));
   }
 
   get ready(): Promise<void> | undefined {
@@ -52,37 +52,37 @@ class Pipe {
   }
 
   serve(socket: Socket): void {
-    this.#writer = socket;
+    this.#upstream = socket;
     socket.on('error', () => {});
     socket.on('data', (bytes) => {
-      for (const other of this.#others) other.write(bytes);
+      for (const follower of this.#followers) follower.write(bytes);
       if (this.#log === undefined) this.#onDurable(bytes.length);
       else this.#log.append(bytes);
     });
   }
 
-  async follow(port: number): Promise<void> {
+  async addFollower(port: number): Promise<void> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true });
     socket.on('error', () => {});
     await once(socket, 'connect');
-    this.#others.push(socket);
-    const at = this.#durable.push(0) - 1;
+    this.#followers.push(socket);
+    const index = this.#durableBytes.push(0) - 1;
     onWatermark(socket, (bytes) => {
-      this.#durable[at] = bytes;
-      this.#answer();
+      this.#durableBytes[index] = bytes;
+      this.#acknowledge();
     });
   }
 
   #onDurable(bytes: number): void {
-    this.#durable[0] = (this.#durable[0] ?? 0) + bytes;
-    this.#answer();
+    this.#durableBytes[0] = (this.#durableBytes[0] ?? 0) + bytes;
+    this.#acknowledge();
   }
 
-  #answer(): void {
-    const sorted = this.#durable.toSorted((a, b) => b - a);
+  #acknowledge(): void {
+    const sorted = this.#durableBytes.toSorted((a, b) => b - a);
     const bytes = sorted[Math.floor(sorted.length / 2)] ?? 0;
-    if (bytes <= this.#answered) return;
-    this.#answered = bytes;
-    this.#writer?.write(encodeWatermark(bytes));
+    if (bytes <= this.#acknowledgedBytes) return;
+    this.#acknowledgedBytes = bytes;
+    this.#upstream?.write(encodeWatermark(bytes));
   }
 }

@@ -1,21 +1,21 @@
+/** The baseline's only acknowledgement: the total number of bytes that are durable so far. */
 import type { Socket } from 'node:net';
 
-const markBytes = 8;
+const watermarkBytes = 8;
 
-/** “Everything up to here”: so many bytes since the beginning. */
 export function encodeWatermark(bytes: number): Uint8Array {
-  const mark = Buffer.allocUnsafe(markBytes);
-  mark.writeDoubleLE(bytes);
-  return mark;
+  const watermark = Buffer.allocUnsafe(watermarkBytes);
+  watermark.writeDoubleLE(bytes);
+  return watermark;
 }
 
-/** Only the last mark of all that have come counts. */
-export function onWatermark(socket: Socket, heard: (bytes: number) => void): void {
-  let rest = Buffer.alloc(0);
+/** Watermarks are cumulative, so only the last one in each read is reported. */
+export function onWatermark(socket: Socket, listener: (bytes: number) => void): void {
+  let remainder = Buffer.alloc(0);
   socket.on('data', (bytes) => {
-    const all = rest.length === 0 ? bytes : Buffer.concat([rest, bytes]);
-    const whole = all.length - (all.length % markBytes);
-    rest = all.subarray(whole);
-    if (whole > 0) heard(all.readDoubleLE(whole - markBytes));
+    const buffered = remainder.length === 0 ? bytes : Buffer.concat([remainder, bytes]);
+    const end = buffered.length - (buffered.length % watermarkBytes);
+    remainder = buffered.subarray(end);
+    if (end > 0) listener(buffered.readDoubleLE(end - watermarkBytes));
   });
 }

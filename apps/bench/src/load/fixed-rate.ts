@@ -1,27 +1,29 @@
+/** An open-loop schedule: commands become due at a fixed rate, regardless of their results. */
+
 const tickMs = 1;
 
 export interface FixedRateSchedule {
-  /** The commands sent so far, per second of the schedule. A late timer does not change it. */
+  /** Commands sent per second of scheduled time, which a late timer does not affect. */
   offeredPerSecond(): number;
   stop(): void;
 }
 
 /**
- * So many every second, whatever becomes of them. What is due in a tick is due at its end, however
- * late the timer comes: nobody’s delay hides another’s (no coordinated omission).
+ * `dueMs` is the scheduled end of the tick, even if the timer fires late. Measuring latency from it
+ * avoids coordinated omission.
  */
 export function startFixedRate(
   perSecond: number,
   send: (count: number, dueMs: number) => void,
 ): FixedRateSchedule {
-  const fromMs = performance.now();
+  const startMs = performance.now();
   let ticks = 0;
   let sent = 0;
   const timer = setInterval(() => {
     const nowMs = performance.now();
-    for (; fromMs + (ticks + 1) * tickMs <= nowMs; ticks += 1) {
+    for (; startMs + (ticks + 1) * tickMs <= nowMs; ticks += 1) {
       const due = Math.floor(((ticks + 1) * tickMs * perSecond) / 1_000);
-      if (due > sent) send(due - sent, fromMs + (ticks + 1) * tickMs);
+      if (due > sent) send(due - sent, startMs + (ticks + 1) * tickMs);
       sent = due;
     }
   }, tickMs);

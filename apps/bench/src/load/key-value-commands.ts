@@ -1,40 +1,40 @@
+/**
+ * SET or GET commands for an external `rsl-server` group. The keys have a random prefix and a TTL,
+ * so they do not collide with other data and expire even if the benchmark is killed.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@rsl/core/client';
 import { bytesCodec, type CommandArgs } from '@rsl/server/codec';
 import type { Workload } from '../workload.ts';
-import type { RandomCommands } from './random-commands.ts';
+import type { CommandSource } from './load-generator.ts';
 
 const keysMax = 4_096;
-/** They are in the memory of replicas that others use. */
+/** Kept small, because the values occupy memory on replicas that may have other users. */
 const valuesBytesMax = 8 * 1024 * 1024;
 
-/**
- * SET or GET on keys of an `rsl-server` that have names nobody else has, each with a value of its
- * own. They expire by themselves, so that nothing is left of a process that was killed.
- */
-export class KeyValueCommands
-  implements Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>
-{
+export class KeyValueCommands implements CommandSource {
   readonly #client: Client;
-  readonly #names: readonly string[];
+  readonly #keys: readonly string[];
   readonly #values: readonly Buffer[];
   readonly #commands: readonly Uint8Array[];
-  readonly #answers: readonly Buffer[];
+  readonly #expectedResults: readonly Buffer[];
   #next = 0;
 
   constructor(client: Client, { payloadBytes, reads }: Pick<Workload, 'payloadBytes' | 'reads'>) {
     const count = Math.min(keysMax, Math.floor(valuesBytesMax / payloadBytes));
-    const mine = `rsl-bench:${randomBytes(8).toString('hex')}`;
+    const prefix = `rsl-bench:${randomBytes(8).toString('hex')}`;
     this.#client = client;
-    this.#names = Array.from({ length: count }, (_, i) => `${mine}:${i}`);
-    this.#values = this.#names.map(() => randomBytes(payloadBytes));
+    this.#keys = Array.from({ length: count }, (_, i) => `${prefix}:${i}`);
+    this.#values = this.#keys.map(() => randomBytes(payloadBytes));
     const isReading = reads !== undefined;
-    // A command that is late, as after a change of leaders, does not bring back a key that is gone.
-    const options = ['XX', 'KEEPTTL'];
-    this.#commands = this.#names.map((name, i) =>
-      isReading ? asked('GET', name) : said('SET', name, this.#values[i] as Buffer, ...options),
+    // With XX, a delayed command (after a leader change, say) cannot recreate a deleted key.
+    const flags = ['XX', 'KEEPTTL'];
+    this.#commands = this.#keys.map((key, i) =>
+      isReading
+        ? encodeRead('GET', key)
+        : encodeWrite('SET', key, this.#values[i] as Buffer, ...flags),
     );
-    this.#answers = this.#values.map((value) => (isReading ? bulk(value) : ok));
+    this.#expectedResults = this.#values.map((value) => (isReading ? bulkString(value) : okReply));
   }
 
   take(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
@@ -44,58 +44,57 @@ export class KeyValueCommands
     return { from, commands };
   }
 
-  /** Nobody sees these from inside. */
+  /** Commands to an external group cannot be traced. */
   sampledIdAt(): undefined {
     return undefined;
   }
 
-  isExpectedResult(at: number, result: Uint8Array, start = 0, end = result.length): boolean {
-    return this.#answers[at]?.compare(result, start, end) === 0;
+  isExpectedResult(index: number, result: Uint8Array, start = 0, end = result.length): boolean {
+    return this.#expectedResults[index]?.compare(result, start, end) === 0;
   }
 
-  /** All of them, for so long; the replica that the client is connected to has them, too. */
+  /** Writes all keys, and waits until the replica that the client is connected to has them. */
   async createKeys(ttlMs: number, timeoutMs: number): Promise<void> {
     const results = await Promise.all(
-      this.#names.map((name, i) => {
-        const command = said('SET', name, this.#values[i] as Buffer, 'PX', String(ttlMs));
+      this.#keys.map((key, i) => {
+        const command = encodeWrite('SET', key, this.#values[i] as Buffer, 'PX', String(ttlMs));
         return this.#client.propose(command, { timeoutMs });
       }),
     );
-    const isServer = results.every((result) => ok.equals(result));
-    if (!isServer) throw new Error('the group did not answer SET as rsl-server does');
-    await this.#client.query(asked('GET', this.#names[0] ?? ''), { timeoutMs });
+    const isServer = results.every((result) => okReply.equals(result));
+    if (!isServer) throw new Error('unexpected reply to SET; the group must be run by rsl-server');
+    await this.#client.query(encodeRead('GET', this.#keys[0] ?? ''), { timeoutMs });
   }
 
-  /** Gives how many had not the value that was written last. */
+  /** Returns the number of keys that did not have their last written value. */
   async verifyAndDeleteKeys(timeoutMs: number): Promise<number> {
-    const wrong = await this.#countWrong(timeoutMs);
-    await this.#client.propose(said('DEL', ...this.#names), { timeoutMs });
-    return wrong;
+    const mismatches = await this.#countMismatches(timeoutMs);
+    await this.#client.propose(encodeWrite('DEL', ...this.#keys), { timeoutMs });
+    return mismatches;
   }
 
-  #countWrong(timeoutMs: number): Promise<number> {
-    let answered = 0;
-    let wrong = 0;
+  #countMismatches(timeoutMs: number): Promise<number> {
+    let completed = 0;
+    let mismatches = 0;
     return new Promise((resolve) => {
-      const take = (isCorrect: boolean): void => {
-        answered += 1;
-        if (!isCorrect) wrong += 1;
-        if (answered === this.#names.length) resolve(wrong);
+      const record = (isCorrect: boolean): void => {
+        completed += 1;
+        if (!isCorrect) mismatches += 1;
+        if (completed === this.#keys.length) resolve(mismatches);
       };
-      const questions = this.#names.map((name) => asked('GET', name));
+      const queries = this.#keys.map((key) => encodeRead('GET', key));
       const result = (i: number, bytes: Uint8Array): void =>
-        take(bulk(this.#values[i] as Buffer).equals(bytes));
-      this.#client.queryMany(questions, { result, error: () => take(false) }, { timeoutMs });
+        record(bulkString(this.#values[i] as Buffer).equals(bytes));
+      this.#client.queryMany(queries, { result, error: () => record(false) }, { timeoutMs });
     });
   }
 }
 
-const ok = Buffer.from('+OK\r\n');
+const okReply = Buffer.from('+OK\r\n');
 const lineEnd = Buffer.from('\r\n');
-const bulk = (value: Buffer): Buffer =>
+const bulkString = (value: Buffer): Buffer =>
   Buffer.concat([Buffer.from(`$${value.length}\r\n`), value, lineEnd]);
 
-/** Of their own size, and no Buffers: those are kept for as long as the load lasts. */
-const said = (...words: CommandArgs): Uint8Array => new Uint8Array(bytesCodec.encodeCommand(words));
-const asked = (...words: CommandArgs): Uint8Array =>
-  new Uint8Array(bytesCodec.encodeQuery?.(words) ?? []);
+/** Copies into exact-size arrays, because these are retained for as long as the load runs. */
+const encodeWrite = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeCommand(args));
+const encodeRead = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeQuery?.(args) ?? []);

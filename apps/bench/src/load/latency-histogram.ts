@@ -1,34 +1,28 @@
+/** A latency histogram from 1 µs to 60 s, with three significant digits. */
 import * as hdr from 'hdr-histogram-js';
 
-/** Shorter ones are only counted, each microsecond by itself: that costs next to nothing. */
-const countedUs = 65_536;
+/** Shorter latencies are first counted in a plain array, which is much cheaper than HDR. */
+const arrayLimitUs = 65_536;
+const latencyUsMax = 60_000_000;
 
-/** Of one kind of event, in microseconds: 1 µs to 60 s, three exact figures. */
 export class LatencyHistogram {
-  readonly #histogram: hdr.Histogram;
-  readonly #counts = new Uint32Array(countedUs);
+  readonly #counts = new Uint32Array(arrayLimitUs);
+  readonly #histogram = hdr.build({
+    bitBucketSize: 32,
+    lowestDiscernibleValue: 1,
+    highestTrackableValue: latencyUsMax,
+    numberOfSignificantValueDigits: 3,
+    useWebAssembly: false,
+  });
 
-  constructor(histogram?: hdr.Histogram) {
-    this.#histogram =
-      histogram ??
-      hdr.build({
-        bitBucketSize: 32,
-        lowestDiscernibleValue: 1,
-        highestTrackableValue: 60_000_000,
-        numberOfSignificantValueDigits: 3,
-        useWebAssembly: false,
-      });
-  }
-
-  /** So many took that long. */
   record(ms: number, count = 1): void {
-    const us = Math.min(60_000_000, Math.max(1, Math.round(1_000 * ms)));
-    if (us < countedUs) this.#counts[us] = (this.#counts[us] ?? 0) + count;
+    const us = Math.min(latencyUsMax, Math.max(1, Math.round(1_000 * ms)));
+    if (us < arrayLimitUs) this.#counts[us] = (this.#counts[us] ?? 0) + count;
     else this.#histogram.recordValueWithCount(us, count);
   }
 
-  /** With what was only counted until now. */
-  get #all(): hdr.Histogram {
+  /** The HDR histogram, after the counts in the array have been moved into it. */
+  get #flushed(): hdr.Histogram {
     for (const [us, count] of this.#counts.entries()) {
       if (count > 0) this.#histogram.recordValueWithCount(us, count);
     }
@@ -37,30 +31,29 @@ export class LatencyHistogram {
   }
 
   get count(): number {
-    return this.#all.totalCount;
+    return this.#flushed.totalCount;
   }
 
-  /** Microseconds that so many percent of all took at most. */
+  /** In microseconds, as is `max`. */
   percentile(percent: number): number {
     // The histogram rounds up.
-    return Math.min(this.#all.getValueAtPercentile(percent), this.max);
+    return Math.min(this.#flushed.getValueAtPercentile(percent), this.max);
   }
 
   get max(): number {
-    return this.#all.maxValue;
+    return this.#flushed.maxValue;
   }
 
-  /** For another process, which adds it to its own. */
+  /** A serialized form that another process can pass to `merge`. */
   get encoded(): string {
-    return hdr.encodeIntoCompressedBase64(this.#all);
+    return hdr.encodeIntoCompressedBase64(this.#flushed);
   }
 
-  /** All of them together. */
-  static merge(packed: readonly string[]): LatencyHistogram {
-    const sum = new LatencyHistogram();
-    for (const one of packed) {
-      sum.#histogram.add(hdr.decodeFromCompressedBase64(one, 32, false));
+  static merge(histograms: readonly string[]): LatencyHistogram {
+    const merged = new LatencyHistogram();
+    for (const encoded of histograms) {
+      merged.#histogram.add(hdr.decodeFromCompressedBase64(encoded, 32, false));
     }
-    return sum;
+    return merged;
   }
 }

@@ -1,27 +1,29 @@
+/** Sends the commands of a session in a closed or open loop, and checks and times each result. */
 import { performance } from 'node:perf_hooks';
 import type { ResultListener } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
+import { sum } from '../math.ts';
 import { nowMs } from '../tracing/clock.ts';
 import type { SampledCommand } from '../tracing/spans.ts';
 import type { Measurement } from '../workload.ts';
-import type { RandomCommands } from './random-commands.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
+import type { RandomCommands } from './random-commands.ts';
 
-/** Takes commands, or questions, to the group. */
+/** Sends commands or queries to the group. */
 export type SendCommands = (commands: readonly Uint8Array[], results: ResultListener) => void;
 
-type Source = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>;
+export type CommandSource = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>;
 
-/** What all sessions of this process have seen since the last `begin`. */
+/** The results of all sessions in this process since the last `reset`. */
 export class LoadStats {
   #latencies = new LatencyHistogram();
-  #fromMs = performance.now();
+  #startMs = performance.now();
   #cpu = sampleCpu();
   #completedPer100Ms: number[] = [];
   #errors = 0;
   #firstError: string | undefined;
-  #asked = { done: 0, atMs: this.#fromMs };
-  /** Of commands that are followed, if somebody wants to see them. */
+  #lastSample = { completed: 0, atMs: this.#startMs };
+  /** Defined only while tracing. */
   sampledCommands: SampledCommand[] | undefined;
 
   reset(): void {
@@ -30,28 +32,28 @@ export class LoadStats {
     this.#errors = 0;
     this.#firstError = undefined;
     this.#cpu = sampleCpu();
-    this.#fromMs = performance.now();
-    this.#asked = { done: 0, atMs: this.#fromMs };
+    this.#startMs = performance.now();
+    this.#lastSample = { completed: 0, atMs: this.#startMs };
   }
 
-  /** Answered each second since the last such call, or since `begin`. */
+  /** Returns commands per second since the previous call or the last `reset`. */
   sampleThroughput(): number {
-    const before = this.#asked;
-    const done = this.#completedPer100Ms.reduce((sum, count) => sum + count, 0);
-    this.#asked = { done, atMs: performance.now() };
-    return (1_000 * (done - before.done)) / (this.#asked.atMs - before.atMs);
+    const previous = this.#lastSample;
+    const completed = sum(this.#completedPer100Ms);
+    this.#lastSample = { completed, atMs: performance.now() };
+    return (1_000 * (completed - previous.completed)) / (this.#lastSample.atMs - previous.atMs);
   }
 
-  /** One is answered now that was sent, or due, at that time. */
-  done(fromMs: number): void {
+  /** `fromMs` is when the command was sent or, in an open loop, when it was due. */
+  recordSuccess(fromMs: number): void {
     const atMs = performance.now();
     this.#latencies.record(atMs - fromMs);
-    const tenth = Math.floor((atMs - this.#fromMs) / 100);
-    while (this.#completedPer100Ms.length <= tenth) this.#completedPer100Ms.push(0);
-    this.#completedPer100Ms[tenth] = (this.#completedPer100Ms[tenth] ?? 0) + 1;
+    const bucket = Math.floor((atMs - this.#startMs) / 100);
+    while (this.#completedPer100Ms.length <= bucket) this.#completedPer100Ms.push(0);
+    this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
   }
 
-  /** Answered now; nothing if it is not followed. */
+  /** `commandId` is undefined if the command is not sampled. */
   recordSampledCommand(commandId: number | undefined, fromMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
     const completedMs = nowMs();
@@ -59,19 +61,18 @@ export class LoadStats {
     this.sampledCommands.push({ commandId, sentMs, completedMs });
   }
 
-  recordError(why: string, count = 1): void {
+  recordError(reason: string, count = 1): void {
     this.#errors += count;
-    this.#firstError ??= why;
+    this.#firstError ??= reason;
   }
 
   get measurement(): Measurement {
-    const ms = performance.now() - this.#fromMs;
-    const { count: done, encoded: latencies } = this.#latencies;
-    const errors = this.#errors;
+    const ms = performance.now() - this.#startMs;
+    const { count: completed, encoded: latencies } = this.#latencies;
     return {
       ms,
-      done,
-      errors,
+      completed,
+      errors: this.#errors,
       firstError: this.#firstError,
       completedPer100Ms: this.#completedPer100Ms.slice(0, Math.floor(ms / 100)),
       latencies,
@@ -80,82 +81,81 @@ export class LoadStats {
   }
 }
 
-/** Commands of one session, each with a result that is looked at. */
 export class LoadGenerator {
-  readonly #carry: SendCommands;
-  readonly #commands: Source;
-  readonly #tallied: LoadStats;
-  #free = 0;
-  #isDue = false;
-  #onTheWay = 0;
-  /** Nothing more is sent; called when everything is answered. */
-  #ended: (() => void) | undefined;
+  readonly #sendCommands: SendCommands;
+  readonly #commands: CommandSource;
+  readonly #stats: LoadStats;
+  #freeCount = 0;
+  #isRefillScheduled = false;
+  #inFlight = 0;
+  /** Set by `drain`, and called once no command is in flight. */
+  #onDrained: (() => void) | undefined;
 
-  constructor(carry: SendCommands, commands: Source, tallied: LoadStats) {
-    this.#carry = carry;
+  constructor(sendCommands: SendCommands, commands: CommandSource, stats: LoadStats) {
+    this.#sendCommands = sendCommands;
     this.#commands = commands;
-    this.#tallied = tallied;
+    this.#stats = stats;
   }
 
-  /** So many on their way at any time: whatever was answered in one turn is sent anew after it. */
+  /** Keeps `inFlight` commands in flight. Completed commands are replaced in a microtask. */
   startClosedLoop(inFlight: number): void {
-    this.#free = inFlight;
+    this.#freeCount = inFlight;
     this.#refill();
   }
 
-  /** So many that are due by now, at a time that may have passed. */
+  /** Sends `count` commands in an open loop. Their latency is measured from `dueMs`. */
   send(count: number, dueMs: number): void {
     for (let left = count; left > 0; ) left -= this.#send(left, dueMs, false);
   }
 
-  /** Sends nothing more, and resolves once everything is answered. */
+  /** Stops sending, and resolves once no command is in flight. */
   drain(): Promise<void> {
     return new Promise((resolve) => {
-      this.#ended = resolve;
-      if (this.#onTheWay === 0) resolve();
+      this.#onDrained = resolve;
+      if (this.#inFlight === 0) resolve();
     });
   }
 
   #refill(): void {
-    this.#isDue = false;
-    if (this.#ended !== undefined) return;
-    while (this.#free > 0) {
-      this.#free -= this.#send(this.#free, performance.now(), true);
+    this.#isRefillScheduled = false;
+    if (this.#onDrained !== undefined) return;
+    while (this.#freeCount > 0) {
+      this.#freeCount -= this.#send(this.#freeCount, performance.now(), true);
     }
   }
 
-  #send(countMax: number, fromMs: number, isKept: boolean): number {
+  #send(countMax: number, fromMs: number, isClosedLoop: boolean): number {
     const { commands, from } = this.#commands.take(countMax);
-    this.#onTheWay += commands.length;
-    const isTraced = this.#tallied.sampledCommands !== undefined;
-    const answered = (): void => {
-      this.#onTheWay -= 1;
-      if (this.#onTheWay === 0) this.#ended?.();
-      if (!isKept) return;
-      this.#free += 1;
-      if (this.#isDue) return;
-      this.#isDue = true;
+    this.#inFlight += commands.length;
+    const isTraced = this.#stats.sampledCommands !== undefined;
+    const onSettled = (): void => {
+      this.#inFlight -= 1;
+      if (this.#inFlight === 0) this.#onDrained?.();
+      if (!isClosedLoop) return;
+      this.#freeCount += 1;
+      if (this.#isRefillScheduled) return;
+      this.#isRefillScheduled = true;
       queueMicrotask(() => this.#refill());
     };
     const resultRange = (i: number, bytes: Uint8Array, start: number, end: number): void => {
-      if (isTraced)
-        this.#tallied.recordSampledCommand(this.#commands.sampledIdAt(from + i), fromMs);
-      if (this.#commands.isExpectedResult(from + i, bytes, start, end)) this.#tallied.done(fromMs);
-      else this.#tallied.recordError('a result of another command');
-      answered();
+      if (isTraced) this.#stats.recordSampledCommand(this.#commands.sampledIdAt(from + i), fromMs);
+      const isExpected = this.#commands.isExpectedResult(from + i, bytes, start, end);
+      if (isExpected) this.#stats.recordSuccess(fromMs);
+      else this.#stats.recordError('a result did not match its command');
+      onSettled();
     };
     const result = (i: number, bytes: Uint8Array): void => resultRange(i, bytes, 0, bytes.length);
-    const error = (_: number, why: Error): void => {
-      this.#tallied.recordError(String(why));
-      answered();
+    const error = (_: number, reason: Error): void => {
+      this.#stats.recordError(String(reason));
+      onSettled();
     };
     try {
-      this.#carry(commands, { result, resultRange, error });
-    } catch (why) {
-      // More is due than the group gets done: that is what was to be measured.
-      if (isKept) throw why;
-      this.#onTheWay -= commands.length;
-      this.#tallied.recordError(String(why), commands.length);
+      this.#sendCommands(commands, { result, resultRange, error });
+    } catch (reason) {
+      // In an open loop, a rejection means that the rate is too high. Count it as an error.
+      if (isClosedLoop) throw reason;
+      this.#inFlight -= commands.length;
+      this.#stats.recordError(String(reason), commands.length);
     }
     return commands.length;
   }

@@ -1,39 +1,43 @@
-import { isSampled } from '../tracing/tracer.ts';
+/** A ring of incompressible commands, generated from a seed, with their expected results. */
 import { expectedResultOf } from '../checksum-state-machine.ts';
+import { isSampled } from '../tracing/tracer.ts';
 
-/** More than may be on their way in one session, also where large ones are fewer. */
-const drawnMax = 16_384;
-/** Of all sessions of a process: with more, its own garbage collector would be measured. */
-const drawnInAllMax = 65_536;
-const drawnBytesMax = 64 * 1024 * 1024;
+/** This limit and `bytesPerSessionMax` both exceed what one session can have in flight. */
+const commandsPerSessionMax = 16_384;
+/** For all sessions of a process. With more, the client's GC would distort the measurement. */
+const commandsPerProcessMax = 65_536;
+const bytesPerSessionMax = 64 * 1024 * 1024;
 
-/** Commands that do not compress, the same ones for the same seed, and what each must give. */
 export class RandomCommands {
   readonly #commands: Uint8Array[];
-  readonly #answers: Uint32Array;
-  readonly #followed: ReadonlyMap<number, number>;
+  readonly #expectedResults: Uint32Array;
+  readonly #sampled: ReadonlyMap<number, number>;
   #next = 0;
 
-  constructor(payloadBytes: number, { oneIn = 1_024, seed = 1, sessions = 1 } = {}) {
-    const share = Math.ceil(drawnInAllMax / sessions);
-    const drawn = Math.min(drawnMax, share, Math.floor(drawnBytesMax / payloadBytes));
+  constructor(payloadBytes: number, { samplingInterval = 1_024, seed = 1, sessions = 1 } = {}) {
+    const share = Math.ceil(commandsPerProcessMax / sessions);
+    const count = Math.min(
+      commandsPerSessionMax,
+      share,
+      Math.floor(bytesPerSessionMax / payloadBytes),
+    );
     let state = seed;
-    const word = (): number => {
+    const next = (): number => {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
       return state;
     };
-    const first = new Uint32Array(drawn).map(word);
-    this.#commands = [...first].map((begin) => {
+    const ids = new Uint32Array(count).map(next);
+    this.#commands = [...ids].map((id) => {
       const bytes = Buffer.alloc(payloadBytes);
-      bytes.writeUInt32LE(begin, 0);
-      for (let at = 4; at + 4 <= payloadBytes; at += 4) bytes.writeUInt32LE(word(), at);
+      bytes.writeUInt32LE(id, 0);
+      for (let at = 4; at + 4 <= payloadBytes; at += 4) bytes.writeUInt32LE(next(), at);
       return new Uint8Array(bytes);
     });
-    this.#answers = first.map(expectedResultOf);
-    this.#followed = new Map([...first.entries()].filter(([, begin]) => isSampled(begin, oneIn)));
+    this.#expectedResults = ids.map(expectedResultOf);
+    this.#sampled = new Map([...ids.entries()].filter(([, id]) => isSampled(id, samplingInterval)));
   }
 
-  /** The next ones, and where they are; fewer at the end of the ring. */
+  /** Returns the next commands and the index of the first. Stops at the end of the ring. */
   take(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
     const from = this.#next;
     const commands = this.#commands.slice(from, from + countMax);
@@ -41,15 +45,14 @@ export class RandomCommands {
     return { from, commands };
   }
 
-  /** The word of that command, if it is followed on its way. */
-  sampledIdAt(at: number): number | undefined {
-    return this.#followed.get(at);
+  /** Returns the command's ID if it is sampled for tracing. */
+  sampledIdAt(index: number): number | undefined {
+    return this.#sampled.get(index);
   }
 
-  /** Whether this is the result of the command at that place. */
-  isExpectedResult(at: number, result: Uint8Array, start = 0, end = result.length): boolean {
+  isExpectedResult(index: number, result: Uint8Array, start = 0, end = result.length): boolean {
     const low = (result[start] ?? 0) | ((result[start + 1] ?? 0) << 8);
     const high = (result[start + 2] ?? 0) | ((result[start + 3] ?? 0) << 8);
-    return end - start === 4 && (low | (high << 16)) >>> 0 === this.#answers[at];
+    return end - start === 4 && (low | (high << 16)) >>> 0 === this.#expectedResults[index];
   }
 }

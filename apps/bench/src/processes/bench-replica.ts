@@ -1,121 +1,108 @@
-/** One replica, which takes clients in. */
+/** A replica under test: runs the checksum state machine and serves clients over TCP. */
 import { join } from 'node:path';
 import {
   type PeerAddress,
+  type Port,
+  type ProcessContext,
   type Replica,
-  type ReplicaMetrics,
   silentLogger,
   startReplica,
 } from '@rsl/core';
 import { serveClients } from '@rsl/core/client';
-import type { LogStore, Port } from '@rsl/core/protocol';
-import { memoryLog } from '@rsl/core/testing';
+import type { LogStore, Transport } from '@rsl/core/protocol';
+import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
-import { tcpListener } from '@rsl/transport-tcp';
-import { samplingIntervalFor, Tracer } from '../tracing/tracer.ts';
-import { traceLog, traceStateMachine, traceTransport } from '../tracing/traced-ports.ts';
+import { rdma } from '@rsl/transport-rdma';
+import { tcp, tcpListener } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
+import { traceLog, traceStateMachine, traceTransport } from '../tracing/traced-ports.ts';
+import { samplingIntervalFor, Tracer } from '../tracing/tracer.ts';
 import { defaultGroupName, type Workload } from '../workload.ts';
-import { createTransport } from './transports.ts';
 
 export interface BenchReplicaOptions {
   readonly id: number;
   readonly folder: string;
-  /** Where other replicas reach it. */
+  /** The address for other replicas. */
   readonly listen: string;
-  /** All replicas of the group have it, and nobody else. */
+  /** Authenticates the replicas to each other. Only the RDMA transport uses it. */
   readonly sharedKey: string;
   readonly workload: Workload;
 }
 
-/** One moment of it. */
 export interface BenchReplicaStatus {
   readonly isLeader: boolean;
-  /** Of its state: equal on all that have executed the same. */
+  /** `count` and `sum` are equal on replicas that have executed the same commands. */
   readonly count: number;
   readonly sum: number;
 }
 
-interface Parts {
+export interface BenchReplica {
   readonly id: number;
-  readonly clients: string;
-  readonly marker: Tracer;
-  readonly tally: ChecksumStateMachine;
-  readonly replica: Replica;
+  readonly clientAddress: string;
+  readonly tracer: Tracer;
+  bootstrap(members: readonly PeerAddress[]): Promise<unknown>;
+  status(): BenchReplicaStatus;
+  readonly metrics: Replica['metrics'];
 }
 
 const MiB = 1024 * 1024;
+/** An NVM log has a fixed size, so snapshots must be frequent enough that it never fills. */
+const nvmBytes = 512 * MiB;
+const nvmSnapshotOptions = { everySlots: 250_000, everyBytes: 64 * MiB };
+const snapshotOptions = { everySlots: 0, everyBytes: 256 * MiB };
+/** Shared by all replicas in this process. */
+const network = new MemoryNetwork();
 
-export class BenchReplica {
-  readonly id: number;
-  /** Where clients reach it. */
-  readonly clientAddress: string;
-  readonly tracer: Tracer;
-  readonly #tally: ChecksumStateMachine;
-  readonly #replica: Replica;
-
-  private constructor({ clients, id, marker, replica, tally }: Parts) {
-    this.id = id;
-    this.clientAddress = clients;
-    this.tracer = marker;
-    this.#tally = tally;
-    this.#replica = replica;
-  }
-
-  static async start(setup: BenchReplicaOptions): Promise<BenchReplica> {
-    const { folder, id, listen, sharedKey, workload } = setup;
-    const { inFlight, isolation, isTraced = false } = workload;
-    const tally = new ChecksumStateMachine();
-    const marker = new Tracer();
-    const log = logOf(workload, join(folder, 'log'));
-    const transport = createTransport(listen, workload.transport, sharedKey);
-    const replica = await startReplica({
-      group: defaultGroupName,
-      self: id,
-      isolation,
-      stateMachine: isTraced
-        ? traceStateMachine(tally, marker, samplingIntervalFor(inFlight))
-        : tally,
-      log: isTraced ? traceLog(log, marker) : log,
-      transport: isTraced ? traceTransport(transport, marker) : transport,
-      // The state is twelve bytes: this is for a log that does not grow, whatever is measured.
-      layers: [
-        snapshots({
-          store: fileSnapshots(join(folder, 'snapshots')),
-          ...(workload.store === 'nvm' ? withinNvm : { everySlots: 0, everyBytes: 256 * MiB }),
-          compareEverySlots: 0,
-        }),
-      ],
-      logger: { ...silentLogger, error: (...what) => console.error(`replica ${id}`, ...what) },
-    });
-    const listener = tcpListener('127.0.0.1:0');
-    const { address } = await serveClients(replica, { listen: listener, stateMachine: tally });
-    return new BenchReplica({ id, clients: address, marker, tally, replica });
-  }
-
-  async bootstrap(members: readonly PeerAddress[]): Promise<void> {
-    await this.#replica.bootstrap(members);
-  }
-
-  get status(): BenchReplicaStatus {
-    const { count, sum } = this.#tally;
-    return { isLeader: this.#replica.status().state === 'leader', count, sum };
-  }
-
-  /** What it has measured by itself since the last reset. */
-  metrics(options?: { readonly reset: boolean }): ReplicaMetrics {
-    return this.#replica.metrics(options);
-  }
+export async function startBenchReplica(options: BenchReplicaOptions): Promise<BenchReplica> {
+  const { folder, id, workload } = options;
+  const { inFlight, isolation, isTraced = false } = workload;
+  const machine = new ChecksumStateMachine();
+  const tracer = new Tracer();
+  const samplingInterval = samplingIntervalFor(inFlight);
+  const log = createLog(workload, join(folder, 'log'));
+  const transport = createTransport(options);
+  const replica = await startReplica({
+    group: defaultGroupName,
+    self: id,
+    isolation,
+    stateMachine: isTraced ? traceStateMachine(machine, tracer, samplingInterval) : machine,
+    log: isTraced ? traceLog(log, tracer) : log,
+    transport: isTraced ? traceTransport(transport, tracer) : transport,
+    // The state is only 12 bytes. Snapshots are enabled just to keep the log bounded.
+    layers: [
+      snapshots({
+        store: fileSnapshots(join(folder, 'snapshots')),
+        ...(workload.store === 'nvm' ? nvmSnapshotOptions : snapshotOptions),
+        compareEverySlots: 0,
+      }),
+    ],
+    logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
+  });
+  const listen = tcpListener('127.0.0.1:0');
+  const { address } = await serveClients(replica, { listen, stateMachine: machine });
+  return {
+    id,
+    clientAddress: address,
+    tracer,
+    bootstrap: (members) => replica.bootstrap(members),
+    status() {
+      const { count, sum } = machine;
+      return { isLeader: replica.status().state === 'leader', count, sum };
+    },
+    metrics: (metricsOptions) => replica.metrics(metricsOptions),
+  };
 }
 
-/** A log on persistent memory has a size for good; snapshots come before it is full. */
-const nvmBytes = 512 * MiB;
-const withinNvm = { everySlots: 250_000, everyBytes: 64 * MiB };
-
-function logOf({ assumesPmem: assumePmem, store }: Workload, place: string): Port<LogStore> {
-  if (store === 'nvm') return nvmLog(place, { bytes: nvmBytes, assumePmem });
+function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): Port<LogStore> {
+  if (store === 'nvm') return nvmLog(path, { bytes: nvmBytes, assumePmem });
   if (store === 'memory') return memoryLog();
-  return fileLog(place, store === 'unsynced' ? { sync: 'none' } : {});
+  return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
+}
+
+function createTransport(options: BenchReplicaOptions): Port<Transport, ProcessContext> {
+  const { listen, sharedKey, workload } = options;
+  if (workload.transport === 'rdma') return rdma({ listen, sharedKey });
+  return workload.transport === 'memory' ? memoryTransport(network, listen) : tcp(listen);
 }

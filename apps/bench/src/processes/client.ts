@@ -1,13 +1,14 @@
-/** A process with clients of the group. */
+/** A child process that opens client sessions to the group and generates load on them. */
 import { type Client, connectClient } from '@rsl/core/client';
 import { tcpConnector } from '@rsl/transport-tcp';
-import { RandomCommands } from '../load/random-commands.ts';
-import type { KeyValueCommands } from '../load/key-value-commands.ts';
-import { type SendCommands, LoadGenerator, LoadStats } from '../load/load-generator.ts';
 import { type FixedRateSchedule, startFixedRate } from '../load/fixed-rate.ts';
+import type { KeyValueCommands } from '../load/key-value-commands.ts';
+import { LoadGenerator, LoadStats, type SendCommands } from '../load/load-generator.ts';
+import { RandomCommands } from '../load/random-commands.ts';
+import { sum } from '../math.ts';
 import { GcPauseRecorder } from '../tracing/gc-pause-recorder.ts';
-import { samplingIntervalFor } from '../tracing/tracer.ts';
 import type { ClientTrace } from '../tracing/spans.ts';
+import { samplingIntervalFor } from '../tracing/tracer.ts';
 import { waitFor } from '../wait-for.ts';
 import { defaultGroupName, type Measurement, shareOf, type Workload } from '../workload.ts';
 import { profilerFunctions } from './profiler.ts';
@@ -15,111 +16,118 @@ import { profilerFunctions } from './profiler.ts';
 export interface ClientProcessOptions {
   readonly addresses: readonly string[];
   readonly workload: Workload;
-  /** Which of the client processes this is, from 0. */
+  /** The zero-based index of this client process. */
   readonly index: number;
 }
 
 const timeoutMs = 30_000;
-const firstTimeoutMs = 10_000;
-const tallied = new LoadStats();
-const collections = new GcPauseRecorder();
+const setupTimeoutMs = 10_000;
+const stats = new LoadStats();
+const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let loads: readonly LoadGenerator[] = [];
-/** Of each client, in a group that is not ours. */
-let keys: readonly KeyValueCommands[] = [];
+/** One per client for an external group, otherwise empty. */
+let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
 
-/** What a `client` can be asked. */
+/** The RPC functions of a `client` child process. */
 export const clientFunctions = {
   ...profilerFunctions,
 
-  /** Begins its load, which lasts until `finish`, or as long as the process. */
+  /** Starts the load, which runs until `finish` is called or the process exits. */
   start: async ({ addresses, index, workload }: ClientProcessOptions): Promise<void> => {
-    const { inFlight, payloadBytes, perSecond, reads } = workload;
-    const mine = (all: number): number => shareOf(all, index, workload.clients);
-    clients = connected(addresses, workload);
+    const { inFlight, payloadBytes, perSecond, reads, sessions } = workload;
+    const ownShare = (total: number): number => shareOf(total, index, workload.clients);
+    clients = connectSessions(addresses, workload);
     if (workload.server === undefined) {
-      // With a session, each of them; then none of what is measured waits for one.
+      // Open every session now, so that no measured command has to wait for one.
       const first = new Uint8Array(payloadBytes);
       await Promise.all(clients.map((client) => client.propose(first, { timeoutMs })));
-    } else keys = await written(workload, workload.server.ttlMs);
+    } else keySets = await createKeySets(workload, workload.server.ttlMs);
     loads = clients.map((client, i) => {
-      // Other commands in each session: one that is followed is known by its bytes.
+      // Each session needs a different seed, because tracing identifies commands by their bytes.
       const seed = 1 + index * clients.length + i;
-      const how = { oneIn: samplingIntervalFor(inFlight), seed, sessions: clients.length };
-      const commands = keys[i] ?? new RandomCommands(payloadBytes, how);
-      return new LoadGenerator(carryOf(client, reads), commands, tallied);
+      const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
+      const commands = keySets[i] ?? new RandomCommands(payloadBytes, options);
+      return new LoadGenerator(createSender(client, reads), commands, stats);
     });
     let turn = 0;
     if (perSecond !== undefined) {
-      schedule = startFixedRate(mine(perSecond), (count, dueMs) => {
+      schedule = startFixedRate(ownShare(perSecond), (count, dueMs) => {
         turn += 1;
         loads[turn % loads.length]?.send(count, dueMs);
       });
       return;
     }
-    for (const [i, load] of loads.entries())
-      load.startClosedLoop(shareOf(mine(inFlight), i, loads.length));
+    for (const [i, load] of loads.entries()) {
+      load.startClosedLoop(shareOf(ownShare(inFlight), i, loads.length));
+    }
   },
 
-  /** Leaves nothing in the group. Gives how many keys had another value than they must have. */
+  /** Stops the load and deletes its keys. Returns the number of keys that had a wrong value. */
   finish: async (): Promise<number> => {
     schedule?.stop();
     await Promise.all(loads.map((load) => load.drain()));
-    const wrong = await Promise.all(keys.map((each) => each.verifyAndDeleteKeys(timeoutMs)));
+    const mismatches = await Promise.all(
+      keySets.map((keys) => keys.verifyAndDeleteKeys(timeoutMs)),
+    );
     await Promise.all(clients.map((client) => client.close()));
-    return wrong.reduce((sum, count) => sum + count, 0);
+    return sum(mismatches);
   },
 
   startTracing: async (): Promise<void> => {
-    tallied.sampledCommands = [];
-    collections.start();
+    stats.sampledCommands = [];
+    gcRecorder.start();
   },
   stopTracing: async (): Promise<ClientTrace> => {
-    const { sampledCommands = [] } = tallied;
-    tallied.sampledCommands = undefined;
-    return { commands: sampledCommands, gcPauses: collections.stop() };
+    const { sampledCommands = [] } = stats;
+    stats.sampledCommands = undefined;
+    return { commands: sampledCommands, gcPauses: gcRecorder.stop() };
   },
-  sampleThroughput: async (): Promise<number> => tallied.sampleThroughput(),
+  sampleThroughput: async (): Promise<number> => stats.sampleThroughput(),
 
-  resetStats: async (): Promise<void> => tallied.reset(),
-  /** A run without a single result has no latency, so it is extended until there is one. */
+  resetStats: async (): Promise<void> => stats.reset(),
+  /** Extends the run until it has at least one result, since it would otherwise have no latency. */
   measurement: (): Promise<Measurement> =>
     waitFor('the first result of the run', () => {
-      const { measurement } = tallied;
+      const { measurement } = stats;
       const offeredPerSecond = schedule?.offeredPerSecond() ?? 0;
-      return measurement.done + measurement.errors > 0 && { ...measurement, offeredPerSecond };
+      const hasResult = measurement.completed + measurement.errors > 0;
+      return hasResult && { ...measurement, offeredPerSecond };
     }),
 } as const;
 
-function connected(addresses: readonly string[], workload: Workload): readonly Client[] {
+function connectSessions(addresses: readonly string[], workload: Workload): readonly Client[] {
   const { reads, server, sessions } = workload;
-  const isAnywhere = reads === 'at-least' || reads === 'local';
+  const usesAnyReplica = reads === 'at-least' || reads === 'local';
   return Array.from({ length: sessions }, (_, i) =>
     connectClient({
       group: server?.name ?? defaultGroupName,
-      addresses: isAnywhere ? [addresses[i % addresses.length] as string] : addresses,
-      connectTo: isAnywhere ? 'any' : 'leader',
+      addresses: usesAnyReplica ? [addresses[i % addresses.length] as string] : addresses,
+      connectTo: usesAnyReplica ? 'any' : 'leader',
       connector: tcpConnector(),
     }),
   );
 }
 
-async function written(workload: Workload, ttlMs: number): Promise<readonly KeyValueCommands[]> {
-  const { KeyValueCommands: Keys } = await import('../load/key-value-commands.ts');
-  const made = clients.map((client) => new Keys(client, workload));
-  await Promise.all(made.map((each) => each.createKeys(ttlMs, firstTimeoutMs)));
-  return made;
+async function createKeySets(
+  workload: Workload,
+  ttlMs: number,
+): Promise<readonly KeyValueCommands[]> {
+  const { KeyValueCommands } = await import('../load/key-value-commands.ts');
+  const created = clients.map((client) => new KeyValueCommands(client, workload));
+  await Promise.all(created.map((keys) => keys.createKeys(ttlMs, setupTimeoutMs)));
+  return created;
 }
 
-/** Each by itself: as a command, or as a question of that level. */
-function carryOf(client: Client, reads: Workload['reads']): SendCommands {
+/** Sends commands, or queries if `reads` specifies a consistency level. */
+function createSender(client: Client, reads: Workload['reads']): SendCommands {
   if (reads === undefined) {
     return (commands, results) => client.proposeMany(commands, results, { timeoutMs });
   }
-  return (questions, answers) => {
+  return (queries, results) => {
     const level = reads === 'at-least' ? { atLeast: client.seenThrough } : reads;
-    client.queryMany(questions, answers, { level, timeoutMs });
+    client.queryMany(queries, results, { level, timeoutMs });
   };
 }
 

@@ -1,9 +1,9 @@
+/** RPC functions that record a CPU profile of the main thread of a child process. */
 import { writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 
 let session: Session | undefined;
 
-/** Every process of a measurement can be asked where its main thread spends its time. */
 export const profilerFunctions = {
   beginProfile: async (): Promise<void> => {
     session = new Session();
@@ -13,7 +13,7 @@ export const profilerFunctions = {
     await session.post('Profiler.start');
   },
 
-  /** In the format of Chrome’s developer tools. */
+  /** Writes a .cpuprofile file for Chrome DevTools. */
   endProfile: async (file: string): Promise<void> => {
     const { profile } = (await session?.post('Profiler.stop')) ?? {};
     session?.disconnect();

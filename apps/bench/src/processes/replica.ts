@@ -1,27 +1,22 @@
-/** A process with one replica, or with all of them. */
-import type { PeerAddress, ReplicaMetrics } from '@rsl/core';
-import { coresUsedSince, type CpuSample, sampleCpu } from '../cpu-usage.ts';
-import type { RecordedTrace } from '../tracing/tracer.ts';
-import {
-  BenchReplica,
-  type BenchReplicaStatus,
-  type BenchReplicaOptions,
-} from './bench-replica.ts';
+/** A child process that runs one replica, or all of them with `--processes one`. */
+import type { PeerAddress } from '@rsl/core';
+import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
+import { type BenchReplica, type BenchReplicaOptions, startBenchReplica } from './bench-replica.ts';
 import { profilerFunctions } from './profiler.ts';
 
 const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
-let cpu: CpuSample = sampleCpu();
+let cpu = sampleCpu();
 
-/** What a `replica` can be asked: answers of each that the process has, in their order. */
+/** The RPC functions of a `replica` child process. Array results are in order of replica ID. */
 export const replicaFunctions = {
   ...profilerFunctions,
 
-  /** Starts one more. Gives the address for clients. */
-  open: async (setup: BenchReplicaOptions): Promise<string> => {
-    const replica = await BenchReplica.start(setup);
+  /** Starts another replica and returns its client address. */
+  open: async (options: BenchReplicaOptions): Promise<string> => {
+    const replica = await startBenchReplica(options);
     replicas.push(replica);
-    // Several start at the same time.
+    // Replicas start concurrently, so they may finish in any order.
     replicas.sort((a, b) => a.id - b.id);
     return replica.clientAddress;
   },
@@ -30,10 +25,6 @@ export const replicaFunctions = {
     await replicas[0]?.bootstrap(members);
   },
 
-  statuses: async (): Promise<readonly BenchReplicaStatus[]> =>
-    replicas.map(({ status }) => status),
-
-  /** Processor time, and what replicas measure by themselves, is counted from now on. */
   resetStats: async (): Promise<void> => {
     cpu = sampleCpu();
     for (const replica of replicas) replica.metrics({ reset: true });
@@ -42,16 +33,12 @@ export const replicaFunctions = {
   startTracing: async (): Promise<void> => {
     for (const { tracer } of replicas) tracer.start();
   },
-  stopTracing: async (): Promise<readonly RecordedTrace[]> =>
-    replicas.map(({ tracer }) => tracer.stop()),
+  stopTracing: async () => replicas.map(({ tracer }) => tracer.stop()),
 
-  metrics: async (): Promise<readonly ReplicaMetrics[]> =>
-    replicas.map((replica) => replica.metrics()),
-
-  /** Seconds of processor time for each second since. */
+  statuses: async () => replicas.map((replica) => replica.status()),
+  metrics: async () => replicas.map((replica) => replica.metrics()),
+  /** The average number of busy cores since `resetStats`. */
   coresUsed: async (): Promise<number> => coresUsedSince(cpu),
-
-  /** What the process holds, in MiB. */
   residentMiB: async (): Promise<number> => Math.round(process.memoryUsage.rss() / MiB),
 } as const;
 

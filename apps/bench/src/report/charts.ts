@@ -1,32 +1,29 @@
+/** Draws the charts of the HTML report. This code runs in the browser. */
 /// <reference lib="dom" />
 import type uPlot from 'uplot';
 
-/** What the page has figures of. `Us` is microseconds. */
 export interface ReportData {
   readonly title: string;
-  /** One point for each number of commands in flight. */
+  /** One point for each measured `--in-flight` value. */
   readonly curve: readonly {
     readonly inFlight: number;
     readonly commandsPerSecond: number;
     readonly p50Us: number;
     readonly p99Us: number;
   }[];
-  /** What so many percent of all commands took at most. */
   readonly percentiles: readonly {
     readonly percent: number;
     readonly us: number;
     readonly baselineUs?: number;
   }[];
-  /** Of each run, commands that were answered in each tenth of a second. */
+  /** For each run, the number of commands completed in each 100 ms interval. */
   readonly timeline: readonly (readonly number[])[];
 }
 
-/**
- * Runs in the page, not here: it is written there as it stands, and may use nothing from outside.
- */
+/** Its source text is embedded in the page, so it must not refer to anything outside itself. */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
-  const colours = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
-  const chart = (
+  const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
+  const drawChart = (
     id: string,
     labels: readonly [x: string, y: string, ...series: string[]],
     columns: readonly (readonly number[])[],
@@ -35,13 +32,13 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   ): void => {
     const [xLabel, yLabel, ...names] = labels;
     const series = names.map((label, i) => {
-      const stroke = colours[i % colours.length] ?? '';
+      const stroke = colors[i % colors.length] ?? '';
       return { label, stroke, width: 2, points: { show: (columns[0]?.length ?? 0) < 30 } };
     });
-    const place = document.getElementById(id);
-    if (place === null) return;
+    const container = document.getElementById(id);
+    if (container === null) return;
     const options = {
-      width: place.clientWidth || 900,
+      width: container.clientWidth || 900,
       height: 320,
       scales: { x: { time: false }, ...scales },
       axes: [
@@ -50,37 +47,37 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
       ],
       series: [{ label: xLabel }, ...series],
     };
-    new Plot(options as uPlot.Options, columns as unknown as uPlot.AlignedData, place);
+    new Plot(options as uPlot.Options, columns as unknown as uPlot.AlignedData, container);
   };
 
   const points = data.curve.toSorted((a, b) => a.commandsPerSecond - b.commandsPerSecond);
-  const of = (name: 'commandsPerSecond' | 'p50Us' | 'p99Us'): number[] =>
+  const column = (name: 'commandsPerSecond' | 'p50Us' | 'p99Us'): number[] =>
     points.map((point) => point[name]);
-  const rates = [of('commandsPerSecond'), of('p50Us'), of('p99Us')];
-  chart('curve', ['commands a second', 'µs', 'p50', 'p99'], rates, { y: { distr: 3 } });
+  const rates = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
+  drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], rates, { y: { distr: 3 } });
 
-  // Each nine is as wide as the one before.
+  // Spaces 90, 99, 99.9 and so on evenly.
   const nines = (percent: number): number => -Math.log10(1 - percent / 100);
   const percents = data.percentiles.map(({ percent }) => percent);
   const ticks = percents.map(nines);
-  const yardstick = data.percentiles.flatMap(({ baselineUs }) => baselineUs ?? []);
-  const isCompared = yardstick.length > 0;
-  chart(
+  const baseline = data.percentiles.flatMap(({ baselineUs }) => baselineUs ?? []);
+  const hasBaseline = baseline.length > 0;
+  drawChart(
     'percentiles',
-    ['percent of all commands', 'µs', 'this group', ...(isCompared ? ['the bare pipeline'] : [])],
-    [ticks, data.percentiles.map(({ us }) => us), ...(isCompared ? [yardstick] : [])],
+    ['percentile', 'µs', 'this group', ...(hasBaseline ? ['baseline'] : [])],
+    [ticks, data.percentiles.map(({ us }) => us), ...(hasBaseline ? [baseline] : [])],
     { y: { distr: 3 } },
     { splits: () => ticks, values: () => percents.map(String) },
   );
 
-  const tenths = Math.max(0, ...data.timeline.map((run) => run.length));
-  chart(
+  const length = Math.max(0, ...data.timeline.map((run) => run.length));
+  drawChart(
     'timeline',
-    ['seconds', 'commands a second', ...data.timeline.map((_, i) => `run ${i + 1}`)],
+    ['seconds', 'commands/s', ...data.timeline.map((_, i) => `run ${i + 1}`)],
     [
-      Array.from({ length: tenths }, (_, i) => i / 10),
-      ...data.timeline.map((run) => Array.from({ length: tenths }, (_, i) => 10 * (run[i] ?? 0))),
+      Array.from({ length }, (_, i) => i / 10),
+      ...data.timeline.map((run) => Array.from({ length }, (_, i) => 10 * (run[i] ?? 0))),
     ],
-    { y: { range: (_: unknown, _min: number, most: number) => [0, most] } } as uPlot.Scales,
+    { y: { range: (_: unknown, _min: number, max: number) => [0, max] } } as uPlot.Scales,
   );
 }

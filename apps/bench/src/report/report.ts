@@ -1,19 +1,16 @@
+/** Renders the `--html` report: one self-contained page that needs no other file or network. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CurvePoint, WorkloadSummary } from '../summary.ts';
 import { drawCharts, type ReportData } from './charts.ts';
 
-/** One page with everything in it: it needs no other file, and no network. */
 export function renderReport(summary: WorkloadSummary, curve: readonly CurvePoint[]): string {
   const { commandsPerSecond, machine, p50Us, p99Us, runs, workload, baselineRatio } = summary;
   const { inFlight, payloadBytes, perSecond, replicas, server, store } = workload;
-  const load = perSecond === undefined ? `${inFlight} in flight` : `${perSecond} due a second`;
-  const what = server === undefined ? `${replicas} replicas, ${store}` : `group ${server.name}`;
-  const title = `${what}, ${payloadBytes} bytes, ${load}`;
-  const compared =
-    baselineRatio === undefined
-      ? ''
-      : `;\n${baselineRatio} of what a bare pipeline does on the same machine`;
+  const load = perSecond === undefined ? `${inFlight} in flight` : `${perSecond} per second`;
+  const group = server === undefined ? `${replicas} replicas, ${store}` : `group ${server.name}`;
+  const title = `${group}, ${payloadBytes} bytes, ${load}`;
+  const comparison = baselineRatio === undefined ? '' : `; ${baselineRatio} of the baseline`;
   const data: ReportData = {
     title,
     curve: [...curve, { inFlight, commandsPerSecond, p50Us, p99Us }],
@@ -27,28 +24,28 @@ export function renderReport(summary: WorkloadSummary, curve: readonly CurvePoin
 <meta name="viewport" content="width=device-width">
 <title>rsl-bench: ${title}</title>
 <style>
-${library('uPlot.min.css')}
+${readUplotFile('uPlot.min.css')}
 body { font: 16px/1.5 system-ui, sans-serif; margin: 2rem auto; max-width: 60rem; padding: 0 1rem }
 h1 { font-size: 1.5rem } h2 { font-size: 1.1rem; margin-top: 2rem } strong { font-size: 1.3rem }
 </style>
 <h1>${title}</h1>
-<p><strong>${rate} commands/s</strong>, p50 ${p50Us} µs, p99 ${p99Us} µs${compared}.</p>
+<p><strong>${rate} commands/s</strong>, p50 ${p50Us} µs, p99 ${p99Us} µs${comparison}.</p>
 <p>Node ${machine.node}, ${machine.processors}</p>
 <h2>Latency against throughput</h2><div id="curve"></div>
-<h2>Latency of so many percent</h2><div id="percentiles"></div>
+<h2>Latency by percentile</h2><div id="percentiles"></div>
 <h2>Throughput over time</h2><div id="timeline"></div>
-<script>${library('uPlot.iife.min.js')}</script>
-<script>${keepsNames}
-(${drawCharts.toString()})(${scriptSafe(data)}, uPlot);</script>
+<script>${readUplotFile('uPlot.iife.min.js')}</script>
+<script>${nameHelper}
+(${drawCharts.toString()})(${toScriptJson(data)}, uPlot);</script>
 </html>
 `;
 }
 
-/** Some compilers have functions call this, so that they keep their names. */
-const keepsNames = 'const __name = (each) => each;';
+/** The compiler may insert calls to this helper into `drawCharts` to preserve function names. */
+const nameHelper = 'const __name = (fn) => fn;';
 
-/** No text in it ends the script. */
-const scriptSafe = (data: unknown): string => JSON.stringify(data).replaceAll('<', '\\u003c');
+/** Escapes `<`, so that no string in the data can close the script element. */
+const toScriptJson = (data: unknown): string => JSON.stringify(data).replaceAll('<', '\\u003c');
 
-const library = (file: string): string =>
+const readUplotFile = (file: string): string =>
   readFileSync(fileURLToPath(import.meta.resolve(`uplot/dist/${file}`)), 'utf8');

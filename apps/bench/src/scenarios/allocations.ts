@@ -1,16 +1,16 @@
-// `rsl-bench allocations`: measures the CPU time and garbage of one command in JavaScript alone. A
-// client and three replicas run in this process, without a disk or a network.
+/** `rsl-bench allocations`: measures CPU time and garbage per command, without disk or network. */
 import { type HeapProfiler, Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Batch,
   type BatchResults,
-  silentLogger,
   type StateMachine,
+  silentLogger,
   startReplica,
 } from '@rsl/core';
 import { type Client, connectClient, serveClients } from '@rsl/core/client';
-import { MemoryClientNetwork, memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { MemoryClientNetwork, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { roundTo, sum } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 
 interface Options {
@@ -19,20 +19,20 @@ interface Options {
 }
 
 const warmUpMs = 3_000;
-/** Of all four together. */
+/** The allocation limit per command, for the client and three replicas together. */
 const bytesMax = 60;
 
-/** Adds up; its results are its commands' first four bytes. */
-class Sum implements StateMachine {
+/** Sums the first byte of each command, and returns the first four bytes as the result. */
+class SumStateMachine implements StateMachine {
   readonly #result = new Uint8Array(4);
   sum = 0;
 
   execute(batch: Batch, results: BatchResults): void {
     const { bytes, count } = batch;
     for (let i = 0; i < count; i += 1) {
-      const at = batch.start(i);
-      for (let b = 0; b < 4; b += 1) this.#result[b] = bytes[at + b] as number;
-      this.sum = (this.sum + (bytes[at] as number)) >>> 0;
+      const start = batch.start(i);
+      for (let b = 0; b < 4; b += 1) this.#result[b] = bytes[start + b] as number;
+      this.sum = (this.sum + (bytes[start] as number)) >>> 0;
       results.push(this.#result);
     }
   }
@@ -53,7 +53,7 @@ async function startGroup(): Promise<Client> {
       const replica = await startReplica({
         group: 'measured',
         self,
-        stateMachine: new Sum(),
+        stateMachine: new SumStateMachine(),
         log: memoryLog(),
         transport: memoryTransport(network, `r${self}`),
         logger: silentLogger,
@@ -68,79 +68,76 @@ async function startGroup(): Promise<Client> {
   return connectClient({ group: 'measured', addresses, connector: clients.connector() });
 }
 
-/** Keeps `inFlight` commands outstanding. Returns a function that counts the results so far. */
+/** Keeps `inFlight` commands in flight. Returns a function that counts the results so far. */
 function startLoad(client: Client, inFlight: number): () => number {
   const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
-
-  let done = 0;
+  let completed = 0;
   let free = inFlight;
-  let isDue = false;
+  let isScheduled = false;
 
   function refill(): void {
-    isDue = false;
-    const given = commands.slice(0, free);
+    isScheduled = false;
+    const batch = commands.slice(0, free);
+    const listener = { result: onResult, resultRange: onResult, error };
     free = 0;
-    client.proposeMany(
-      given,
-      { result: answered, resultRange: answered, error },
-      { timeoutMs: 30_000 },
-    );
+    client.proposeMany(batch, listener, { timeoutMs: 30_000 });
   }
 
-  function answered(): void {
-    done += 1;
+  function onResult(): void {
+    completed += 1;
     free += 1;
-    if (isDue) return;
-    isDue = true;
+    if (isScheduled) return;
+    isScheduled = true;
     queueMicrotask(refill);
   }
 
-  function error(_: number, why: Error): void {
-    throw why;
+  function error(_: number, cause: Error): void {
+    throw cause;
   }
 
   refill();
-  return () => done;
+  return () => completed;
 }
 
 export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   const measureMs = 1_000 * seconds;
   const client = await startGroup();
   await client.propose(new Uint8Array(64));
-  const done = startLoad(client, inFlight);
+  const completed = startLoad(client, inFlight);
   await sleep(warmUpMs);
   const cpu = process.cpuUsage();
-  const before = done();
+  const before = completed();
   await sleep(measureMs);
   const { system, user } = process.cpuUsage(cpu);
-  const microseconds = (system + user) / (done() - before);
+  const cpuUsPerCommand = roundTo((system + user) / (completed() - before), 2);
 
   const session = new Session();
   session.connect();
-  const all = { includeObjectsCollectedByMajorGC: true, includeObjectsCollectedByMinorGC: true };
-  await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...all });
-  const from = done();
+  const garbage = {
+    includeObjectsCollectedByMajorGC: true,
+    includeObjectsCollectedByMinorGC: true,
+  };
+  await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...garbage });
+  const atStart = completed();
   await sleep(measureMs);
   const { profile } = await session.post('HeapProfiler.stopSampling');
-  const counted = done() - from;
+  const count = completed() - atStart;
 
-  const places = new Map<string, number>();
-  visit(profile.head, places);
-  const bytes = [...places.values()].reduce((a, b) => a + b, 0) / counted;
-  const most = [...places].sort(([, a], [, b]) => b - a).slice(0, 10);
-  console.table(most.map(([callSite, sum]) => ({ callSite, bytes: Math.round(sum / counted) })));
-  const bytesPerCommand = Math.round(bytes);
-  const cpuUsPerCommand = Number(microseconds.toFixed(2));
+  const bytesByCallSite = new Map<string, number>();
+  addAllocations(profile.head, bytesByCallSite);
+  const bytesPerCommand = Math.round(sum([...bytesByCallSite.values()]) / count);
+  const top = [...bytesByCallSite].sort(([, a], [, b]) => b - a).slice(0, 10);
+  console.table(top.map(([callSite, total]) => ({ callSite, bytes: Math.round(total / count) })));
   console.log(JSON.stringify({ inFlight, cpuUsPerCommand, bytesPerCommand, bytesMax }));
   return { isCorrect: bytesPerCommand <= bytesMax, isFast: true };
 }
 
-function visit(
+function addAllocations(
   { callFrame, children, selfSize }: HeapProfiler.SamplingHeapProfileNode,
-  places: Map<string, number>,
+  bytesByCallSite: Map<string, number>,
 ): void {
   const file = callFrame.url.split('/').at(-1);
-  const place = `${callFrame.functionName} ${file}:${callFrame.lineNumber + 1}`;
-  places.set(place, (places.get(place) ?? 0) + selfSize);
-  for (const child of children) visit(child, places);
+  const callSite = `${callFrame.functionName} ${file}:${callFrame.lineNumber + 1}`;
+  bytesByCallSite.set(callSite, (bytesByCallSite.get(callSite) ?? 0) + selfSize);
+  for (const child of children) addAllocations(child, bytesByCallSite);
 }

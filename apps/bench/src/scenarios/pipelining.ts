@@ -1,7 +1,11 @@
-// `rsl-bench pipelining`: measures throughput with 1 to 64 slots in flight. Three replicas run in
-// one process, each slot holds one command, and every frame is delayed by 10 ms.
+/**
+ * `rsl-bench pipelining`: measures throughput with 1 to 64 slots in flight. Three replicas run in
+ * one process, each slot holds one command, and every frame is delayed by 10 ms.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Replica, startReplica } from '@rsl/core';
 import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 
 const frameDelayMs = 10;
@@ -10,7 +14,7 @@ const ratioMin = 40;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
-async function slotsPerSecond(window: number, measureMs: number): Promise<number> {
+async function measureThroughput(window: number, measureMs: number): Promise<number> {
   const network = new MemoryNetwork({
     schedule: (delayMs, task) => setTimeout(task, delayMs),
     deliveryDelays: () => [frameDelayMs],
@@ -27,33 +31,31 @@ async function slotsPerSecond(window: number, measureMs: number): Promise<number
       }),
     ),
   );
-  const leading = new Promise<Replica>((resolve) => {
+  const elected = new Promise<Replica>((resolve) => {
     for (const replica of replicas) replica.on('recovered', () => resolve(replica));
   });
   await replicas[0]?.bootstrap(members);
-  const leader = await leading;
-  const done = { count: 0, running: true };
+  const leader = await elected;
+  const load = { count: 0, running: true };
   const command = new Uint8Array(16);
-  const next = (): void => {
-    if (!done.running) return;
+  const proposeNext = (): void => {
+    if (!load.running) return;
     leader.proposeMany([command], {
       result: () => {
-        done.count += 1;
-        next();
+        load.count += 1;
+        proposeNext();
       },
       error: (_, error) => {
-        if (done.running) throw error;
+        if (load.running) throw error;
       },
     });
   };
-  for (let i = 0; i < 2 * window; i += 1) next();
-  const before = { count: 0, atMs: 0 };
-  await new Promise((resolve) => setTimeout(resolve, measureMs / 3));
-  before.count = done.count;
-  before.atMs = performance.now();
-  await new Promise((resolve) => setTimeout(resolve, measureMs));
-  const rate = ((done.count - before.count) * 1_000) / (performance.now() - before.atMs);
-  done.running = false;
+  for (let i = 0; i < 2 * window; i += 1) proposeNext();
+  await sleep(measureMs / 3);
+  const [before, startMs] = [load.count, performance.now()];
+  await sleep(measureMs);
+  const rate = ((load.count - before) * 1_000) / (performance.now() - startMs);
+  load.running = false;
   await Promise.all(replicas.map((replica) => replica.close()));
   return Math.round(rate);
 }
@@ -61,20 +63,13 @@ async function slotsPerSecond(window: number, measureMs: number): Promise<number
 export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {
   const commandsPerSecond: Record<string, number> = {};
   for (const window of windows) {
-    commandsPerSecond[window] = await slotsPerSecond(window, 1_000 * seconds);
+    commandsPerSecond[window] = await measureThroughput(window, 1_000 * seconds);
   }
   const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
   const isCorrect = Object.values(commandsPerSecond).every((rate) => rate > 0);
   const verdict = { isCorrect, isFast: ratio >= ratioMin };
-  console.log(
-    JSON.stringify({
-      frameDelayMs,
-      commandsPerSlot: 1,
-      commandsPerSecond,
-      ratio: Number(ratio.toFixed(1)),
-      ratioMin,
-      ...verdict,
-    }),
-  );
+  const setup = { frameDelayMs, commandsPerSlot: 1 };
+  const results = { commandsPerSecond, ratio: roundTo(ratio, 1), ratioMin };
+  console.log(JSON.stringify({ ...setup, ...results, ...verdict }));
   return verdict;
 }

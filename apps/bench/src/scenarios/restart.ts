@@ -1,6 +1,7 @@
-// `rsl-bench restart`: checks that restart time and disk usage do not grow with the history. Three
-// replicas with file logs and a state of constant size run in one process. After each history, one
-// replica is restarted at several points between two saves.
+/**
+ * `rsl-bench restart`: checks that restart time and disk usage do not grow with the number of
+ * commands executed. Three replicas with file logs and a constant-size state run in one process.
+ */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,27 +9,28 @@ import { type Replica, startReplica } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
+import { median, roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 import { waitFor } from '../wait-for.ts';
 import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts';
 
 const MiB = 1024 * 1024;
-/** The longest history may cost so many times what the shortest does. */
+/** The maximum cost after the longest history, relative to the shortest. */
 const growthMax = 2;
 const keys = 10_000;
 const valueBytes = 100;
 const commandsPerCall = 1_000;
-const callsAtATime = 20;
+const callsInFlight = 20;
 const commandsPerSlotMax = 256;
 const timeoutMs = 60_000;
-/** Spread over what is executed between two saves: what is to be replayed is never the same. */
+/** The restarts are spread over one snapshot interval, so each replays a different amount. */
 const restarts = 7;
-/** The shortest history is longer than what is executed between two saves. */
+/** The snapshot interval. Even the shortest history is longer than this. */
 const everyBytes = 1 * MiB;
 const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
-const measured = 3;
+const targetId = 3;
 
 interface Row {
   readonly commands: number;
@@ -47,19 +49,19 @@ interface Group {
   readonly replicas: Map<number, Replica>;
 }
 
-const folderOf = ({ folder }: Group, id: number, what: string): string =>
-  join(folder, String(id), what);
+const folderOf = ({ folder }: Group, id: number, kind: string): string =>
+  join(folder, String(id), kind);
 
 /** Restart times include the polling interval, so it is short. */
 const polling = { intervalMs: 2 };
 
-function leaderOf({ replicas }: Group): Promise<Replica> {
-  const find = () => [...replicas.values()].find((each) => each.status().state === 'leader');
+function waitForLeader({ replicas }: Group): Promise<Replica> {
+  const find = () => [...replicas.values()].find((r) => r.status().state === 'leader');
   return waitFor('a leader', find, polling);
 }
 
-async function executedThrough({ replicas }: Group, slot: number): Promise<void> {
-  const isExecuted = () => [...replicas.values()].every((each) => each.executedThrough >= slot);
+async function waitForSlot({ replicas }: Group, slot: number): Promise<void> {
+  const isExecuted = () => [...replicas.values()].every((r) => r.executedThrough >= slot);
   await waitFor(`all replicas to execute slot ${slot}`, isExecuted, polling);
 }
 
@@ -71,7 +73,7 @@ async function start(group: Group, id: number): Promise<void> {
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
-    // Nobody is behind for long; what stays of the log is not what is looked at.
+    // Retain little log: no replica lags for long, and retention is not what is measured.
     layers: [snapshots({ store, everySlots: 0, everyBytes, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },
@@ -79,83 +81,80 @@ async function start(group: Group, id: number): Promise<void> {
   group.replicas.set(id, replica);
 }
 
-/** So many commands more, at the leader. */
-async function drive(group: Group, commands: number): Promise<void> {
-  const leader = await leaderOf(group);
+/** Proposes this many commands on the leader, and waits until all replicas have executed them. */
+async function runCommands(group: Group, commands: number): Promise<void> {
+  const leader = await waitForLeader(group);
   const calls = Math.ceil(commands / commandsPerCall);
-  let begun = 0;
-  const callInTurn = async (): Promise<void> => {
-    while (begun < calls) {
-      begun += 1;
-      await call(leader, begun);
+  let started = 0;
+  const runCalls = async (): Promise<void> => {
+    while (started < calls) {
+      started += 1;
+      await proposeBatch(leader, started);
     }
   };
-  await Promise.all(Array.from({ length: callsAtATime }, callInTurn));
-  await executedThrough(group, leader.executedThrough);
+  await Promise.all(Array.from({ length: callsInFlight }, runCalls));
+  await waitForSlot(group, leader.executedThrough);
 }
 
-function call(leader: Replica, number: number): Promise<void> {
+function proposeBatch(leader: Replica, batch: number): Promise<void> {
   const commands = Array.from({ length: commandsPerCall }, (_, i) =>
-    encodePatch((number * commandsPerCall + i * 7_919) % keys, commandBytes),
+    encodePatch((batch * commandsPerCall + i * 7_919) % keys, commandBytes),
   );
   return new Promise((resolve, reject) => {
-    let left = commands.length;
+    let remaining = commands.length;
     const result = (): void => {
-      left -= 1;
-      if (left === 0) resolve();
+      remaining -= 1;
+      if (remaining === 0) resolve();
     };
     const error = (_: number, cause: Error): void => reject(cause);
     leader.proposeMany(commands, { result, error }, { timeoutMs });
   });
 }
 
-async function restart(
-  group: Group,
-): Promise<{ readonly ms: number; readonly replayedSlots: number }> {
-  const before = group.replicas.get(measured) as Replica;
+async function restart(group: Group): Promise<{ ms: number; replayedSlots: number }> {
+  const before = group.replicas.get(targetId) as Replica;
   const through = before.executedThrough;
   await before.close();
-  group.replicas.delete(measured);
-  const newest = Math.max(0, ...slotsSaved(group));
-  const fromMs = performance.now();
-  await start(group, measured);
-  await executedThrough(group, through);
-  return { ms: performance.now() - fromMs, replayedSlots: through - newest };
+  group.replicas.delete(targetId);
+  const newest = Math.max(0, ...listSnapshotSlots(group));
+  const startMs = performance.now();
+  await start(group, targetId);
+  await waitForSlot(group, through);
+  return { ms: performance.now() - startMs, replayedSlots: through - newest };
 }
 
-const slotsSaved = (group: Group): number[] =>
-  readdirSync(folderOf(group, measured, 'snapshots')).map((name) =>
+const listSnapshotSlots = (group: Group): number[] =>
+  readdirSync(folderOf(group, targetId, 'snapshots')).map((name) =>
     Number(/^(\d+)\.snapshot$/.exec(name)?.[1] ?? 0),
   );
 
-/** Of a running replica: a draft that was listed may have been renamed or removed since. */
-const bytesIn = (group: Group, what: string): number =>
-  readdirSync(folderOf(group, measured, what), { recursive: true, encoding: 'utf8' })
-    .map((name) => statSync(join(folderOf(group, measured, what), name), { throwIfNoEntry: false }))
-    .reduce((sum, found) => sum + (found?.isFile() ? found.size : 0), 0);
+/** The replica is running, so a listed file may be renamed or deleted before it is examined. */
+const diskUsage = (group: Group, kind: string): number =>
+  readdirSync(folderOf(group, targetId, kind), { recursive: true, encoding: 'utf8' })
+    .map((name) => statSync(join(folderOf(group, targetId, kind), name), { throwIfNoEntry: false }))
+    .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0);
 
-/** What is measured, once the history is so long. */
 async function measure(group: Group, commands: number, commandsPerSecond: number): Promise<Row> {
   const step = Math.ceil(everyBytes / commandBytes / restarts);
-  const found: { ms: number; replayedSlots: number; log: number; snapshots: number }[] = [];
+  const samples: { ms: number; replayedSlots: number; log: number; snapshots: number }[] = [];
   for (let i = 0; i < restarts; i += 1) {
-    await drive(group, step);
-    found.push({
+    await runCommands(group, step);
+    samples.push({
       ...(await restart(group)),
-      log: bytesIn(group, 'log'),
-      snapshots: bytesIn(group, 'snapshots'),
+      log: diskUsage(group, 'log'),
+      snapshots: diskUsage(group, 'snapshots'),
     });
   }
-  const ms = found.map((one) => one.ms).sort((a, b) => a - b);
+  const ms = samples.map((sample) => sample.ms);
   return {
     commands,
-    slots: (group.replicas.get(measured) as Replica).executedThrough,
+    slots: (group.replicas.get(targetId) as Replica).executedThrough,
     commandsPerSecond: Math.round(commandsPerSecond),
-    restartMsMedian: Math.round(ms[Math.floor(restarts / 2)] ?? 0),
-    restartMsMax: Math.round(ms.at(-1) ?? 0),
-    replayedSlotsMax: Math.max(...found.map((one) => one.replayedSlots)),
-    logBytesMax: Math.max(...found.map((one) => one.log)),
-    snapshotBytesMax: Math.max(...found.map((one) => one.snapshots)),
+    restartMsMedian: Math.round(median(ms)),
+    restartMsMax: Math.round(Math.max(...ms)),
+    replayedSlotsMax: Math.max(...samples.map((sample) => sample.replayedSlots)),
+    logBytesMax: Math.max(...samples.map((sample) => sample.log)),
+    snapshotBytesMax: Math.max(...samples.map((sample) => sample.snapshots)),
   };
 }
 
@@ -167,12 +166,12 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
   try {
     await Promise.all(members.map(({ id }) => start(group, id)));
     await (group.replicas.get(1) as Replica).bootstrap(members);
-    let done = 0;
+    let executed = 0;
     for (const commands of histories) {
-      const fromMs = performance.now();
-      await drive(group, commands - done);
-      const perSecond = (1_000 * (commands - done)) / (performance.now() - fromMs);
-      done = commands;
+      const startMs = performance.now();
+      await runCommands(group, commands - executed);
+      const perSecond = (1_000 * (commands - executed)) / (performance.now() - startMs);
+      executed = commands;
       rows.push(await measure(group, commands, perSecond));
     }
   } finally {
@@ -180,17 +179,14 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
     rmSync(folder, { recursive: true, force: true });
   }
   console.table(rows);
-  const growth = (of: (row: Row) => number): number => {
-    const [first, last] = [rows[0], rows.at(-1)] as [Row, Row];
-    return Number((of(last) / of(first)).toFixed(2));
+  const [first, last] = [rows[0], rows.at(-1)] as [Row, Row];
+  const diskBytesOf = (row: Row): number => row.logBytesMax + row.snapshotBytesMax;
+  const growth = {
+    restartMs: roundTo(last.restartMsMedian / first.restartMsMedian, 2),
+    bytes: roundTo(diskBytesOf(last) / diskBytesOf(first), 2),
   };
-  const grew = {
-    restartMs: growth((row) => row.restartMsMedian),
-    bytes: growth((row) => row.logBytesMax + row.snapshotBytesMax),
-  };
-  const verdict = { isCorrect: grew.bytes <= growthMax, isFast: grew.restartMs <= growthMax };
-  console.log(
-    JSON.stringify({ keys, valueBytes, everyBytes, rows, growth: grew, growthMax, ...verdict }),
-  );
+  const verdict = { isCorrect: growth.bytes <= growthMax, isFast: growth.restartMs <= growthMax };
+  const report = { keys, valueBytes, everyBytes, rows, growth, growthMax, ...verdict };
+  console.log(JSON.stringify(report));
   return verdict;
 }

@@ -1,9 +1,9 @@
-// The scenario subcommands and their options. No scenario runs here.
+/** Tests option parsing for the scenario subcommands, without running any scenario. */
 import { Command } from 'commander';
 import { expect, test, vi } from 'vitest';
 import { addScenarios } from './subcommands.ts';
 
-function commandLine() {
+function createCommandLine() {
   const bench = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   const runScenario = vi.fn(async () => {});
   addScenarios(bench, runScenario);
@@ -11,11 +11,22 @@ function commandLine() {
   return { bench, parse, runScenario };
 }
 
-const names =
-  'allocations block groups nvm pipelining restart scaling set snapshot-save snapshot-transfer targets';
+const names = [
+  'allocations',
+  'block',
+  'groups',
+  'nvm',
+  'pipelining',
+  'restart',
+  'scaling',
+  'set',
+  'snapshot-save',
+  'snapshot-transfer',
+  'targets',
+];
 
-test.each(names.split(' '))('%s is listed in the help and runs without options', async (name) => {
-  const { bench, parse, runScenario } = commandLine();
+test.each(names)('%s is listed in the help and runs without options', async (name) => {
+  const { bench, parse, runScenario } = createCommandLine();
   expect(bench.helpInformation()).toContain(`\n  ${name} `);
   await parse(name);
   expect(runScenario).toHaveBeenCalledOnce();
@@ -27,10 +38,10 @@ test.each([
   ['snapshot-transfer --values maps', /pages, strings/],
   ['groups --backend disk', /memory, shared/],
   ['allocations --in-flight many', /an integer from 1/],
-  ['targets fastest', /headline, thousand/],
+  ['targets fastest', /headline, in-flight-1024/],
   ['scaling disks', /replicas, payload/],
-])('%s is refused before anything runs', async (line, message) => {
-  const { parse, runScenario } = commandLine();
+])('%s is rejected before anything runs', async (line, message) => {
+  const { parse, runScenario } = createCommandLine();
   await expect(parse(line)).rejects.toThrow(message);
   expect(runScenario).not.toHaveBeenCalled();
 });

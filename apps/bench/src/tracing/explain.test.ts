@@ -1,11 +1,12 @@
+/** Tests how trace events become stages, statistics and Chrome trace files. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nowMs } from './clock.ts';
+import { findLongestStage, formatChromeTrace, summarizeSpan } from './explain.ts';
 import { GcPauseRecorder } from './gc-pause-recorder.ts';
 import { measureOverhead } from './overhead.ts';
-import { summarizeSpan, findLongestStage, formatChromeTrace } from './explain.ts';
-import { slotTimesOf, slotsInFlight } from './slot-times.ts';
-import { buildLeaderTimeline, type ReplicaTrace, buildSpans } from './spans.ts';
+import { slotsInFlight, slotTimesOf } from './slot-times.ts';
+import { buildLeaderTimeline, buildSpans, type ReplicaTrace } from './spans.ts';
 
 const leader: ReplicaTrace = {
   id: 1,
@@ -44,13 +45,13 @@ const follower: ReplicaTrace = {
     ['executed', 7, 17],
   ],
 };
-const replicas = [leader, follower, { ...follower, id: 3, marks: [] }];
-const nobody = { commands: [], gcPauses: [] };
-const client = { ...nobody, commands: [{ commandId: 1_024, sentMs: 28, completedMs: 40 }] };
+const replicas = [leader, follower, { ...follower, id: 3, events: [] }];
+const noClients = { commands: [], gcPauses: [] };
+const client = { ...noClients, commands: [{ commandId: 1_024, sentMs: 28, completedMs: 40 }] };
 
-test('a command that comes round again is found in the slot of its time', () => {
-  const ofCommand = buildSpans(replicas, client).filter(({ subject }) => subject === 'a command');
-  expect(ofCommand.map(({ intervals }) => intervals)).toEqual([
+test('matches a repeated command to the slot that was proposed while it was in flight', () => {
+  const commandSpans = buildSpans(replicas, client).filter(({ subject }) => subject === 'command');
+  expect(commandSpans.map(({ intervals }) => intervals)).toEqual([
     [[28, 30]],
     [[30, 33]],
     [[33, 35]],
@@ -60,83 +61,79 @@ test('a command that comes round again is found in the slot of its time', () => 
   ]);
 });
 
-test('a slot is decided by the first majority, with the leader’s own vote or without', () => {
+test("a slot is decided by the first majority, with or without the leader's vote", () => {
   expect(Object.fromEntries(buildLeaderTimeline(replicas).decided)).toEqual({ 7: 14, 8: 33 });
 });
 
-test('a slot counts where both ends of a span were seen', () => {
-  const spans = buildSpans(replicas, nobody).filter(({ subject }) => subject === 'follower 2');
+test('a span includes a slot only if both of its events were recorded', () => {
+  const spans = buildSpans(replicas, noClients).filter(({ subject }) => subject === 'follower 2');
   expect(Object.fromEntries(spans.map(({ name, intervals }) => [name, intervals.flat()]))).toEqual({
-    sent: [10, 10.5, 30, 30],
-    received: [10.5, 11],
-    'given to the log': [11, 11.5],
-    written: [11.5, 13],
-    voted: [13, 13.5],
-    'its vote is at the leader': [13.5, 14],
-    'executed, after the leader': [15, 17],
-    'garbage is collected': [],
+    'proposal to send': [10, 10.5, 30, 30],
+    'network to follower': [10.5, 11],
+    'receive to append': [11, 11.5],
+    'log write': [11.5, 13],
+    'durable to vote': [13, 13.5],
+    'network to leader': [13.5, 14],
+    'execution lag': [15, 17],
+    'GC pause': [],
   });
   expect(spans.map(summarizeSpan)[3]).toMatchObject({ count: 1, p50Us: 1_500 });
 });
 
-test('a vote is for every slot behind the one before, and one that is repeated for none', () => {
-  const heard = (slot: number, atMs: number) => ['vote-received', slot, atMs, 2] as const;
-  const moments = slotTimesOf(
-    [heard(5, 1), heard(8, 2), heard(8, 3), heard(9, 4)],
-    'vote-received',
-    2,
-  );
-  expect(Object.fromEntries(moments)).toEqual({ 5: 1, 6: 2, 7: 2, 8: 2, 9: 4 });
+test('a vote covers all slots since the previous vote, and a repeated vote is ignored', () => {
+  const vote = (slot: number, atMs: number) => ['vote-received', slot, atMs, 2] as const;
+  const times = slotTimesOf([vote(5, 1), vote(8, 2), vote(8, 3), vote(9, 4)], 'vote-received', 2);
+  expect(Object.fromEntries(times)).toEqual({ 5: 1, 6: 2, 7: 2, 8: 2, 9: 4 });
 });
 
 test('slots are in flight from their proposal to their decision', () => {
-  const moments = (...atMs: number[]) => new Map(atMs.map((ms, i) => [i + 1, ms]));
-  expect(slotsInFlight(moments(0, 1, 2, 4, 9), moments(3, 5, 5, 6, 10))).toEqual([1, 2, 3, 3, 1]);
+  const times = (...atMs: number[]) => new Map(atMs.map((ms, i) => [i + 1, ms]));
+  expect(slotsInFlight(times(0, 1, 2, 4, 9), times(3, 5, 5, 6, 10))).toEqual([1, 2, 3, 3, 1]);
 });
 
-test('the longest part of the way is named, with its share', () => {
-  const name = 'until its client has the result';
+test('reports the longest stage and its share of the latency', () => {
+  const name = 'execution to client';
   expect(findLongestStage(buildSpans(replicas, client))).toEqual({ name, percent: 33 });
-  expect(findLongestStage(buildSpans(replicas, nobody))).toBeUndefined();
+  expect(findLongestStage(buildSpans(replicas, noClients))).toBeUndefined();
 });
 
-test('without a leader nothing is said', () => {
-  expect(() => buildSpans([follower], nobody)).toThrow('nobody has led');
+test('throws if no replica is the leader', () => {
+  expect(() => buildSpans([follower], noClients)).toThrow('no replica was the leader');
 });
 
-test('a trace has microseconds since its first event', () => {
-  const { traceEvents } = JSON.parse(formatChromeTrace(buildSpans(replicas, nobody))) as {
+test('a Chrome trace counts microseconds from its first event', () => {
+  const { traceEvents } = JSON.parse(formatChromeTrace(buildSpans(replicas, noClients))) as {
     traceEvents: object[];
   };
   expect(traceEvents).toContainEqual({
-    name: 'written',
+    name: 'log write',
     cat: 'follower 2',
     ph: 'X',
     pid: 'follower 2',
-    tid: 'written',
+    tid: 'log write',
     ts: 1_500,
     dur: 1_500,
   });
 });
 
-test('collections of garbage are seen, by the clock of all processes', async () => {
-  const collections = new GcPauseRecorder();
+test('records GC pauses on the shared clock', async () => {
+  const recorder = new GcPauseRecorder();
   const fromMs = nowMs();
-  collections.start();
-  const kept: number[][] = [];
-  // 160 MB: several times what young objects may take.
-  for (let i = 0; i < 20_000; i += 1) kept[i % 2] = new Array<number>(1_000).fill(i + 0.5);
+  recorder.start();
+  const retained: number[][] = [];
+  // 160 MB, several times the size of the young generation.
+  for (let i = 0; i < 20_000; i += 1) retained[i % 2] = new Array<number>(1_000).fill(i + 0.5);
   await nextTurn();
-  const [first] = collections.stop();
+  const [first] = recorder.stop();
   expect(first?.[0]).toBeGreaterThan(fromMs - 1_000);
   expect(first?.[1]).toBeLessThan(nowMs());
 });
 
-test('a machine that gets faster does not hide what looking costs', async () => {
-  let turns = 0;
-  const cost = await measureOverhead(4, async (isTraced) => {
-    turns += 1;
-    return 955 + 10 * turns - (isTraced ? 100 : 0);
+test('a steady speedup of the machine does not hide the tracing overhead', async () => {
+  let samples = 0;
+  const overhead = await measureOverhead(4, async (isTraced) => {
+    samples += 1;
+    return 955 + 10 * samples - (isTraced ? 100 : 0);
   });
-  expect(cost).toEqual({ pairs: 4, percent: 10, marginPercent: 1.2 });
+  expect(overhead).toEqual({ pairs: 4, percent: 10, marginPercent: 1.2 });
 });

@@ -1,25 +1,25 @@
+/** Records the garbage collection pauses of this thread between `start` and `stop`. */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { clockOffsetMs, type Interval } from './clock.ts';
 
-/** When V8 holds this thread to collect garbage, from `begin` to `end`. */
 export class GcPauseRecorder {
-  #seen: Interval[] = [];
-  readonly #observer = new PerformanceObserver((list) => this.#note(list.getEntries()));
+  #pauses: Interval[] = [];
+  readonly #observer = new PerformanceObserver((list) => this.#record(list.getEntries()));
 
   start(): void {
-    this.#seen = [];
+    this.#pauses = [];
     this.#observer.observe({ entryTypes: ['gc'] });
   }
 
   stop(): readonly Interval[] {
-    this.#note(this.#observer.takeRecords());
+    this.#record(this.#observer.takeRecords());
     this.#observer.disconnect();
-    return this.#seen;
+    return this.#pauses;
   }
 
-  #note(entries: readonly { readonly startTime: number; readonly duration: number }[]): void {
+  #record(entries: readonly { readonly startTime: number; readonly duration: number }[]): void {
     for (const { duration, startTime } of entries) {
-      this.#seen.push([clockOffsetMs + startTime, clockOffsetMs + startTime + duration]);
+      this.#pauses.push([clockOffsetMs + startTime, clockOffsetMs + startTime + duration]);
     }
   }
 }

@@ -1,33 +1,32 @@
-/** What looking costs: one group, in short turns with and without. */
+/** Measures the overhead of tracing by alternating short traced and untraced samples. */
+import { mean, roundTo } from '../math.ts';
 
-/** Shorter than most of what else a machine does, longer than any command takes. */
+/** Shorter than most fluctuations in machine speed, but longer than the latency of a command. */
 export const throughputSampleMs = 250;
 
 export interface TracingOverhead {
   readonly pairs: number;
-  /** So many fewer commands are done while it is looked at; below 0: more. */
+  /** The throughput lost while tracing. Negative if the traced samples were faster. */
   readonly percent: number;
-  /** Twice the standard error of that: chance alone gives so much either way. */
+  /** The margin of error of `percent`: twice its standard error. */
   readonly marginPercent: number;
 }
 
-/** `turn` gives commands a second. In the order A B B A: a machine that gets faster helps none. */
+/** `sample` returns commands per second. The order ABBA cancels out a drift in machine speed. */
 export async function measureOverhead(
   pairs: number,
-  turn: (isTraced: boolean) => Promise<number>,
+  sample: (isTraced: boolean) => Promise<number>,
 ): Promise<TracingOverhead> {
-  const without: number[] = [];
-  const lost: number[] = [];
+  const untraced: number[] = [];
+  const losses: number[] = [];
   for (let i = 0; i < pairs; i += 1) {
-    const isFirstWatched = i % 2 === 1;
-    const [first, second] = [await turn(isFirstWatched), await turn(!isFirstWatched)];
-    without.push(isFirstWatched ? second : first);
-    lost.push(isFirstWatched ? second - first : first - second);
+    const isFirstTraced = i % 2 === 1;
+    const [first, second] = [await sample(isFirstTraced), await sample(!isFirstTraced)];
+    untraced.push(isFirstTraced ? second : first);
+    losses.push(isFirstTraced ? second - first : first - second);
   }
-  const meanLost = mean(lost);
-  const error = Math.sqrt(mean(lost.map((each) => (each - meanLost) ** 2)) / (pairs - 1));
-  const percentOf = (of: number): number => Number(((100 * of) / mean(without)).toFixed(1));
-  return { pairs, percent: percentOf(meanLost), marginPercent: percentOf(2 * error) };
+  const meanLoss = mean(losses);
+  const error = Math.sqrt(mean(losses.map((loss) => (loss - meanLoss) ** 2)) / (pairs - 1));
+  const percentOf = (value: number): number => roundTo((100 * value) / mean(untraced), 1);
+  return { pairs, percent: percentOf(meanLoss), marginPercent: percentOf(2 * error) };
 }
-
-const mean = (of: readonly number[]): number => of.reduce((sum, one) => sum + one, 0) / of.length;

@@ -1,39 +1,40 @@
-/** From marks to when each slot got where. */
-import type { TraceEvent, SlotStage } from './tracer.ts';
+/** Derives from trace events the time at which each slot reached a stage. */
+import type { SlotStage, TraceEvent } from './tracer.ts';
 
-/** Milliseconds, by slot. */
+/** Maps a slot to a time in milliseconds. */
 export type SlotTimes = ReadonlyMap<number, number>;
 
-/** When each slot first got to that stage; with that peer, if one is named. */
+/** Returns when each slot first reached `stage`, considering only events of `peer` if it is set. */
 export function slotTimesOf(
-  marks: readonly TraceEvent[],
+  events: readonly TraceEvent[],
   stage: SlotStage,
   peer?: number,
 ): SlotTimes {
-  const moments = new Map<number, number>();
-  // A vote is for all slots through its own: also for those behind the vote before.
+  const times = new Map<number, number>();
+  // Votes are cumulative: a vote also covers all slots since the previous vote.
   const isVote = stage === 'voted' || stage === 'vote-received';
   let through: number | undefined;
-  for (const [itsStage, slot, atMs, itsPeer] of marks) {
-    if (itsStage !== stage || (peer !== undefined && itsPeer !== peer)) continue;
+  for (const [eventStage, slot, atMs, eventPeer] of events) {
+    if (eventStage !== stage || (peer !== undefined && eventPeer !== peer)) continue;
     const first = isVote && through !== undefined ? through + 1 : slot;
-    for (let each = first; each <= slot; each += 1) if (!moments.has(each)) moments.set(each, atMs);
+    for (let s = first; s <= slot; s += 1) if (!times.has(s)) times.set(s, atMs);
     through = Math.max(through ?? slot, slot);
   }
-  return moments;
+  return times;
 }
 
-/** When each slot had so many of these behind it. */
-export function nthEarliest(count: number, all: readonly SlotTimes[]): SlotTimes {
-  const moments = new Map<number, number>();
-  for (const slot of new Set(all.flatMap((each) => [...each.keys()]))) {
-    const atMs = all.flatMap((each) => each.get(slot) ?? []).sort((a, b) => a - b)[count - 1];
-    if (atMs !== undefined) moments.set(slot, atMs);
+/** Returns, for each slot, the `count`-th earliest of its times in `sources`. */
+export function nthEarliest(count: number, sources: readonly SlotTimes[]): SlotTimes {
+  const times = new Map<number, number>();
+  for (const slot of new Set(sources.flatMap((source) => [...source.keys()]))) {
+    const sorted = sources.flatMap((source) => source.get(slot) ?? []).sort((a, b) => a - b);
+    const atMs = sorted[count - 1];
+    if (atMs !== undefined) times.set(slot, atMs);
   }
-  return moments;
+  return times;
 }
 
-/** For each slot that has both: how many were proposed and not decided, itself among them. */
+/** For each decided slot, returns the number of slots in flight right after its proposal. */
 export function slotsInFlight(proposed: SlotTimes, decided: SlotTimes): number[] {
   const slots = [...proposed.keys()].filter((slot) => decided.has(slot)).sort((a, b) => a - b);
   let oldest = 0;

@@ -1,53 +1,50 @@
-/** The way of a command and of its slot, put together from what every process has seen. */
+/** Combines the traces of all processes into the stages of each command and each slot. */
 import type { Interval } from './clock.ts';
+import { nthEarliest, type SlotTimes, slotTimesOf } from './slot-times.ts';
 import type { RecordedTrace } from './tracer.ts';
-import { type SlotTimes, slotTimesOf, nthEarliest } from './slot-times.ts';
 
-/** What one replica has seen. */
 export interface ReplicaTrace extends RecordedTrace {
   readonly id: number;
   readonly isLeader: boolean;
 }
 
-/** A command that was followed, as its client has seen it: by the clock of `nowMs`. */
+/** A sampled command as recorded by its client. The times are on the shared clock. */
 export interface SampledCommand {
   readonly commandId: number;
   readonly sentMs: number;
   readonly completedMs: number;
 }
 
-/** What clients have seen. */
 export interface ClientTrace {
   readonly commands: readonly SampledCommand[];
   readonly gcPauses: readonly Interval[];
 }
 
-/** From one moment to another, for every slot or command that has both. */
+/** One stage, with an interval for every slot or command for which both ends were recorded. */
 export interface Span {
   readonly name: string;
   readonly subject: string;
   readonly intervals: readonly Interval[];
 }
 
-export const commandSubject = 'a command';
-export const totalSpanName = 'all of it';
-const collecting = 'garbage is collected';
+export const commandSubject = 'command';
+export const totalSpanName = 'total';
+const gcSpanName = 'GC pause';
 
 export const replicaLabelOf = ({ id, isLeader }: ReplicaTrace): string =>
-  isLeader ? 'the leader' : `follower ${id}`;
+  isLeader ? 'leader' : `follower ${id}`;
 
-/** A leader's slots. */
 export interface LeaderTimeline {
   readonly leader: ReplicaTrace;
-  /** It makes a batch and proposes it in one turn: log and transport get it at the end of that. */
+  /** When the batch reached the log or the transport, at the end of the turn that formed it. */
   readonly proposed: SlotTimes;
-  /** It has the votes of a majority; its own counts once it is durable. */
+  /** When the leader had the votes of a majority. Its own vote counts once it is durable. */
   readonly decided: SlotTimes;
 }
 
 export function buildLeaderTimeline(replicas: readonly ReplicaTrace[]): LeaderTimeline {
   const leader = replicas.find(({ isLeader }) => isLeader);
-  if (leader === undefined) throw new Error('nobody has led meanwhile');
+  if (leader === undefined) throw new Error('no replica was the leader at the end of the trace');
   const { events } = leader;
   const votes = replicas.map(({ id, isLeader }) =>
     isLeader ? slotTimesOf(events, 'durable') : slotTimesOf(events, 'vote-received', id),
@@ -59,49 +56,47 @@ export function buildLeaderTimeline(replicas: readonly ReplicaTrace[]): LeaderTi
   };
 }
 
-/** The way of a command, from its client and back, and what each replica takes on the way. */
 export function buildSpans(replicas: readonly ReplicaTrace[], clients: ClientTrace): Span[] {
-  const led = buildLeaderTimeline(replicas);
+  const timeline = buildLeaderTimeline(replicas);
+  const followers = replicas.filter(({ isLeader }) => !isLeader);
   return [
-    ...commandSpans(clients.commands, led),
-    ...leaderSpans(led.leader),
-    ...replicas
-      .filter(({ isLeader }) => !isLeader)
-      .flatMap((follower) => followerSpans(follower, led)),
-    { name: collecting, subject: 'clients', intervals: clients.gcPauses },
+    ...commandSpans(clients.commands, timeline),
+    ...leaderSpans(timeline.leader),
+    ...followers.flatMap((follower) => followerSpans(follower, timeline)),
+    { name: gcSpanName, subject: 'clients', intervals: clients.gcPauses },
   ];
 }
 
-/** Its five parts come one after the other, and are all of it. */
-function commandSpans(commands: readonly SampledCommand[], led: LeaderTimeline): Span[] {
-  const { sampledCommands, events } = led.leader;
+/** The five stages are consecutive and add up to the total. */
+function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimeline): Span[] {
+  const { sampledCommands, events } = timeline.leader;
   const slots = new Map<number, number[]>();
-  for (const [word, slot] of sampledCommands) slots.set(word, [...(slots.get(word) ?? []), slot]);
+  for (const [id, slot] of sampledCommands) slots.set(id, [...(slots.get(id) ?? []), slot]);
   const executing = slotTimesOf(events, 'executing');
-  const stages = [led.proposed, led.decided, executing, slotTimesOf(events, 'executed')];
-  const whole = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // The same command comes round again: this is the time when it was on its way.
-    const moments = (slots.get(commandId) ?? []).map((slot) => [
+  const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
+  const paths = commands.flatMap(({ completedMs, sentMs, commandId }) => {
+    // Commands are reused, so keep only the slot whose times fall within this command's lifetime.
+    const candidates = (slots.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),
       completedMs,
     ]);
-    return moments.filter((all) => all.every((ms, i) => i === 0 || ms >= (all[i - 1] ?? NaN)));
+    return candidates.filter((times) =>
+      times.every((ms, i) => i === 0 || ms >= (times[i - 1] ?? NaN)),
+    );
   });
-  const part = (name: string, from: number, to: number): Span => {
-    return {
-      name,
-      subject: commandSubject,
-      intervals: whole.map((all) => [all[from] ?? NaN, all[to] ?? NaN]),
-    };
-  };
+  const toSpan = (name: string, from: number, to: number): Span => ({
+    name,
+    subject: commandSubject,
+    intervals: paths.map((times) => [times[from] ?? NaN, times[to] ?? NaN]),
+  });
   return [
-    part('from its client until its batch is proposed', 0, 1),
-    part('until that is decided', 1, 2),
-    part('until its turn in the state machine', 2, 3),
-    part('in the state machine', 3, 4),
-    part('until its client has the result', 4, 5),
-    part(totalSpanName, 0, 5),
+    toSpan('client to proposal', 0, 1),
+    toSpan('proposal to decision', 1, 2),
+    toSpan('decision to execution', 2, 3),
+    toSpan('execution', 3, 4),
+    toSpan('execution to client', 4, 5),
+    toSpan(totalSpanName, 0, 5),
   ];
 }
 
@@ -109,12 +104,12 @@ function leaderSpans(leader: ReplicaTrace): Span[] {
   const { gcPauses, events } = leader;
   const subject = replicaLabelOf(leader);
   return [
-    between('written', subject, slotTimesOf(events, 'appended'), slotTimesOf(events, 'durable')),
-    { name: collecting, subject, intervals: gcPauses },
+    between('log write', subject, slotTimesOf(events, 'appended'), slotTimesOf(events, 'durable')),
+    { name: gcSpanName, subject, intervals: gcPauses },
   ];
 }
 
-/** The first six come one after the other, from the proposal until the leader has this vote. */
+/** The first six stages are consecutive, from the proposal until the leader receives the vote. */
 function followerSpans(follower: ReplicaTrace, { leader, proposed }: LeaderTimeline): Span[] {
   const { gcPauses, id, events } = follower;
   const subject = replicaLabelOf(follower);
@@ -123,26 +118,17 @@ function followerSpans(follower: ReplicaTrace, { leader, proposed }: LeaderTimel
   const appended = slotTimesOf(events, 'appended');
   const durable = slotTimesOf(events, 'durable');
   const voted = slotTimesOf(events, 'voted');
-  const executed = slotTimesOf(events, 'executed');
+  const voteReceived = slotTimesOf(leader.events, 'vote-received', id);
+  const leaderExecuted = slotTimesOf(leader.events, 'executed');
   return [
-    between('sent', subject, proposed, sent),
-    between('received', subject, sent, received),
-    between('given to the log', subject, received, appended),
-    between('written', subject, appended, durable),
-    between('voted', subject, durable, voted),
-    between(
-      'its vote is at the leader',
-      subject,
-      voted,
-      slotTimesOf(leader.events, 'vote-received', id),
-    ),
-    between(
-      'executed, after the leader',
-      subject,
-      slotTimesOf(leader.events, 'executed'),
-      executed,
-    ),
-    { name: collecting, subject, intervals: gcPauses },
+    between('proposal to send', subject, proposed, sent),
+    between('network to follower', subject, sent, received),
+    between('receive to append', subject, received, appended),
+    between('log write', subject, appended, durable),
+    between('durable to vote', subject, durable, voted),
+    between('network to leader', subject, voted, voteReceived),
+    between('execution lag', subject, leaderExecuted, slotTimesOf(events, 'executed')),
+    { name: gcSpanName, subject, intervals: gcPauses },
   ];
 }
 

@@ -1,22 +1,28 @@
-/** A replica's ports, looked at from outside. While the marker is off they only pass calls on. */
-import type { Batch, Port, ProcessContext, BatchResults, StateMachine } from '@rsl/core';
+/** Wraps a replica's ports to record trace events. With tracing off, they only forward calls. */
+import type { Batch, BatchResults, Port, ProcessContext, StateMachine } from '@rsl/core';
 import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/protocol';
-import { proposedSlotOf, votedThroughOf } from './frames.ts';
 import { isSampled, type Tracer } from './tracer.ts';
 
-/** The same log; each vote is marked when it is given to it, and when it is durable. */
-export function traceLog(log: Port<LogStore>, marker: Tracer): Port<LogStore> {
-  return { open: async (context) => watchedStore(await log.open(context), marker) };
+// The layout of 2a and 2b frames is specified in docs/reference/wire-format.md.
+const paxosChannel = 0;
+const [phase2a, phase2b] = [3, 4];
+/** After the frame header and the ballot. In a 2a, the slot follows the 8-byte `base` field. */
+const throughOffset = 32 + 10;
+const slotOffset = throughOffset + 8;
+
+/** Records when each vote is appended and when it becomes durable. */
+export function traceLog(log: Port<LogStore>, tracer: Tracer): Port<LogStore> {
+  return { open: async (context) => wrapStore(await log.open(context), tracer) };
 }
 
-function watchedStore(log: LogStore, marker: Tracer): LogStore {
+function wrapStore(log: LogStore, tracer: Tracer): LogStore {
   return {
     append(records, done) {
-      if (!marker.isEnabled) return log.append(records, done);
+      if (!tracer.isEnabled) return log.append(records, done);
       const slots = records.flatMap((record) => (record.kind === 'vote' ? [record.slot] : []));
-      for (const slot of slots) marker.record('appended', slot);
+      for (const slot of slots) tracer.record('appended', slot);
       log.append(records, (error) => {
-        for (const slot of slots) marker.record('durable', slot);
+        for (const slot of slots) tracer.record('durable', slot);
         done(error);
       });
     },
@@ -31,26 +37,26 @@ function watchedStore(log: LogStore, marker: Tracer): LogStore {
 
 type TransportPort = Port<Transport, ProcessContext>;
 
-/** The same transport; values and votes are marked when it is given them, and when they come. */
-export function traceTransport(port: TransportPort, marker: Tracer): TransportPort {
+/** Records when each 2a and 2b is sent or received. */
+export function traceTransport(port: TransportPort, tracer: Tracer): TransportPort {
   return {
     async open(context) {
       const transport = await port.open(context);
       return {
         address: transport.address,
-        open: (local, on) => watchedEnd(transport.open(local, watchedEvents(on, marker)), marker),
+        open: (local, on) => wrapEndpoint(transport.open(local, wrapEvents(on, tracer)), tracer),
         close: () => transport.close(),
       };
     },
   };
 }
 
-function watchedEvents(on: TransportEvents, marker: Tracer): TransportEvents {
+function wrapEvents(on: TransportEvents, tracer: Tracer): TransportEvents {
   return {
     frame(from, frame) {
-      if (marker.isEnabled) {
-        marker.record('received', proposedSlotOf(frame), from.id);
-        marker.record('vote-received', votedThroughOf(frame), from.id);
+      if (tracer.isEnabled) {
+        tracer.record('received', proposedSlotOf(frame), from.id);
+        tracer.record('vote-received', votedThroughOf(frame), from.id);
       }
       on.frame(from, frame);
     },
@@ -59,13 +65,13 @@ function watchedEvents(on: TransportEvents, marker: Tracer): TransportEvents {
   };
 }
 
-function watchedEnd(endpoint: Endpoint, marker: Tracer): Endpoint {
+function wrapEndpoint(endpoint: Endpoint, tracer: Tracer): Endpoint {
   return {
     send(to, lane, parts) {
       const [head] = parts;
-      if (marker.isEnabled && head !== undefined) {
-        marker.record('sent', proposedSlotOf(head), to);
-        marker.record('voted', votedThroughOf(head), to);
+      if (tracer.isEnabled && head !== undefined) {
+        tracer.record('sent', proposedSlotOf(head), to);
+        tracer.record('voted', votedThroughOf(head), to);
       }
       return endpoint.send(to, lane, parts);
     },
@@ -75,29 +81,40 @@ function watchedEnd(endpoint: Endpoint, marker: Tracer): Endpoint {
   };
 }
 
-/** The same state machine; each slot is marked before and after, and who is followed is found. */
+/** Records the start and end of each slot's execution, and the sampled commands in the slot. */
 export function traceStateMachine(
   machine: StateMachine,
-  marker: Tracer,
-  oneIn: number,
+  tracer: Tracer,
+  samplingInterval: number,
 ): StateMachine {
   return {
     execute(batch, results: BatchResults) {
-      marker.record('executing', batch.slot);
+      tracer.record('executing', batch.slot);
       machine.execute(batch, results);
-      marker.record('executed', batch.slot);
-      if (marker.isEnabled) find(batch, marker, oneIn);
+      tracer.record('executed', batch.slot);
+      if (tracer.isEnabled) recordSampledCommands(batch, tracer, samplingInterval);
     },
     save: () => machine.save(),
     load: (chunks) => machine.load(chunks),
   };
 }
 
-function find(batch: Batch, marker: Tracer, oneIn: number): void {
+function recordSampledCommands(batch: Batch, tracer: Tracer, samplingInterval: number): void {
   const { bytes, count, slot } = batch;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let i = 0; i < count; i += 1) {
-    const word = view.getUint32(batch.start(i), true);
-    if (isSampled(word, oneIn)) marker.followed(word, slot);
+    const commandId = view.getUint32(batch.start(i), true);
+    if (isSampled(commandId, samplingInterval)) tracer.recordSampledCommand(commandId, slot);
   }
+}
+
+const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2a, slotOffset);
+const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2b, throughOffset);
+
+/** Returns undefined unless the frame is a Paxos message of this kind. */
+function readSlot(frame: Uint8Array, kind: number, offset: number): number | undefined {
+  if (frame[2] !== paxosChannel || frame[3] !== kind) return undefined;
+  let slot = 0;
+  for (let i = 7; i >= 0; i -= 1) slot = 256 * slot + (frame[offset + i] ?? 0);
+  return slot;
 }

@@ -1,10 +1,8 @@
+/** Collects the trace events and GC pauses of one replica between `start` and `stop`. */
 import { type Interval, nowMs } from './clock.ts';
 import { GcPauseRecorder } from './gc-pause-recorder.ts';
 
-/**
- * What happens to a slot on one replica. `sent` and `heard` are a leader's: the value is given to
- * the transport, a follower's vote has come. `received` and `voted` are the follower's part of it.
- */
+/** `sent` and `vote-received` occur on the leader, and `received` and `voted` on a follower. */
 export type SlotStage =
   | 'appended'
   | 'sent'
@@ -15,55 +13,49 @@ export type SlotStage =
   | 'executing'
   | 'executed';
 
-/** `peer`: the other replica, for what is sent or comes. */
+/** `peer` is the other replica, for events that send or receive a frame. */
 export type TraceEvent = readonly [stage: SlotStage, slot: number, atMs: number, peer?: number];
 
-/** What one replica's ports have seen. */
 export interface RecordedTrace {
-  /** In the order in which it happened. */
+  /** In chronological order. */
   readonly events: readonly TraceEvent[];
-  /** Slots that a followed command was in. */
-  readonly sampledCommands: readonly (readonly [word: number, slot: number])[];
+  readonly sampledCommands: readonly (readonly [commandId: number, slot: number])[];
   readonly gcPauses: readonly Interval[];
 }
 
-/** One command in so many is followed on its way; each if there are few. */
+/** One command in this many is sampled. */
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * By the word that it begins with, which is random: everybody knows without being told. Not by its
- * low bits, which come round at steady steps: it would be the same place in every batch.
+ * Depends only on the random command ID, so clients and replicas agree without communicating. It
+ * tests the high bits, because the low bits are periodic and would select fixed batch positions.
  */
-export const isSampled = (word: number, oneIn: number): boolean => word * oneIn < 2 ** 32;
+export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 
-/** Keeps what a replica’s ports see, from `begin` to `end`. */
 export class Tracer {
   isEnabled = false;
-  #marks: TraceEvent[] = [];
-  #followed: [number, number][] = [];
-  readonly #collections = new GcPauseRecorder();
+  #events: TraceEvent[] = [];
+  #sampledCommands: [number, number][] = [];
+  readonly #gcRecorder = new GcPauseRecorder();
 
   start(): void {
-    this.#marks = [];
-    this.#followed = [];
-    this.#collections.start();
+    this.#events = [];
+    this.#sampledCommands = [];
+    this.#gcRecorder.start();
     this.isEnabled = true;
   }
 
   record(stage: SlotStage, slot: number | undefined, peer = 0): void {
-    if (this.isEnabled && slot !== undefined) this.#marks.push([stage, slot, nowMs(), peer]);
+    if (this.isEnabled && slot !== undefined) this.#events.push([stage, slot, nowMs(), peer]);
   }
 
-  followed(word: number, slot: number): void {
-    this.#followed.push([word, slot]);
+  recordSampledCommand(commandId: number, slot: number): void {
+    this.#sampledCommands.push([commandId, slot]);
   }
 
   stop(): RecordedTrace {
     this.isEnabled = false;
-    return {
-      events: this.#marks,
-      sampledCommands: this.#followed,
-      gcPauses: this.#collections.stop(),
-    };
+    const gcPauses = this.#gcRecorder.stop();
+    return { events: this.#events, sampledCommands: this.#sampledCommands, gcPauses };
   }
 }

@@ -1,4 +1,4 @@
-// Calls to a child process, and what happens to them when the child fails or dies.
+/** Tests calls to a child process, including when the child fails or dies. */
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ChildRpc } from '../../src/child.ts';

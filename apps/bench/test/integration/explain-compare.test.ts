@@ -1,63 +1,64 @@
-// The subcommands `explain` and `compare` of the built program.
+/** Tests the `explain` and `compare` subcommands of the built program. */
 import { expect, test } from 'vitest';
-import type { Comparison } from '../../src/compare/compare.ts';
+import type { Comparison } from '../../src/compare.ts';
 import type { LatencyBreakdown } from '../../src/tracing/explain.ts';
-import { runBenchForJson, quickRunFlags } from './program.ts';
+import { quickRunFlags, runBenchForJson } from './program.ts';
 
-test('every stage is seen, on every replica, and what looking costs', async () => {
-  const wanted = [
-    'explain',
-    ...quickRunFlags,
-    '--seconds',
-    '1',
-    '--in-flight',
-    '1',
-    '--overhead',
-    '2',
-  ];
-  const { overhead, gauges, longestStage, stages } = (await runBenchForJson(
-    ...wanted,
-  )) as LatencyBreakdown;
-  const command = stages.filter(({ subject }) => subject === 'a command');
-  expect(command.map(({ name }) => name).at(-1)).toBe('all of it');
-  expect(new Set(command.map(({ count }) => count)).size).toBe(1);
-  const replicas = new Set(stages.map(({ subject }) => subject));
-  expect([...replicas].filter((of) => of.startsWith('follower'))).toHaveLength(2);
-  // Frames that are read wrongly name no slot that a log has seen.
-  const unseen = stages.filter(({ count, name }) => count === 0 && !name.startsWith('garbage'));
-  expect(unseen).toEqual([]);
+test('explain records every stage on every replica, and the tracing overhead', async () => {
+  const flags = ['--seconds', '1', '--in-flight', '1', '--overhead', '2'];
+  const args = ['explain', ...quickRunFlags, ...flags];
+  const breakdown = (await runBenchForJson(...args)) as LatencyBreakdown;
+  const { overhead, gauges, longestStage, stages } = breakdown;
+  const commandStages = stages.filter(({ subject }) => subject === 'command');
+  expect(commandStages.map(({ name }) => name).at(-1)).toBe('total');
+  expect(new Set(commandStages.map(({ count }) => count)).size).toBe(1);
+  const subjects = new Set(stages.map(({ subject }) => subject));
+  expect([...subjects].filter((subject) => subject.startsWith('follower'))).toHaveLength(2);
+  // If frames were parsed incorrectly, their slots would not match those in the log.
+  const emptyStages = stages.filter(({ count, name }) => count === 0 && name !== 'GC pause');
+  expect(emptyStages).toEqual([]);
   expect(gauges.filter(({ count }) => count === 0)).toEqual([]);
   expect(gauges.find(({ name }) => name === 'slots in flight')?.p50).toBe(1);
-  expect(longestStage?.name).toMatch(/proposed|decided|result/);
+  expect(longestStage?.name).toMatch(/client to proposal|proposal to decision|execution to client/);
   expect(overhead).toMatchObject({ pairs: 2, percent: expect.any(Number) as number });
-  await expect(runBenchForJson(...wanted, '--rate', '10')).rejects.toThrow(
-    /--overhead: not with --rate/,
+  await expect(runBenchForJson(...args, '--rate', '10')).rejects.toThrow(
+    /explain does not support --overhead with --rate/,
   );
 }, 60_000);
 
-/** Another program, which says this at its end. */
-const saying = (...lines: readonly string[]): readonly string[] => {
-  const said = lines.map((line) => `console.log(${JSON.stringify(line)});`);
-  return [process.execPath, '-e', said.join('')];
+/** Returns the command line of a program that prints these lines. */
+const programPrinting = (...lines: readonly string[]): readonly string[] => {
+  const statements = lines.map((line) => `console.log(${JSON.stringify(line)});`);
+  return [process.execPath, '-e', statements.join('')];
 };
-const turns = ['compare', ...quickRunFlags, '--store', 'memory', '--in-flight', '16'];
+const compareArgs = ['compare', ...quickRunFlags, '--store', 'memory', '--in-flight', '16'];
 
-test('another program is measured in turn, by what it says itself', async () => {
+test('compare uses the results that the other program prints in each round', async () => {
   const theirs = '{"ops_per_s":10,"p50_us":1,"p99_us":2}';
-  const other = saying('it has begun', theirs, '{"event":"end"}');
-  const found = (await runBenchForJson(...turns, '--rounds', '2', ...other)) as Comparison;
-  expect(found.errors).toBe(0);
-  expect(found.rounds.map((round) => round.theirs)).toEqual([
+  const other = programPrinting('starting', theirs, '{"event":"end"}');
+  const comparison = (await runBenchForJson(
+    ...compareArgs,
+    '--rounds',
+    '2',
+    ...other,
+  )) as Comparison;
+  expect(comparison.errors).toBe(0);
+  expect(comparison.rounds.map((round) => round.theirs)).toEqual([
     { commandsPerSecond: 10, p50Us: 1, p99Us: 2 },
     { commandsPerSecond: 10, p50Us: 1, p99Us: 2 },
   ]);
-  const [first, second] = found.rounds.map(({ ours }) => ours.commandsPerSecond / 10);
-  const middle = ((first ?? NaN) + (second ?? NaN)) / 2;
-  expect(found.throughputRatio).toBeCloseTo(middle, 2);
-  expect(found.p50Ratio).toBeGreaterThan(1);
+  const [first, second] = comparison.rounds.map(({ ours }) => ours.commandsPerSecond / 10);
+  const median = ((first ?? NaN) + (second ?? NaN)) / 2;
+  expect(comparison.throughputRatio).toBeCloseTo(median, 2);
+  expect(comparison.p50Ratio).toBeGreaterThan(1);
 }, 60_000);
 
-test('a program that says nothing of itself is no measure', async () => {
-  const silent = runBenchForJson(...turns, '--rounds', '1', ...saying('{"ops_per_s":10}'));
-  await expect(silent).rejects.toThrow(/printed no line of JSON with commandsPerSecond/);
+test('compare fails if the other program prints no complete result', async () => {
+  const incomplete = runBenchForJson(
+    ...compareArgs,
+    '--rounds',
+    '1',
+    ...programPrinting('{"ops_per_s":10}'),
+  );
+  await expect(incomplete).rejects.toThrow(/printed no JSON line with commandsPerSecond/);
 }, 60_000);

@@ -1,10 +1,10 @@
-// A group that somebody else has started, with keys of its own.
+/** Tests `--group` against a running rsl-server that already holds other data. */
 import { type Client, connectClient } from '@rsl/core/client';
 import { type Command, type Reply, textCodec } from '@rsl/server/codec';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { WorkloadSummary } from '../../src/summary.ts';
-import { runBenchForJson, quickRunFlags } from './program.ts';
+import { quickRunFlags, runBenchForJson } from './program.ts';
 import { SingleNodeServer } from './server.ts';
 
 let server: SingleNodeServer;
@@ -27,20 +27,15 @@ afterAll(async () => {
   await server.stop();
 });
 
-const measured = async (...given: readonly string[]): Promise<WorkloadSummary> =>
-  (await runBenchForJson(
-    ...quickRunFlags,
-    '--runs',
-    '1',
-    '--group',
-    server.address,
-    ...given,
-  )) as WorkloadSummary;
+async function measure(...flags: readonly string[]): Promise<WorkloadSummary> {
+  const args = [...quickRunFlags, '--runs', '1', '--group', server.address, ...flags];
+  return (await runBenchForJson(...args)) as WorkloadSummary;
+}
 
 test.each(['--in-flight 64', '--reads linearizable', '--reads at-least', '--rate 1000'])(
-  'is measured from outside, and left as it was: %s',
-  async (given) => {
-    const summary = await measured(...given.split(' '));
+  'measures an external group without changing its data: %s',
+  async (flags) => {
+    const summary = await measure(...flags.split(' '));
     expect(summary).toMatchObject({ errors: 0, baseline: [] });
     expect(summary).not.toHaveProperty('baselineRatio');
     expect(summary.commandsPerSecond).toBeGreaterThan(0);
@@ -50,14 +45,14 @@ test.each(['--in-flight 64', '--reads linearizable', '--reads at-least', '--rate
   60_000,
 );
 
-test('what is about replicas of our own is refused', async () => {
-  await expect(measured('--store', 'memory')).rejects.toThrow(/--group .* cannot be used with/);
-  await expect(measured('--ratio-min', '0.1')).rejects.toThrow(/--group .* cannot be used with/);
+test('rejects options that apply only to a local group', async () => {
+  await expect(measure('--store', 'memory')).rejects.toThrow(/--group .* cannot be used with/);
+  await expect(measure('--ratio-min', '0.1')).rejects.toThrow(/--group .* cannot be used with/);
   const explain = runBenchForJson('explain', '--group', server.address);
-  await expect(explain).rejects.toThrow(/--group: only own replicas are seen/);
+  await expect(explain).rejects.toThrow(/explain does not support --group/);
 }, 60_000);
 
-test('a group of another name is not there', async () => {
-  const other = measured('--group-name', 'other');
-  await expect(other).rejects.toThrow(/--group takes what rsl-server has as --session-listen/);
+test('fails with a hint if the group name is wrong', async () => {
+  const other = measure('--group-name', 'other');
+  await expect(other).rejects.toThrow(/--group and --group-name must match --session-listen/);
 }, 60_000);

@@ -1,11 +1,11 @@
-/** Runs the built programs: the production build if RSL_BUILD says so, otherwise development. */
+/** Runs the built programs: the production build if RSL_BUILD=production, otherwise development. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const build = process.env['RSL_BUILD'] === 'production' ? 'production' : 'development';
 
-/** The arguments with which Node runs the program of the package in apps/`app`. */
+/** Returns the Node arguments that run the program in apps/`app`. */
 export const nodeArgsFor = (app: 'bench' | 'server'): string[] => [
   `--conditions=${build}`,
   fileURLToPath(new URL(`../../../${app}/dist/${build}/main.js`, import.meta.url)),
@@ -31,7 +31,7 @@ export async function runBenchForJson(...args: readonly string[]): Promise<unkno
   return parseLastJsonLine((await exec(args)).stdout);
 }
 
-/** Runs rsl-bench and resolves whatever the exit code is. */
+/** Runs rsl-bench and resolves regardless of the exit code. */
 export function runBench(...args: readonly string[]): Promise<ProcessResult> {
   return exec(args).then(
     (output) => ({ ...output, code: 0 }),

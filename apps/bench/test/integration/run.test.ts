@@ -1,13 +1,13 @@
-// The whole program, on small workloads: every command answered, each with its own result.
+/** Runs the built program on small workloads, in which every command must succeed. */
 import { expect, test } from 'vitest';
 import type { WorkloadSummary } from '../../src/summary.ts';
-import { parseLastJsonLine, runBenchForJson, runBench, quickRunFlags } from './program.ts';
+import { parseLastJsonLine, quickRunFlags, runBench, runBenchForJson } from './program.ts';
 
-const measured = async (...given: readonly string[]): Promise<WorkloadSummary> =>
-  (await runBenchForJson(...quickRunFlags, '--runs', '1', ...given)) as WorkloadSummary;
+const measure = async (...flags: readonly string[]): Promise<WorkloadSummary> =>
+  (await runBenchForJson(...quickRunFlags, '--runs', '1', ...flags)) as WorkloadSummary;
 
-test('a group of three on files, with a number of commands on their way', async () => {
-  const summary = await measured('--in-flight', '256');
+test('measures three replicas with file logs in a closed loop', async () => {
+  const summary = await measure('--in-flight', '256');
   expect(summary.errors).toBe(0);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
   expect(summary.p50Us).toBeGreaterThan(0);
@@ -17,63 +17,65 @@ test('a group of three on files, with a number of commands on their way', async 
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 120_000);
 
-test('one replica in memory, with commands that are due at a rate', async () => {
-  const summary = await measured('--replicas', '1', '--store', 'memory', '--rate', '2000');
+test('measures one in-memory replica at a fixed rate', async () => {
+  const summary = await measure('--replicas', '1', '--store', 'memory', '--rate', '2000');
   expect(summary.errors).toBe(0);
   expect(summary.runs[0]?.offeredPerSecond).toBeGreaterThan(1_000);
   expect(summary.runs[0]?.offeredPerSecond).toBeLessThanOrEqual(2_000);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
 }, 60_000);
 
-test('clients in several processes share a rate', async () => {
-  const given = ['--replicas', '1', '--store', 'memory', '--clients', '4'];
-  const summary = await measured(...given, '--rate', '2000');
+test('splits the rate among several client processes', async () => {
+  const flags = ['--replicas', '1', '--store', 'memory', '--clients', '4'];
+  const summary = await measure(...flags, '--rate', '2000');
   expect(summary.errors).toBe(0);
-  // Neither the share of one of them, nor all of it for each.
+  // The bounds exclude both a single process's share and the full rate in every process.
   expect(summary.runs[0]?.offeredPerSecond).toBeGreaterThan(1_000);
   expect(summary.runs[0]?.offeredPerSecond).toBeLessThanOrEqual(2_000);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
-  await expect(measured(...given, '--in-flight', '3')).rejects.toThrow(/--clients: more than/);
+  await expect(measure(...flags, '--in-flight', '3')).rejects.toThrow(/--clients must not exceed/);
 }, 60_000);
 
-test('logs in files that are not synced', async () => {
-  const summary = await measured('--store', 'unsynced', '--in-flight', '64');
+test('measures file logs without fsync', async () => {
+  const summary = await measure('--store', 'unsynced', '--in-flight', '64');
   expect(summary.workload.store).toBe('unsynced');
   expect(summary.errors).toBe(0);
   expect(summary.commandsPerSecond).toBeGreaterThan(0);
 }, 60_000);
 
-test('all replicas in one process', async () => {
-  const summary = await measured('--processes', 'one', '--store', 'memory', '--in-flight', '64');
+test('measures all replicas in one process', async () => {
+  const summary = await measure('--processes', 'one', '--store', 'memory', '--in-flight', '64');
   expect(summary.errors).toBe(0);
   expect(summary.runs[0]?.cores).toHaveLength(1);
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
 }, 60_000);
 
-test('replicas that hand frames to each other in memory', async () => {
-  const given = ['--transport', 'memory', '--processes', 'one', '--store', 'memory'];
-  const summary = await measured(...given, '--in-flight', '64');
+test('measures the in-memory transport, which requires one process and one thread', async () => {
+  const flags = ['--transport', 'memory', '--processes', 'one', '--store', 'memory'];
+  const summary = await measure(...flags, '--in-flight', '64');
   expect(summary.errors).toBe(0);
   expect(summary.leader?.decideUs.count).toBeGreaterThan(0);
-  await expect(measured('--transport', 'memory')).rejects.toThrow(/memory needs --processes one/);
-  const thread = measured(...given, '--isolation', 'thread');
-  await expect(thread).rejects.toThrow(/memory needs --isolation inline/);
+  await expect(measure('--transport', 'memory')).rejects.toThrow(/memory requires --processes one/);
+  const thread = measure(...flags, '--isolation', 'thread');
+  await expect(thread).rejects.toThrow(/memory requires --isolation inline/);
 }, 60_000);
 
-test('a device for RDMA that is not there is said in words', async () => {
-  // An address that no device has: kept for documents.
-  const given = ['--transport', 'rdma', '--rdma-address', '192.0.2.1'];
-  await expect(measured(...given)).rejects.toMatchObject({
+test('reports a missing RDMA device without a stack trace', async () => {
+  // This address is reserved for documentation (RFC 5737), so no device has it.
+  const flags = ['--transport', 'rdma', '--rdma-address', '192.0.2.1'];
+  await expect(measure(...flags)).rejects.toMatchObject({
     code: 2,
     stderr: expect.stringMatching(/^error: .* \(RSL_[A-Z_]+\)\n$/) as string,
   });
-  await expect(measured('--transport', 'rdma')).rejects.toThrow(/--rdma-address go together/);
+  await expect(measure('--transport', 'rdma')).rejects.toThrow(
+    /--rdma-address must be used together/,
+  );
 }, 60_000);
 
 test.each(['linearizable', 'at-least', 'local'])(
-  'reads that are %s',
+  'measures %s reads',
   async (level) => {
-    const summary = await measured('--store', 'memory', '--reads', level, '--in-flight', '300');
+    const summary = await measure('--store', 'memory', '--reads', level, '--in-flight', '300');
     expect(summary.errors).toBe(0);
     expect(summary.commandsPerSecond).toBeGreaterThan(0);
     expect(summary.leader?.batchCommands.count).toBe(0);
@@ -81,17 +83,17 @@ test.each(['linearizable', 'at-least', 'local'])(
   60_000,
 );
 
-test('slower than it must be is a failure', async () => {
-  const given = ['--runs', '1', '--store', 'memory', '--in-flight', '1', '--ratio-min', '1'];
-  const { code, stderr, stdout } = await runBench(...quickRunFlags, ...given);
-  // The ratio is almost always below 1, but a stall of the bare pipeline must not fail the test.
+test('exits with code 3 if throughput is below --ratio-min', async () => {
+  const flags = ['--runs', '1', '--store', 'memory', '--in-flight', '1', '--ratio-min', '1'];
+  const { code, stderr, stdout } = await runBench(...quickRunFlags, ...flags);
+  // The ratio is almost always below 1, but a stall in the baseline must not fail the test.
   const isSlow = ((parseLastJsonLine(stdout) as WorkloadSummary).baselineRatio ?? NaN) < 1;
   expect(code).toBe(isSlow ? 3 : 0);
-  expect(stderr).toMatch(isSlow ? /of the bare pipeline, below --ratio-min 1/ : /^$/);
+  expect(stderr).toMatch(isSlow ? /of the baseline, below --ratio-min 1/ : /^$/);
 }, 60_000);
 
-test('a number that cannot be meant is refused by its name', async () => {
-  await expect(measured('--payload', '4')).rejects.toThrow(/--payload .* from 8 to 1048576/);
-  const tooMany = measured('--payload', '1048576');
-  await expect(tooMany).rejects.toThrow(/--in-flight: with this --payload 16 at most/);
+test('rejects an out-of-range value and names the option', async () => {
+  await expect(measure('--payload', '4')).rejects.toThrow(/--payload .* from 8 to 1048576/);
+  const tooMany = measure('--payload', '1048576');
+  await expect(tooMany).rejects.toThrow(/--in-flight must be at most 16 with --payload 1048576/);
 }, 60_000);

@@ -1,4 +1,4 @@
-// The scenario subcommands of the built program.
+/** Tests a scenario subcommand of the built program. */
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../src/verdict.ts';
 import { parseLastJsonLine, runBench } from './program.ts';

@@ -1,3 +1,4 @@
+/** Starts an `rsl-server` that is the only member of its group. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,28 +10,27 @@ import { nodeArgsFor } from './program.ts';
 
 const program = nodeArgsFor('server');
 
-/** An `rsl-server` that is a group by itself. */
 export class SingleNodeServer {
   readonly #child: ChildProcess;
   readonly #folder: string;
-  /** Where clients with sessions are taken in. */
+  /** The `--session-listen` address. */
   readonly address: string;
 
   static async start(): Promise<SingleNodeServer> {
-    const [peers, clients] = await freePorts(2);
-    const server = new SingleNodeServer(`127.0.0.1:${peers}`, `127.0.0.1:${clients}`);
+    const [peer, session] = await freePorts(2);
+    const server = new SingleNodeServer(`127.0.0.1:${peer}`, `127.0.0.1:${session}`);
     for await (const line of createInterface(server.#child.stdout ?? process.stdin)) {
       if (line.includes('"event":"leading"')) return server;
     }
-    throw new Error('it ended before it led its group');
+    throw new Error('rsl-server exited before it became the leader');
   }
 
-  private constructor(peers: string, clients: string) {
-    this.address = clients;
+  private constructor(peer: string, session: string) {
+    this.address = session;
     this.#folder = mkdtempSync(join(tmpdir(), 'rsl-bench-server-'));
-    const members = ['--id', '1', '--members', `1=${peers}/${clients}`, '--bootstrap'];
-    const places = ['--session-listen', clients, '--client', '127.0.0.1:0', '--data', this.#folder];
-    this.#child = spawn(process.execPath, [...program, 'start', ...members, ...places], {
+    const members = ['--id', '1', '--members', `1=${peer}/${session}`, '--bootstrap'];
+    const flags = ['--session-listen', session, '--client', '127.0.0.1:0', '--data', this.#folder];
+    this.#child = spawn(process.execPath, [...program, 'start', ...members, ...flags], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
   }

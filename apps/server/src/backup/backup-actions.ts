@@ -1,16 +1,16 @@
+/** Implements `rsl-server backup`, `restore` and `replay`. Each prints its result as JSON. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { decidedLog } from '@rsl/log-file/inspect';
 import { replay, restoreBackup } from '@rsl/snapshot/offline';
+import { isEmptyDirectory } from '../cli-common/is-empty-directory.ts';
+import { printJson, stderrLogger } from '../cli-common/output.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
-import { snapshotActions } from '../snapshots/snapshot-actions.ts';
 import { recover } from '../recover/recover.ts';
+import { snapshotActions } from '../snapshots/snapshot-actions.ts';
 import type { BackupActions } from './backup-command.ts';
-import { isEmptyDirectory } from './is-empty-directory.ts';
-import { stderrLogger } from './stderr-logger.ts';
 
-/** `rsl-server backup`, `restore`, `replay` and `recover`: each prints a line of JSON. */
 export const backupActions: BackupActions = {
   recover,
 
@@ -21,11 +21,11 @@ export const backupActions: BackupActions = {
 
   async restore({ backup, data, group, id: self }) {
     if (!(await isEmptyDirectory(data))) {
-      throw new InvalidOptionError('data', `${data} is not empty; a replica begins with a backup`);
+      throw new InvalidOptionError('data', `${data} is not empty; restore into an empty directory`);
     }
     const to = join(data, 'snapshots');
     const { bytes, initialState, location } = await restoreBackup({ backup, to, group, self });
-    print({ ...initialState, bytes, location });
+    printJson({ ...initialState, bytes, location });
   },
 
   async replay({ data, skipSlot: skip, through, to }) {
@@ -42,15 +42,8 @@ export const backupActions: BackupActions = {
       ...(to === undefined ? {} : { to }),
     });
     const { size: keys } = stateMachine.keyspace;
-    const written = saved && { digest: saved.meta.digest, where: saved.location };
-    print({
-      slot,
-      time: new Date(timeMs).toISOString(),
-      keys,
-      from: baseSnapshot?.slot ?? 0,
-      ...written,
-    });
+    const written = saved && { digest: saved.meta.digest, location: saved.location };
+    const time = new Date(timeMs).toISOString();
+    printJson({ slot, time, keys, from: baseSnapshot?.slot ?? 0, ...written });
   },
 };
-
-const print = (line: object): void => void process.stdout.write(`${JSON.stringify(line)}\n`);

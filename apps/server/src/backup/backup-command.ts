@@ -1,81 +1,70 @@
-import { type Command, InvalidArgumentError } from 'commander';
+/** Defines the `backup`, `restore` and `replay` subcommands, and registers `recover`. */
 import type { HostPort } from '@rsl/transport-tcp';
+import type { Command } from 'commander';
+import {
+  clientOption,
+  collectSlot,
+  parseGroupName,
+  parseReplicaId,
+  parseSlot,
+} from '../cli-common/option-parsers.ts';
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
 
-/** What `rsl-server backup` was told. */
 export interface BackupOptions {
   readonly client: HostPort;
-  /** A directory of snapshots; made if missing. */
+  /** A snapshot directory, created if missing. */
   readonly to: string;
 }
 
-/** What `rsl-server restore` was told. */
 export interface RestoreOptions {
-  /** A directory of snapshots, or the file of one. */
+  /** A snapshot directory, or a single snapshot file. */
   readonly backup: string;
-  /** Of a replica that does not exist yet. */
+  /** The data directory of the new replica. */
   readonly data: string;
   readonly id: number;
   readonly group: string;
 }
 
-/** What `rsl-server replay` was told. */
 export interface ReplayOptions {
-  /** Of a replica; nothing in it is changed. */
+  /** The replica's data directory, which is only read. */
   readonly data: string;
-  /** Undefined: everything that is known to be decided. */
+  /** Defaults to the last slot known to be decided. */
   readonly through?: number;
   readonly skipSlot: readonly number[];
-  /** Undefined: nothing is written. */
+  /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;
 }
 
 export interface BackupActions extends RecoverActions {
-  backup(this: void, given: BackupOptions): Promise<void>;
-  restore(this: void, given: RestoreOptions): Promise<void>;
-  replay(this: void, given: ReplayOptions): Promise<void>;
+  backup(this: void, options: BackupOptions): Promise<void>;
+  restore(this: void, options: RestoreOptions): Promise<void>;
+  replay(this: void, options: ReplayOptions): Promise<void>;
 }
 
-/** How options that other commands have too are read. */
-interface Parsers {
-  readonly address: { readonly flags: string; readonly parse: (text: string) => HostPort };
-  readonly id: (text: string) => number;
-  readonly group: (text: string) => string;
-  readonly slots: (text: string, before: readonly number[]) => readonly number[];
-}
-
-/** `backup`, `restore`, `replay` and `recover`. */
-export function addBackupCommands(root: Command, actions: BackupActions, parse: Parsers): void {
-  const { address, group, id, slots } = parse;
+export function addBackupCommands(root: Command, actions: BackupActions): void {
   root
     .command('backup')
-    .description('Saves the state of a running server, and copies it into a directory.')
-    .requiredOption(address.flags, 'where the server listens for clients', address.parse)
-    .requiredOption('--to <directory>', 'a directory of snapshots; made if missing')
-    .action((given: BackupOptions) => actions.backup(given));
+    .description('Saves a snapshot on a running server and copies it to a directory.')
+    .addOption(clientOption())
+    .requiredOption('--to <directory>', 'snapshot directory, created if missing')
+    .action((options: BackupOptions) => actions.backup(options));
   root
     .command('restore')
-    .description('Makes a backup what a new replica, and with others its group, begins with.')
-    .argument('<backup>', 'a directory of snapshots (the newest one), or the file of one')
-    .requiredOption('--data <directory>', 'of the new replica: empty, or made')
-    .requiredOption('--id <n>', 'the new replica, 1 … 65535', id)
-    .option('--group <name>', 'of the new group, the same on all members', group, 'default')
-    .action((backup: string, given: Omit<RestoreOptions, 'backup'>) =>
-      actions.restore({ backup, ...given }),
+    .description('Initializes a replica of a new group from a backup.')
+    .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
+    .requiredOption('--data <directory>', 'data directory of the new replica (empty or missing)')
+    .requiredOption('--id <n>', 'ID of the new replica (1 to 65535)', parseReplicaId)
+    .option('--group <name>', 'name of the new group', parseGroupName, 'default')
+    .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
+      actions.restore({ backup, ...options }),
     );
   root
     .command('replay')
-    .description('Executes what a stopped replica has stored, and changes nothing of it.')
-    .requiredOption('--data <directory>', 'of the replica')
-    .option('--through <slot>', 'the last slot to execute, if not all that is decided', slotOf)
-    .option('--skip-slot <n>', 'as the servers of the group are started', slots, [])
-    .option('--to <directory>', 'write a snapshot of that state there: empty, or made')
-    .action((given: ReplayOptions) => actions.replay(given));
-  addRecoverCommand(root, actions, parse);
-}
-
-function slotOf(text: string): number {
-  const slot = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (Number.isSafeInteger(slot)) return slot;
-  throw new InvalidArgumentError('It must be a whole number: a slot.');
+    .description('Executes the log of a stopped replica without modifying its data.')
+    .requiredOption('--data <directory>', 'data directory of the replica')
+    .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
+    .option('--skip-slot <n>', 'a slot that the servers were started to skip', collectSlot, [])
+    .option('--to <directory>', 'save the result as a snapshot here (empty or missing)')
+    .action((options: ReplayOptions) => actions.replay(options));
+  addRecoverCommand(root, actions);
 }

@@ -1,26 +1,25 @@
+/** Encodes bundles: consecutive commands of one client that are proposed or read as a unit. */
 import type { Args } from '../args.ts';
+import { varintLength, writeVarint } from '../encoding.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import { execCommandId } from './execute.ts';
-import { varintLength, writeVarint } from './varint.ts';
 
 const capacityMin = 256;
 
 /**
- * Commands that go through the log, or are read, as one: one proposal and one piece of reply for
- * whatever a client sent in a row. The bytes:
+ * Bundles are stored in the log, so the layout and the command IDs must never change. Lengths,
+ * counts and key versions are varints.
  *
- *     bundle   RESP version of the replies (2 or 3), command …
- *     command  length of the rest, id, (length, bytes) for each argument
- *     EXEC     length of the rest, id 1, watched keys, (length, key, version) …,
- *              commands, command …
- *
- * Lengths, counts and versions are varints. Ids and layout are for ever: logs are full of them.
+ *     bundle   RESP version of the replies (2 or 3), commands
+ *     command  remaining length, ID, (length, bytes) per argument
+ *     EXEC     remaining length, ID 1, watched key count, (length, key, version) per watched key,
+ *              command count, commands
  */
 export class BundleWriter {
   readonly version: RespVersion;
   count = 0;
   #bytes: Buffer;
-  #at = 1;
+  #offset = 1;
 
   constructor(version: RespVersion, capacity: number) {
     this.version = version;
@@ -29,66 +28,65 @@ export class BundleWriter {
   }
 
   get length(): number {
-    return this.#at;
+    return this.#offset;
   }
 
-  /** What it occupies. */
   get capacity(): number {
     return this.#bytes.length;
   }
 
   /** Valid until the next command is added. */
   get bytes(): Buffer {
-    return this.#bytes.subarray(0, this.#at);
+    return this.#bytes.subarray(0, this.#offset);
   }
 
   add(id: number, args: Args): void {
     const length = commandLength(args);
     this.#reserve(length + varintLength(length));
-    let at = writeVarint(this.#bytes, this.#at, length);
-    this.#bytes[at++] = id;
+    let offset = writeVarint(this.#bytes, this.#offset, length);
+    this.#bytes[offset++] = id;
     for (let i = 0; i < args.count; i++) {
-      at = writeVarint(this.#bytes, at, args.length(i));
-      args.bytes.copy(this.#bytes, at, args.start(i), args.end(i));
-      at += args.length(i);
+      offset = writeVarint(this.#bytes, offset, args.length(i));
+      args.bytes.copy(this.#bytes, offset, args.start(i), args.end(i));
+      offset += args.length(i);
     }
-    this.#at = at;
+    this.#offset = offset;
     this.count++;
   }
 
-  /** All commands of another bundle, if no watched key has another version by then. */
+  /** Adds a transaction that runs `queued` only if every watched key still has its version. */
   addExec(watched: ReadonlyMap<string, number>, queued: BundleWriter): void {
     const length = execLength(watched, queued);
     this.#reserve(length + varintLength(length));
-    let at = writeVarint(this.#bytes, this.#at, length);
-    this.#bytes[at++] = execCommandId;
-    at = writeVarint(this.#bytes, at, watched.size);
+    let offset = writeVarint(this.#bytes, this.#offset, length);
+    this.#bytes[offset++] = execCommandId;
+    offset = writeVarint(this.#bytes, offset, watched.size);
     for (const [key, version] of watched) {
-      at = writeVarint(this.#bytes, at, key.length);
-      at += this.#bytes.write(key, at, 'latin1');
-      at = writeVarint(this.#bytes, at, version);
+      offset = writeVarint(this.#bytes, offset, key.length);
+      offset += this.#bytes.write(key, offset, 'latin1');
+      offset = writeVarint(this.#bytes, offset, version);
     }
-    at = writeVarint(this.#bytes, at, queued.count);
-    this.#at = at + queued.#bytes.copy(this.#bytes, at, 1, queued.#at);
+    offset = writeVarint(this.#bytes, offset, queued.count);
+    this.#offset = offset + queued.#bytes.copy(this.#bytes, offset, 1, queued.#offset);
     this.count++;
   }
 
-  #reserve(more: number): void {
-    if (this.#at + more <= this.#bytes.length) return;
-    const larger = Buffer.allocUnsafe(Math.max(2 * this.#bytes.length, this.#at + more));
-    this.#bytes.copy(larger, 0, 0, this.#at);
+  #reserve(extra: number): void {
+    if (this.#offset + extra <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafe(Math.max(2 * this.#bytes.length, this.#offset + extra));
+    this.#bytes.copy(larger, 0, 0, this.#offset);
     this.#bytes = larger;
   }
 }
 
-/** Bytes that a command takes in a bundle, its own length not counted. */
+/** The encoded size of a command, excluding its length prefix. */
 export function commandLength(args: Args): number {
   let length = 1;
   for (let i = 0; i < args.count; i++) length += varintLength(args.length(i)) + args.length(i);
   return length;
 }
 
-export function execLength(watched: ReadonlyMap<string, number>, queued: BundleWriter): number {
+function execLength(watched: ReadonlyMap<string, number>, queued: BundleWriter): number {
   let length = 1 + varintLength(watched.size) + varintLength(queued.count) + queued.length - 1;
   for (const [key, version] of watched) {
     length += varintLength(key.length) + key.length + varintLength(version);

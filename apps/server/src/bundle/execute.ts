@@ -1,29 +1,30 @@
+/** Decodes the commands of a bundle and executes them on the keyspace. */
 import { Args } from '../args.ts';
-import { matchesArity, CommandError } from '../state-commands/command.ts';
-import { stateCommandById } from '../state-commands/state-commands.ts';
+import type { Cursor } from '../encoding.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
-import type { Keyspace } from '../state/keyspace.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import type { Cursor } from './cursor.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import { CommandError, matchesArity } from '../state-commands/command.ts';
+import { stateCommandById } from '../state-commands/state-commands.ts';
 
 export const execCommandId = 1;
 
-/** Only one command is executed at a time, and none by another. */
+/** Safe to share, because command execution is synchronous and never reentrant. */
 const args = new Args();
 
-/** Executes the command at the cursor and leaves the cursor behind it. */
+/** Executes the command at the cursor and advances past it. */
 export function executeNext(cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
   const bundleEnd = cursor.end;
-  const id = enter(cursor);
+  const id = enterCommand(cursor);
   const { end } = cursor;
-  if (id === execCommandId) executeAll(cursor, keyspace, reply);
-  else executeOne(id, cursor, keyspace, reply);
+  if (id === execCommandId) executeTransaction(cursor, keyspace, reply);
+  else executeCommand(id, cursor, keyspace, reply);
   cursor.offset = end;
   cursor.end = bundleEnd;
 }
 
-/** Narrows the cursor to the arguments of the command that it stands at; gives the command's id. */
-function enter(cursor: Cursor): number {
+/** Narrows the cursor to the arguments of the next command, and returns the command's ID. */
+export function enterCommand(cursor: Cursor): number {
   const length = cursor.readVarint();
   const start = cursor.skip(length);
   cursor.offset = start;
@@ -31,7 +32,7 @@ function enter(cursor: Cursor): number {
   return cursor.readByte();
 }
 
-function executeOne(id: number, cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
+function executeCommand(id: number, cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
   const command = stateCommandById[id];
   if (command === undefined) {
     return reply.error(`ERR the log holds command ${id}, which this version does not know`);
@@ -51,21 +52,21 @@ function executeOne(id: number, cursor: Cursor, keyspace: Keyspace, reply: Reply
   }
 }
 
-/** EXEC: all or, if a watched key has changed, none. */
-function executeAll(cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
-  const watched = cursor.readVarint();
-  for (let i = 0; i < watched; i++) {
+/** Executes all queued commands, or none if a watched key has changed. */
+function executeTransaction(cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
+  const watchedCount = cursor.readVarint();
+  for (let i = 0; i < watchedCount; i++) {
     const key = cursor.readString();
     if (keyspace.versionOf(key) !== cursor.readVarint()) return reply.nullArray();
   }
-  const commands = cursor.readVarint();
-  reply.array(commands);
-  const allEnd = cursor.end;
-  for (let i = 0; i < commands; i++) {
-    const id = enter(cursor);
+  const commandCount = cursor.readVarint();
+  reply.array(commandCount);
+  const transactionEnd = cursor.end;
+  for (let i = 0; i < commandCount; i++) {
+    const id = enterCommand(cursor);
     const { end } = cursor;
-    executeOne(id, cursor, keyspace, reply);
+    executeCommand(id, cursor, keyspace, reply);
     cursor.offset = end;
-    cursor.end = allEnd;
+    cursor.end = transactionEnd;
   }
 }

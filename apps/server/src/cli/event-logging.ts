@@ -1,37 +1,37 @@
+/** Logs replica events. Each line has an `event` field for tools to match on. */
 import type { Logger, Replica } from '@rsl/core';
 
-/** Says what happens to the replica; each line has an `event` to look for. */
 export function logReplicaEvents(replica: Replica, logger: Logger): void {
   const { store, configuration, executedThrough, log } = replica.status();
-  const opened = { event: 'open', store, configuration, executedThrough, log: log.mode };
-  logger.info(opened, 'the log was read');
+  const fields = { event: 'open', store, configuration, executedThrough, log: log.mode };
+  logger.info(fields, 'log opened');
   replica.on('leading', ({ ballot }) => {
-    logger.info({ event: 'leading', ballot }, 'this replica leads');
+    logger.info({ event: 'leading', ballot }, 'became leader');
   });
   replica.on('recovered', ({ ballot }) => {
-    logger.info({ event: 'recovered', ballot }, 'it has executed all that was decided before');
+    logger.info({ event: 'recovered', ballot }, 'executed all slots from previous leaders');
   });
   replica.on('following', ({ leader }) => {
-    logger.info({ event: 'following', leader }, 'this replica follows');
-    warnNewcomer(replica, logger);
+    logger.info({ event: 'following', leader }, 'became follower');
+    warnIfNonVoter(replica, logger);
   });
   replica.on('configuration', ({ membership }) => {
     const { number, group } = membership;
     const members = membership.members.map(({ id }) => id);
-    logger.info({ event: 'configuration', number, group, members }, 'the members are known');
-    warnNewcomer(replica, logger);
+    logger.info({ event: 'configuration', number, group, members }, 'configuration applied');
+    warnIfNonVoter(replica, logger);
   });
-  warnNewcomer(replica, logger);
+  warnIfNonVoter(replica, logger);
 }
 
-/** A directory that is not the one the member had: nothing is wrong but one vote is missing. */
-function warnNewcomer(replica: Replica, logger: Logger): void {
+/** A replica whose store is not a member still works, but the group is one vote short. */
+function warnIfNonVoter(replica: Replica, logger: Logger): void {
   const { state, store, members, self } = replica.status();
   if (state !== 'non-voter') return;
-  const known = members.find(({ id }) => id === self)?.store;
+  const memberStore = members.find(({ id }) => id === self)?.store;
   logger.warn(
-    { event: 'non-voter', store, memberStore: known },
-    'the store in --data is not a member of the group: this replica follows and serves, ' +
-      'but does not vote. Give it the directory it had, or add it as a new member',
+    { event: 'non-voter', store, memberStore },
+    'the store in --data is not a group member, so this replica serves clients but does not ' +
+      'vote; restart it with its original data directory, or add it as a new member',
   );
 }

@@ -1,40 +1,38 @@
+/** `rsl-server join`: starts a replica that follows a group until it is added as a member. */
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/transport-tcp';
+import { withAdminClient } from '../cli-common/admin-client.ts';
 import { hasLog } from './log-store.ts';
-import { withAdminClient } from './admin-client.ts';
 import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
-/** `rsl-server join`: starts a replica that follows a group, until a change makes it a member. */
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  await startServer({ ...settings, bootstrap: false, members: await membersAt(member, settings) });
+  const members = await fetchMembers(member, settings);
+  await startServer({ ...settings, bootstrap: false, members });
 }
 
-/** Whom to follow. Once this store has been in a group it knows by itself. */
-async function membersAt(
+/** If the replica already has a log, it uses the stored membership when `member` is down. */
+async function fetchMembers(
   member: HostPort,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,
 ): Promise<readonly PeerAddress[]> {
-  const isKnown = hasLog(settings);
-  const status = await statusAt(member).catch((error: unknown) => {
-    if (isKnown) return undefined;
+  const isRestart = hasLog(settings);
+  const status = await fetchStatus(member).catch((error: unknown) => {
+    if (isRestart) return undefined;
     throw error;
   });
   if (status === undefined) return [];
   if (status.group !== group) {
-    throw new InvalidOptionError('--group', `the member is of group ${status.group}, not ${group}`);
+    throw new InvalidOptionError('--group', `the member is in group ${status.group}, not ${group}`);
   }
-  const members = status.members.map(({ addresses, id: other }) => ({ id: other, addresses }));
-  const first = settings.transport === 'rdma' ? 'rdma' : 'tcp';
-  const taken = members.find((other) => other.id === id)?.addresses[first];
-  if (!isKnown && taken !== undefined && taken !== formatAddress(listen)) {
-    const why = `${id} is a member already, at ${taken}; take a number that nobody has`;
-    throw new InvalidOptionError('--id', why);
+  const members = status.members.map((peer) => ({ id: peer.id, addresses: peer.addresses }));
+  const transport = settings.transport === 'rdma' ? 'rdma' : 'tcp';
+  const address = members.find((peer) => peer.id === id)?.addresses[transport];
+  if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
+    throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
   return members;
 }
 
-async function statusAt(member: HostPort): Promise<ReplicaStatus> {
-  const text = await withAdminClient(member, (server) => server.request('RSL.STATUS'));
-  return JSON.parse(text.toString()) as ReplicaStatus;
-}
+export const fetchStatus = (address: HostPort): Promise<ReplicaStatus> =>
+  withAdminClient(address, (server) => server.requestJson<ReplicaStatus>('RSL.STATUS'));

@@ -1,4 +1,4 @@
-/** Where a replica keeps its log: in files below `--data`, or on persistent memory. */
+/** Selects the replica's log store: files under `--data`, or a file on persistent memory. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogStore, Port } from '@rsl/core/protocol';
@@ -14,11 +14,11 @@ type SnapshotSettings = Pick<
   'retainBytes' | 'retainSlots' | 'snapshotEveryBytes' | 'snapshotEverySlots'
 >;
 
-/** `--log`: the file of a log on persistent memory. */
+/** Parses `--log`. */
 export function parseNvmLogPath(text: string): string {
   const [, path] = /^nvm:(.+)$/.exec(text) ?? [];
   if (path !== undefined) return path;
-  throw new InvalidArgumentError('It must be nvm:PATH; leave it out for files in --data.');
+  throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
 }
 
 export function openLog(
@@ -29,29 +29,27 @@ export function openLog(
   return fileLog(join(data, 'log'), { direct, moved });
 }
 
-/** Whether there is one already: then its store knows the members by itself. */
 export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): boolean =>
   existsSync(log ?? join(data, 'log'));
 
-/** What a slot takes in such a log besides its value, at most. */
-const slotBytes = 128;
+/** The maximum overhead per slot in a persistent-memory log. */
+const slotOverheadBytes = 128;
 
 /**
- * When snapshots are saved, and what of the log stays. On persistent memory the log has a size for
- * good. It holds what was executed since the newest snapshot but one, and what is retained below
- * that: three parts of an eighth each. The rest is for what is proposed while one is saved.
+ * Caps snapshot intervals and log retention for a persistent-memory log, whose size is fixed. The
+ * log must hold two snapshot intervals plus the retained slots before them, so each of the three
+ * gets an eighth. The rest is for commands proposed while a snapshot is being saved.
  */
 export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;
   const { snapshotEveryBytes: everyBytes, snapshotEverySlots: everySlots } = settings;
   const { keepBytesMax } = defaultProtocolOptions;
-  const given = { everyBytes, everySlots, retainBytes, retainSlots, keepBytesMax };
-  if (log === undefined) return given;
+  if (log === undefined) return { everyBytes, everySlots, retainBytes, retainSlots, keepBytesMax };
   const bytes = existsSync(log) ? statSync(log).size : logBytes;
   const eighth = Math.floor(bytes / 8);
-  const slots = Math.floor(eighth / 2 / slotBytes);
+  const slots = Math.floor(eighth / 2 / slotOverheadBytes);
   return {
-    // 0 says "not for that reason"; here there is no choice.
+    // 0 normally disables a trigger, but a fixed-size log cannot do without them.
     everyBytes: Math.min(everyBytes || defaultSaveOptions.everyBytes, eighth),
     everySlots: Math.min(everySlots || defaultSaveOptions.everySlots, slots),
     retainBytes: Math.min(retainBytes, eighth),

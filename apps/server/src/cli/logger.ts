@@ -1,3 +1,4 @@
+/** Creates the server's logger, which writes JSON or human-readable lines to stdout. */
 import { type DestinationStream, type Logger, pino, stdTimeFunctions } from 'pino';
 import type { LogFormat } from './start-settings.ts';
 
@@ -7,14 +8,14 @@ export interface LoggingOptions {
   readonly format: LogFormat;
 }
 
-/** Lines on stdout, written before the call returns: the last ones are the ones that matter. */
+/** Writes synchronously, so that the last lines before a crash are not lost. */
 export function createLogger({ id, level, format }: LoggingOptions): Logger {
   const stdout = pino.destination({ dest: 1, sync: true });
   const destination = format === 'json' ? stdout : prettyDestination(stdout);
   return pino({ level, base: { replica: id }, timestamp: stdTimeFunctions.isoTime }, destination);
 }
 
-/** `22:58:03.120 WARN 2 message · field=value` of a line of JSON. */
+/** Reformats each JSON line as `22:58:03.120 WARN 2 message · field=value`. */
 function prettyDestination(stdout: DestinationStream): DestinationStream {
   return {
     write(line) {
@@ -22,8 +23,8 @@ function prettyDestination(stdout: DestinationStream): DestinationStream {
       if (typeof fields !== 'object' || fields === null) return;
       const { time, level, replica, msg, ...rest } = fields as Record<string, unknown>;
       const label = (pino.levels.labels[Number(level)] ?? 'info').toUpperCase().padEnd(5);
-      const shown = Object.entries(rest).map(([name, value]) => `${name}=${shownValue(value)}`);
-      const tail = shown.length === 0 ? '' : ` · ${shown.join(' ')}`;
+      const pairs = Object.entries(rest).map(([name, value]) => `${name}=${formatValue(value)}`);
+      const tail = pairs.length === 0 ? '' : ` · ${pairs.join(' ')}`;
       stdout.write(
         `${String(time).slice(11, 23)} ${label} ${String(replica)} ${String(msg)}${tail}\n`,
       );
@@ -31,5 +32,5 @@ function prettyDestination(stdout: DestinationStream): DestinationStream {
   };
 }
 
-const shownValue = (value: unknown): string =>
+const formatValue = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);

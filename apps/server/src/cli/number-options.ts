@@ -1,5 +1,6 @@
+/** The numeric options of `rsl-server start` and `join`, with their ranges and defaults. */
 import { defaultTimings } from '@rsl/core';
-import { snapshotOptions } from './snapshot-options.ts';
+import { defaultProtocolOptions, defaultSaveOptions } from '@rsl/snapshot';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -12,80 +13,125 @@ interface NumberOption {
   readonly description: string;
 }
 
-/** Every number that `rsl-server start` takes: its range, and what it is unless given. */
 export const numberOptions = {
   timeoutMs: {
     flags: '--timeout-ms <ms>',
     min: 1,
     max: 600_000,
     defaultValue: 10_000,
-    description: 'how long a command is tried, leader changes included',
+    description: 'how long to retry a command, including across leader changes',
   },
   electionTimeoutMs: {
     flags: '--election-timeout-ms <ms>',
     min: 100,
     max: 60_000,
     defaultValue: defaultTimings.electionTimeoutMsMin,
-    description: 'a leader may be silent for so long; the same on every replica',
+    description: 'time without a leader before an election; use the same value on all replicas',
   },
   maxConnections: {
     flags: '--max-connections <n>',
     min: 1,
     max: 65_536,
     defaultValue: 4_096,
-    description: 'client connections at a time, of --client and of --session-listen each',
+    description: 'maximum connections to --client, and separately to --session-listen',
   },
   maxCommandBytes: {
     flags: '--max-command-bytes <n>',
     min: 1 * KiB,
     max: 1_000_000,
     defaultValue: 512 * KiB,
-    description: 'bytes of one command or transaction; the same on every replica',
+    description: 'maximum size of a command or transaction; use the same value on all replicas',
   },
   maxOutputBytes: {
     flags: '--max-output-bytes <n>',
     min: 64 * KiB,
     max: 256 * MiB,
     defaultValue: 64 * MiB,
-    description: 'bytes of one reply; a connection that asks for more is closed',
+    description: 'maximum size of a reply; exceeding it closes the connection',
   },
   stallMs: {
     flags: '--stall-ms <ms>',
     min: 100,
     max: 3_600_000,
     defaultValue: 60_000,
-    description: 'a client that leaves half a command or its replies for so long is closed',
+    description: 'close a client that stalls this long while sending a command or reading replies',
   },
   logBytes: {
     flags: '--log-bytes <n>',
     min: 32 * MiB,
     max: MiB * MiB,
     defaultValue: 256 * MiB,
-    description: 'room in a new log on persistent memory, for good; a multiple of 4096',
+    description: 'fixed size of a new persistent-memory log; must be a multiple of 4096',
   },
   window: {
     flags: '--window <slots>',
     min: 1,
     max: 128,
     defaultValue: 64,
-    description: 'slots that a leader proposes ahead of the oldest undecided one',
+    description: 'maximum slots that the leader proposes ahead of the oldest undecided slot',
   },
   batchCommands: {
     flags: '--batch-commands <n>',
     min: 1,
     max: 65_535,
     defaultValue: 8_192,
-    description: 'proposals in one slot',
+    description: 'maximum proposals per slot',
   },
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // Two of them, and what frames have besides, go into a frame of 8 MiB.
+    // Two batches plus framing overhead must fit in an 8 MiB frame.
     max: 4 * MiB - 32 * KiB,
     defaultValue: 256 * KiB,
-    description: 'bytes in one slot',
+    description: 'maximum bytes per slot',
   },
-  ...snapshotOptions,
+  snapshotEverySlots: {
+    flags: '--snapshot-every-slots <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultSaveOptions.everySlots,
+    description: 'save a snapshot after this many slots (0 disables this trigger)',
+  },
+  snapshotEveryBytes: {
+    flags: '--snapshot-every-bytes <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultSaveOptions.everyBytes,
+    description: 'save a snapshot after this many bytes of commands (0 disables this trigger)',
+  },
+  snapshotEveryMs: {
+    flags: '--snapshot-every-ms <ms>',
+    min: 0,
+    max: 2 ** 40,
+    defaultValue: defaultSaveOptions.everyMs,
+    description: 'save a snapshot at this interval, unless idle (0 disables this trigger)',
+  },
+  snapshotKeep: {
+    flags: '--snapshot-keep <n>',
+    min: 1,
+    max: 64,
+    defaultValue: defaultSaveOptions.keep,
+    description: 'number of snapshots to retain',
+  },
+  snapshotBytesPerSecond: {
+    flags: '--snapshot-bytes-per-second <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultProtocolOptions.bytesPerSecondMax,
+    description: 'total rate limit for sending snapshots to other replicas (0 means unlimited)',
+  },
+  retainSlots: {
+    flags: '--retain-slots <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultProtocolOptions.retainSlots,
+    description: 'log slots to retain before the newest snapshot, for lagging followers',
+  },
+  retainBytes: {
+    flags: '--retain-bytes <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultProtocolOptions.retainBytes,
+    description: 'like --retain-slots, in bytes of commands; the limit reached first applies',
+  },
 } as const satisfies Record<string, NumberOption>;
-
-export type NumberOptionName = keyof typeof numberOptions;

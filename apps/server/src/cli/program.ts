@@ -1,16 +1,25 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+/** Defines the `rsl-server` command line, and validates the options of `start` and `join`. */
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
+import {
+  clientOption,
+  collectSlot,
+  parseBoundedInteger,
+  parseGroupName,
+  parseHostPort,
+  parseReplicaId,
+} from '../cli-common/option-parsers.ts';
 import { addInspectCommands, type InspectActions } from '../inspect/inspect-command.ts';
+import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { requireLoopback } from '../require-loopback.ts';
+import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { serverVersion } from '../version.ts';
 import { parseNvmLogPath } from './log-store.ts';
-import { parseMemberList } from '../members/member-list.ts';
-import { numberOptions, type NumberOptionName } from './number-options.ts';
+import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
-import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 
 export interface CliActions extends BackupActions, InspectActions, MembersActions, SnapshotActions {
   start(settings: StartSettings): Promise<void>;
@@ -18,188 +27,124 @@ export interface CliActions extends BackupActions, InspectActions, MembersAction
   status(client: HostPort): Promise<void>;
 }
 
-interface GivenOtherwise {
+/** The options as commander parses them, before `resolveSettings`. */
+interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlots'> {
   readonly listen?: HostPort;
   readonly members?: readonly PeerAddress[];
   readonly skipSlot: readonly number[];
 }
 
-type Given = Omit<StartSettings, 'listen' | 'members' | 'skipSlots'> & GivenOtherwise;
-type GivenToJoin = Omit<JoinSettings, 'skipSlots'> & Omit<GivenOtherwise, 'members'>;
+type JoinFlags = Omit<JoinSettings, 'skipSlots'> & Pick<StartFlags, 'skipSlot'>;
 
-const clientOption = '--client <host:port>';
-const clientsAbout = 'where to listen for clients of @rsl/core/client; see README.md';
-const followersAbout = 'a leader saves no snapshots, and copies those of its followers';
-const renewAbout = 'a member that lost its disk votes again with an empty one, by itself';
-const movedAbout = 'once: this data was moved here, and nobody goes on with the old files';
-const skippedSlotsMax = 1_024;
-
-/** The command line. Parsing it throws a CommanderError or an InvalidOptionError. */
+/** Parsing invalid arguments throws a CommanderError or an InvalidOptionError. */
 export function createProgram(actions: CliActions): Command {
   const root = new Command('rsl-server')
-    .description('A replicated key-value server that speaks the Redis protocol.')
+    .description('A replicated, Redis-compatible key-value server.')
     .version(serverVersion.rsl)
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
-  startCommand(root).action((given: Given) => actions.start(checked(given)));
-  joinCommand(root).action(({ member, ...given }: GivenToJoin) => {
-    return actions.join({ ...checked({ ...given, bootstrap: false }), member });
-  });
+  const start = root
+    .command('start')
+    .description('Runs one replica of a group and serves clients.')
+    .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
+    .option('--listen <host:port>', 'listen address for peers (default: --members)', parseHostPort)
+    .option('--bootstrap', 'create the group once all members are up (pass to one member)', false);
+  addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
+  const join = root
+    .command('join')
+    .description('Runs a replica that follows a group until `members add` makes it a member.')
+    .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
+    .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
+  addReplicaOptions(join).action(({ member, ...flags }: JoinFlags) =>
+    actions.join({ ...resolveSettings({ ...flags, bootstrap: false }), member }),
+  );
   root
     .command('status')
-    .description('Prints the state of a running server and its replica as JSON.')
-    .requiredOption(clientOption, 'where the server listens for clients', address)
+    .description('Prints the status of a running server and its replica as JSON.')
+    .addOption(clientOption())
     .action(({ client }: { client: HostPort }) => actions.status(client));
-  const client = { flags: clientOption, parse: address };
-  addMembersCommands(root, actions, client);
-  addSnapshotCommands(root, actions, client);
-  addBackupCommands(root, actions, { address: client, group: groupName, id: replicaId, slots });
+  addMembersCommands(root, actions);
+  addSnapshotCommands(root, actions);
+  addBackupCommands(root, actions);
   addInspectCommands(root, actions);
   return root;
 }
 
-function startCommand(root: Command): Command {
-  const start = root
-    .command('start')
-    .description('Runs one replica of a group, and serves clients.')
-    .option('--members <list>', 'all replicas at first: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
-    .option('--listen <host:port>', 'where to listen for replicas, if not as in --members', address)
-    .option('--bootstrap', 'form the group once all members are up; on one of them', false);
-  return withOptions(start);
-}
-
-function joinCommand(root: Command): Command {
-  const join = root
-    .command('join')
-    .description('Runs a replica that follows a group until `members add` makes it a member.')
-    .requiredOption('--member <host:port>', 'any member: where it listens for clients', address)
-    .requiredOption('--listen <host:port>', 'where to listen for replicas', address);
-  return withOptions(join);
-}
-
-/** Those that every replica takes. */
-function withOptions(start: Command): Command {
+/** Adds the options that `start` and `join` share. */
+function addReplicaOptions(command: Command): Command {
   const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
-  start
-    .requiredOption('--id <n>', 'this replica, 1 … 65535', replicaId)
-    .requiredOption(clientOption, 'where to listen for clients', address)
-    .requiredOption('--data <directory>', 'what this replica must not lose; made if missing')
-    .option(
-      '--log <nvm:path>',
-      'a file on persistent memory, for the log; see README.md',
-      parseNvmLogPath,
-    )
-    .option('--moved', movedAbout, false)
-    .option('--direct', 'write logs and saves past the page cache; see README.md', false)
+  command
+    .requiredOption('--id <n>', 'ID of this replica (1 to 65535)', parseReplicaId)
+    .addOption(clientOption('listen address for Redis clients'))
+    .requiredOption('--data <directory>', 'directory for durable state, created if missing')
+    .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath)
+    .option('--moved', 'pass once after moving the data; never use the old files again', false)
+    .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
     .addOption(
-      new Option('--transport <kind>', 'rdma: members are ID=rdma:IP:PORT; see README.md')
+      new Option('--transport <kind>', 'peer transport; with rdma, members are ID=rdma:IP:PORT')
         .choices(['tcp', 'rdma', 'both'])
         .default('tcp'),
     )
-    .option('--listen-rdma <ip:port>', 'for both: where to listen over RDMA', address)
-    .option('--shared-key-file <path>', 'for rdma: a key that all members have, and nobody else')
-    .option('--session-listen <host:port>', clientsAbout, address)
-    .option('--group <name>', 'the same on all members, 1 … 128 bytes', groupName, 'default')
-    .option('--renew-lost-stores', renewAbout, false)
-    .option('--skip-slot <n>', 'do not execute that slot; see docs/guide/operations.md', slots, [])
-    .option('--lease <ms:drift>', 'a leader reads alone for so long; see README.md', leaseTerms)
+    .option('--listen-rdma <ip:port>', 'RDMA listen address for --transport both', parseHostPort)
+    .option('--shared-key-file <path>', 'file with the secret key that members share for RDMA')
+    .option('--session-listen <host:port>', 'listen address for @rsl/core/client', parseHostPort)
+    .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default')
+    .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
+    .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSlot, [])
+    .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
     .addOption(
-      new Option('--isolation <kind>', 'thread: votes wait for no command; see README.md')
+      new Option('--isolation <kind>', 'with thread, slow commands do not delay consensus')
         .choices(['inline', 'thread'])
         .default('inline'),
     )
-    .option('--snapshot-followers-only', followersAbout, false)
-    .option('--allow-plaintext', 'listen beyond loopback without encryption', false)
+    .option('--snapshot-followers-only', 'as leader, copy snapshots instead of saving them', false)
+    .option('--allow-plaintext', 'allow unencrypted listening on non-loopback addresses', false)
     .addOption(
-      new Option('--log-level <level>', 'least to be logged').choices(levels).default('info'),
+      new Option('--log-level <level>', 'minimum log level').choices(levels).default('info'),
     )
     .addOption(
-      new Option('--log-format <format>', 'for programs or for people')
-        .choices(['json', 'pretty'])
-        .default('json'),
+      new Option('--log-format <format>', 'log format').choices(['json', 'pretty']).default('json'),
     );
-  for (const name of Object.keys(numberOptions) as NumberOptionName[]) {
-    const { flags, min, max, defaultValue, description } = numberOptions[name];
-    const parse = (text: string): number => wholeNumber(text, min, max, defaultValue);
-    start.addOption(
-      new Option(flags, `${description}; ${min} … ${max}`).default(defaultValue).argParser(parse),
-    );
+  for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
+    const hint = ` (default: ${defaultValue})`;
+    const parse = (text: string): number => parseBoundedInteger(text, min, max, hint);
+    command.option(flags, `${description}; ${min} to ${max}`, parse, defaultValue);
   }
-  return start;
+  return command;
 }
 
-/** What no option can know by itself. */
-function checked({ skipSlot, ...given }: Given): StartSettings {
-  const { members = [] } = given;
-  const first = given.transport === 'rdma' ? 'rdma' : 'tcp';
-  const own = members.find(({ id }) => id === given.id)?.addresses[first];
-  const listen = given.listen ?? parseAddress(own ?? '');
+/** Derives the listen address, and checks the options that depend on each other. */
+function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
+  const { members = [] } = flags;
+  const transport = flags.transport === 'rdma' ? 'rdma' : 'tcp';
+  const ownAddress = members.find(({ id }) => id === flags.id)?.addresses[transport];
+  const listen = flags.listen ?? parseAddress(ownAddress ?? '');
   if (listen === undefined) {
     const ids = members.map(({ id }) => id).join(', ');
     throw new InvalidArgumentError(
-      `--id ${given.id} is not among --members (${ids}): name this replica in both, and for the ` +
-        'same --transport, or say where it listens with --listen',
+      `--id ${flags.id} is not among --members (${ids}): list this replica with an address for ` +
+        'the same --transport, or pass --listen',
     );
   }
-  if ((given.transport === 'both') !== (given.listenRdma !== undefined)) {
-    throw new InvalidArgumentError('--transport both and --listen-rdma: one needs the other');
+  if ((flags.transport === 'both') !== (flags.listenRdma !== undefined)) {
+    throw new InvalidArgumentError('--transport both and --listen-rdma must be used together');
   }
-  if (given.bootstrap && own === undefined) {
-    throw new InvalidArgumentError('--bootstrap: --members says who forms the group, this one too');
+  if (flags.bootstrap && ownAddress === undefined) {
+    throw new InvalidArgumentError('--bootstrap requires --members to include this replica');
   }
-  if (!given.allowPlaintext) {
-    if (first === 'tcp') requireLoopback('--listen', listen);
-    requireLoopback('--client', given.client);
-    if (given.sessionListen !== undefined) requireLoopback('--session-listen', given.sessionListen);
+  if (!flags.allowPlaintext) {
+    if (transport === 'tcp') requireLoopback('--listen', listen);
+    requireLoopback('--client', flags.client);
+    if (flags.sessionListen !== undefined) requireLoopback('--session-listen', flags.sessionListen);
   }
-  return { ...given, members, listen, skipSlots: skipSlot };
+  return { ...flags, members, listen, skipSlots: skipSlot };
 }
 
-function wholeNumber(text: string, from: number, through: number, otherwise: number): number {
-  const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (value >= from && value <= through) return value;
-  throw new InvalidArgumentError(
-    `It must be a whole number of ${from} … ${through}; leave it out for ${otherwise}.`,
-  );
-}
-
-function replicaId(text: string): number {
-  const id = /^\d+$/.test(text) ? Number(text) : 0;
-  if (id >= 1 && id <= 65_535) return id;
-  throw new InvalidArgumentError('It must be a whole number of 1 … 65535.');
-}
-
-/** `--skip-slot` once more. */
-function slots(text: string, before: readonly number[]): readonly number[] {
-  const slot = /^\d+$/.test(text) ? Number(text) : 0;
-  if (!Number.isSafeInteger(slot) || slot < 1) {
-    throw new InvalidArgumentError('It must be a whole number, 1 or more: the slot in the error.');
-  }
-  if (before.length === skippedSlotsMax) {
-    throw new InvalidArgumentError(`There may be ${skippedSlotsMax} of them.`);
-  }
-  return [...before, slot];
-}
-
-function address(text: string): HostPort {
-  const parsed = parseAddress(text);
-  if (parsed !== undefined) return parsed;
-  throw new InvalidArgumentError(
-    'It must be HOST:PORT or [IPv6]:PORT with a port of 0 … 65535, as in 127.0.0.1:6379.',
-  );
-}
-
-function groupName(text: string): string {
-  const bytes = Buffer.byteLength(text);
-  if (bytes >= 1 && bytes <= 128) return text;
-  throw new InvalidArgumentError(`It must have 1 … 128 bytes, not ${bytes}.`);
-}
-
-/** What contradicts the timings is refused at the start of the replica. */
-function leaseTerms(text: string): LeaseOptions {
+/** Checks the syntax only. `startReplica` checks the duration against the timings. */
+function parseLease(text: string): LeaseOptions {
   const [, ms = '', drift = ''] = /^(\d{1,4}):(0\.\d{1,9})$/.exec(text) ?? [];
   if (ms !== '') return { durationMs: Number(ms), drift: Number(drift) };
   throw new InvalidArgumentError(
-    'It must be MS:DRIFT, as in 250:0.001: so many milliseconds, and no clock is wrong by more.',
+    'Expected MS:DRIFT, such as 250:0.001 (the lease duration and the maximum clock drift rate).',
   );
 }

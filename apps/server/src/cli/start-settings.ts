@@ -1,41 +1,40 @@
+/** The validated options of `rsl-server start` and `rsl-server join`. */
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
 
 export type LogFormat = 'json' | 'pretty';
 
-/** What `rsl-server start` was told, checked. */
 export interface StartSettings {
   readonly id: number;
   readonly group: string;
-  /** Whom to meet first; from then on the store knows who the members are, and nobody else does. */
+  /** The initial peers. Once the replica has been in a group, its stored membership applies. */
   readonly members: readonly PeerAddress[];
   readonly client: HostPort;
-  /** Where to listen for clients of @rsl/core/client. Undefined: nowhere. */
+  /** The listen address for clients of @rsl/core/client, which are not served by default. */
   readonly sessionListen?: HostPort;
-  /** Where to listen for the other replicas. */
+  /** The listen address for other replicas. */
   readonly listen: HostPort;
-  /** For `both`: over RDMA; `listen` is over TCP. */
+  /** The RDMA listen address for transport `both`, in which case `listen` is the TCP address. */
   readonly listenRdma?: HostPort;
-  /** What carries frames between replicas; `both` reaches those that have either. */
+  /** `both` can also reach peers that have only one of the two transports. */
   readonly transport: 'tcp' | 'rdma' | 'both';
-  /** For `rdma` and `both`. */
+  /** Required for transports `rdma` and `both`. */
   readonly sharedKeyFile?: string;
   readonly data: string;
-  /** The file of a log on persistent memory. Undefined: the log is in files, in `data`. */
+  /** A log file on persistent memory. By default the log is stored under `data`. */
   readonly log?: string;
-  /** The operator has moved the log here from another disk, and nobody goes on with the old one. */
+  /** The operator asserts that the log was moved here and the old files will not be used. */
   readonly moved: boolean;
-  /** Files below `data` are written past the page cache. */
+  /** Bypass the page cache when writing files under `data`. */
   readonly direct: boolean;
   readonly bootstrap: boolean;
-  /** A member that has lost its disk takes its own place again by itself. */
+  /** After losing its disk, a member automatically rejoins with its new store. */
   readonly renewLostStores: boolean;
   readonly allowPlaintext: boolean;
-  /** Slots whose commands are not executed; the same on every replica. */
+  /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
-  /** Undefined: none. */
   readonly lease?: LeaseOptions;
-  /** Which thread the replica's protocol, log and transport run on. */
+  /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';
   readonly logLevel: string;
   readonly logFormat: LogFormat;
@@ -49,7 +48,7 @@ export interface StartSettings {
   readonly window: number;
   readonly batchCommands: number;
   readonly batchBytes: number;
-  /** A leader with followers saves none, and copies theirs. */
+  /** A leader that has followers copies their snapshots instead of saving its own. */
   readonly snapshotFollowersOnly: boolean;
   readonly snapshotEverySlots: number;
   readonly snapshotEveryBytes: number;
@@ -60,8 +59,7 @@ export interface StartSettings {
   readonly retainBytes: number;
 }
 
-/** What `rsl-server join` was told, checked. */
 export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'> {
-  /** Where any member listens for clients. */
+  /** The client address of any member. */
   readonly member: HostPort;
 }

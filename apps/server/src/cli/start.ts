@@ -1,53 +1,58 @@
+/** `rsl-server start`: starts the replica and its listeners, and handles shutdown. */
 import { join } from 'node:path';
 import { type Logger, type Replica, type RslError, startReplica } from '@rsl/core';
-import { type ClientServer as Gateway, serveClients } from '@rsl/core/client';
+import { type ClientServer, serveClients } from '@rsl/core/client';
 import type { Layer } from '@rsl/core/protocol';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { formatAddress, tcpListener } from '@rsl/transport-tcp';
+import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { formatFailure } from './failure.ts';
 import { bootstrapGroup } from './bootstrap-group.ts';
 import { logReplicaEvents } from './event-logging.ts';
-import { openLog, computeSnapshotLimits } from './log-store.ts';
+import { computeSnapshotLimits, openLog } from './log-store.ts';
 import { createLogger } from './logger.ts';
 import { openTransport } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
 import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
-/** What was sent before a stop is answered within this; then connections are cut. */
-const answerWithinMs = 5_000;
-const stopWithinMs = 15_000;
-/** Clients of a server that was removed go elsewhere in this time, while it still answers. */
-const leaveWithinMs = 2_500;
-/** Its replica has ended long before, unless it was added again meanwhile: then it starts anew. */
-const endWithinMs = 15_000;
+/** How long shutdown waits for pending commands before it destroys client connections. */
+const closeTimeoutMs = 5_000;
+const stopTimeoutMs = 15_000;
+/** A removed server disconnects its clients gradually over this period. */
+const drainMs = 2_500;
+/** A removed replica that still runs after this long was added back, and needs a restart. */
+const retireTimeoutMs = 15_000;
 
-/** `rsl-server start`: resolves once it serves; the process then runs until it is stopped. */
+/** Resolves once clients are being served. The process then runs until it is stopped. */
 export async function startServer(settings: StartSettings): Promise<void> {
   const { id, logLevel: level, logFormat: format } = settings;
   const logger = createLogger({ id, level, format });
   const machine = new KeyValueMachine(settings.maxOutputBytes);
-  const desk = new SnapshotAdmin(logger);
+  const snapshotAdmin = new SnapshotAdmin(logger);
   const members = new MembersAdmin(logger, { renewsLostStores: settings.renewLostStores });
-  const layers = [openSnapshots(settings, desk), members.layer];
+  const layers = [openSnapshots(settings, snapshotAdmin), members.layer];
   const replica = await openReplica(settings, machine, layers, logger);
-  const ended = endOf(replica);
+  // Subscribe before the next await: the event fires only once, possibly before clients are served.
+  const stopped = new Promise<RslError | undefined>((resolve) => {
+    replica.on('stopped', ({ error }) => resolve(error));
+  });
   logReplicaEvents(replica, logger);
-  const { server, gateway } = await serve({ settings, replica, machine, desk, members, logger });
-  const stop = stopOn({ replica, ended }, server, logger);
+  const context = { settings, replica, machine, snapshots: snapshotAdmin, members, logger };
+  const { server, sessionServer } = await serve(context);
+  const stop = installShutdown(context, server, stopped);
   void members.retired.then(() => {
-    server.drain(leaveWithinMs);
-    setTimeout(() => void stop('it is a member again', 1), endWithinMs).unref();
-    // Those have sessions, and repeat elsewhere what was not answered here.
-    return gateway?.close();
+    server.drain(drainMs);
+    setTimeout(() => void stop('added back to the group', 1), retireTimeoutMs).unref();
+    // Session clients need no draining: they resend unanswered commands to another replica.
+    return sessionServer?.close();
   });
   const endpoints = {
     clients: server.address,
-    ...(gateway === undefined ? {} : { sessionClients: gateway.address }),
+    ...(sessionServer === undefined ? {} : { sessionClients: sessionServer.address }),
     replicas: formatAddress(settings.listen),
     data: settings.data,
   };
@@ -84,47 +89,46 @@ function openReplica(
   });
 }
 
-function openSnapshots(settings: StartSettings, desk: SnapshotAdmin): Snapshots {
-  const kept = snapshots({
+function openSnapshots(settings: StartSettings, admin: SnapshotAdmin): Snapshots {
+  const layer = snapshots({
     store: fileSnapshots(join(settings.data, 'snapshots'), { direct: settings.direct }),
     ...computeSnapshotLimits(settings),
     everyMs: settings.snapshotEveryMs,
     keep: settings.snapshotKeep,
     followersOnly: settings.snapshotFollowersOnly,
     bytesPerSecondMax: settings.snapshotBytesPerSecond,
-    onProgress: desk.onProgress,
+    onProgress: admin.onProgress,
   });
-  desk.attach(kept);
-  return kept;
+  admin.attach(layer);
+  return layer;
 }
 
-/** What serving takes. */
-interface Served {
+interface StartContext {
   readonly settings: StartSettings;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
-  readonly desk: SnapshotAdmin;
+  readonly snapshots: SnapshotAdmin;
   readonly members: MembersAdmin;
   readonly logger: Logger;
 }
 
-interface Serving {
+interface Servers {
   readonly server: RespServer;
-  readonly gateway: Gateway | undefined;
+  readonly sessionServer: ClientServer | undefined;
 }
 
-async function serve(served: Served): Promise<Serving> {
+async function serve(context: StartContext): Promise<Servers> {
   try {
-    // It ends with the replica.
-    const gateway = await serveSessions(served);
-    return { gateway, server: await serveRedis(served) };
+    const sessionServer = await serveSessions(context);
+    return { sessionServer, server: await serveRedis(context) };
   } catch (error) {
-    await served.replica.close();
+    // This also closes the session server.
+    await context.replica.close();
     throw error;
   }
 }
 
-function serveRedis({ settings, desk, ...rest }: Served): Promise<RespServer> {
+function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
   const limits = {
     ...defaultClientLimits,
     connectionsMax: settings.maxConnections,
@@ -134,45 +138,36 @@ function serveRedis({ settings, desk, ...rest }: Served): Promise<RespServer> {
     timeoutMs: settings.timeoutMs,
   };
   const { client: listen, allowPlaintext } = settings;
-  return RespServer.listen({ listen, allowPlaintext, snapshots: desk, limits, ...rest });
+  return RespServer.listen({ listen, allowPlaintext, limits, ...rest });
 }
 
-/** Clients of @rsl/core/client, if they are wanted. */
-async function serveSessions({
-  settings,
-  replica,
-  machine,
-  logger,
-}: Served): Promise<Gateway | undefined> {
+/** Serves clients of @rsl/core/client if `--session-listen` is set. */
+async function serveSessions(context: StartContext): Promise<ClientServer | undefined> {
+  const { settings, replica, machine, logger } = context;
   const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
   if (sessionListen === undefined) return undefined;
   const listen = tcpListener(formatAddress(sessionListen), { allowPlaintext, connectionsMax });
   return serveClients(replica, { listen, stateMachine: machine, logger });
 }
 
-/** Why it ended by itself. It says so once, and may do that before clients are served. */
-const endOf = (replica: Replica): Promise<RslError | undefined> =>
-  new Promise((resolve) => replica.on('stopped', ({ error }) => resolve(error)));
+type Stop = (reason: string, exitCode: number) => Promise<void>;
 
-interface Ending {
-  readonly replica: Replica;
-  readonly ended: Promise<RslError | undefined>;
-}
-
-type Stop = (why: string, exitCode: number) => Promise<void>;
-
-/** A signal, or a replica that cannot go on, ends the process; a second signal does so at once. */
-function stopOn({ ended, replica }: Ending, server: RespServer, logger: Logger): Stop {
+/** Shuts down on a signal or a fatal replica error. A second signal exits immediately. */
+function installShutdown(
+  { replica, logger }: StartContext,
+  server: RespServer,
+  stopped: Promise<RslError | undefined>,
+): Stop {
   let isStopping = false;
-  const stop: Stop = async (why, exitCode) => {
+  const stop: Stop = async (reason, exitCode) => {
     if (isStopping) return;
     isStopping = true;
-    logger.info({ event: 'stopping', why }, 'stopping');
+    logger.info({ event: 'stopping', reason }, 'stopping');
     setTimeout(() => {
-      process.stderr.write(`rsl-server: did not stop within ${stopWithinMs} ms\n`);
+      process.stderr.write(`rsl-server: did not stop within ${stopTimeoutMs} ms\n`);
       process.exit(1);
-    }, stopWithinMs).unref();
-    await server.close(answerWithinMs);
+    }, stopTimeoutMs).unref();
+    await server.close(closeTimeoutMs);
     await replica.close();
     logger.info({ event: 'stopped', exitCode }, 'stopped');
     process.exit(exitCode);
@@ -183,10 +178,10 @@ function stopOn({ ended, replica }: Ending, server: RespServer, logger: Logger):
       void stop(signal, 0);
     });
   }
-  void ended.then((error) => {
+  void stopped.then((error) => {
     if (error === undefined) return;
     process.stderr.write(`${formatFailure(error)}\n`);
-    // It was removed on purpose: whoever keeps servers up has nothing to start again.
+    // Removal is deliberate, so exit with 0 to keep a supervisor from restarting the server.
     void stop(error.code, error.code === 'RSL_RETIRED' ? 0 : 1);
   });
   return stop;

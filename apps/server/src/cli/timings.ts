@@ -1,3 +1,4 @@
+/** Derives the replica's timings and warning thresholds from `--election-timeout-ms`. */
 import {
   defaultSlowThresholds,
   defaultTimings,
@@ -5,31 +6,28 @@ import {
   type Timings,
 } from '@rsl/core';
 
-/**
- * All timings that are waits for the network, in proportion to the one that operators know: a
- * network on which a leader may be silent for longer takes longer to answer, too.
- */
+/** A network that needs a longer election timeout needs all other network timeouts longer too. */
 export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
   const { candidateTimeoutMsMin, heartbeatMs, learnRetryMs, learnStallMs } = defaultTimings;
-  const scaled = inProportion(electionTimeoutMs);
+  const scale = createScaler(electionTimeoutMs);
   return {
     electionTimeoutMsMin: electionTimeoutMs,
-    heartbeatMs: scaled(heartbeatMs),
-    candidateTimeoutMsMin: scaled(candidateTimeoutMsMin),
-    learnRetryMs: scaled(learnRetryMs),
-    // What a leader learns also takes its disk, which is no quicker for a quick network.
-    learnStallMs: Math.max(learnStallMs, scaled(learnStallMs)),
+    heartbeatMs: scale(heartbeatMs),
+    candidateTimeoutMsMin: scale(candidateTimeoutMsMin),
+    learnRetryMs: scale(learnRetryMs),
+    // Never scaled down: catching up also depends on the disk, however fast the network is.
+    learnStallMs: Math.max(learnStallMs, scale(learnStallMs)),
   };
 }
 
-/** What is worth a warning: what would delay a heartbeat, or put half an election at risk. */
+/** Operations are slow when they delay a heartbeat or use up half of the election timeout. */
 export function scaleSlowThresholds(electionTimeoutMs: number): Partial<SlowThresholds> {
   const { executeMs, turnMs } = defaultSlowThresholds;
-  const scaled = inProportion(electionTimeoutMs);
-  return { executeMs: scaled(executeMs), turnMs: scaled(turnMs) };
+  const scale = createScaler(electionTimeoutMs);
+  return { executeMs: scale(executeMs), turnMs: scale(turnMs) };
 }
 
-const inProportion =
+const createScaler =
   (electionTimeoutMs: number) =>
   (ms: number): number =>
     Math.floor((ms * electionTimeoutMs) / defaultTimings.electionTimeoutMsMin);

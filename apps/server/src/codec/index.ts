@@ -1,4 +1,4 @@
-/** Commands and replies of `rsl-server` for `connectClient` of `@rsl/core/client`. */
+/** Codecs for connecting to `rsl-server` with `connectClient` from `@rsl/core/client`. */
 export {
   bytesCodec,
   type Command,

@@ -1,9 +1,10 @@
+/** Decodes a RESP2 reply into JavaScript values. */
 import { CommandFailedError, FrameError, RslError } from '@rsl/core';
 
-/** What bulk strings become: texts of UTF-8, or bytes. */
+/** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
 
-/** Integers beyond 2^53 − 1 are bigints; an error stands only among the replies of a `multi`. */
+/** A decoded reply. Unsafe integers are bigints. Errors occur only in the reply to a `multi`. */
 export type Reply =
   | string
   | Uint8Array
@@ -13,11 +14,11 @@ export type Reply =
   | CommandFailedError
   | readonly Reply[];
 
-/** The one reply that these bytes are, of RESP2. Throws CommandFailedError if it is an error. */
+/** `result` must hold exactly one reply. Throws CommandFailedError for an error reply. */
 export function decodeReply(result: Uint8Array, bulk: BulkFormat): Reply {
   if (result.length === 0) {
-    const why = 'executed; its reply was larger than 64 MiB';
-    throw new RslError('RSL_RESULT_GONE', 'executed', why);
+    const message = 'the command was executed, but its reply exceeded 64 MiB';
+    throw new RslError('RSL_RESULT_GONE', 'executed', message);
   }
   const reader = new ReplyReader(result, bulk);
   const reply = reader.next();
@@ -29,7 +30,7 @@ export function decodeReply(result: Uint8Array, bulk: BulkFormat): Reply {
 class ReplyReader {
   readonly #bytes: Buffer;
   readonly #bulk: BulkFormat;
-  #at = 0;
+  #offset = 0;
 
   constructor(bytes: Uint8Array, bulk: BulkFormat) {
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -37,48 +38,48 @@ class ReplyReader {
   }
 
   next(): Reply {
-    const kind = this.#bytes[this.#at];
-    const line = this.#line();
+    const kind = this.#bytes[this.#offset];
+    const line = this.#readLine();
     switch (kind) {
       case 0x2b: // +
         return line;
       case 0x2d: // -
-        return failed(line);
+        return parseError(line);
       case 0x3a: // :
-        return integer(line);
+        return parseInteger(line);
       case 0x24: // $
-        return this.#text(Number(line));
+        return this.#readBulk(Number(line));
       case 0x2a: // *
-        return this.#items(Number(line));
+        return this.#readArray(Number(line));
       default:
         throw malformed();
     }
   }
 
   end(): void {
-    if (this.#at !== this.#bytes.length) throw malformed();
+    if (this.#offset !== this.#bytes.length) throw malformed();
   }
 
-  #line(): string {
-    const end = this.#bytes.indexOf('\r\n', this.#at);
+  #readLine(): string {
+    const end = this.#bytes.indexOf('\r\n', this.#offset);
     if (end < 0) throw malformed();
-    const line = this.#bytes.toString('utf8', this.#at + 1, end);
-    this.#at = end + 2;
+    const line = this.#bytes.toString('utf8', this.#offset + 1, end);
+    this.#offset = end + 2;
     return line;
   }
 
-  #text(length: number): Reply {
+  #readBulk(length: number): Reply {
     if (length === -1) return null;
-    const start = this.#at;
+    const start = this.#offset;
     const end = start + length;
     if (!(length >= 0) || end + 2 > this.#bytes.length) throw malformed();
-    this.#at = end + 2;
-    // A copy: the rest of the frame is not kept for it.
+    this.#offset = end + 2;
+    // Copy, so that the value does not keep the whole frame in memory.
     if (this.#bulk === 'bytes') return Buffer.from(this.#bytes.subarray(start, end));
     return this.#bytes.toString('utf8', start, end);
   }
 
-  #items(count: number): Reply {
+  #readArray(count: number): Reply {
     if (count === -1) return null;
     if (!(count >= 0)) throw malformed();
     const items: Reply[] = [];
@@ -87,14 +88,14 @@ class ReplyReader {
   }
 }
 
-function integer(line: string): Reply {
+function parseInteger(line: string): Reply {
   if (!/^-?\d+$/.test(line)) throw malformed();
   return Number.isSafeInteger(Number(line)) ? Number(line) : BigInt(line);
 }
 
-function failed(line: string): CommandFailedError {
+function parseError(line: string): CommandFailedError {
   const [code = ''] = line.split(' ', 1);
   return new CommandFailedError(code, line.slice(code.length + 1), undefined);
 }
 
-const malformed = (): FrameError => new FrameError('the result is no reply of RESP2');
+const malformed = (): FrameError => new FrameError('the result is not a valid RESP2 reply');

@@ -1,13 +1,26 @@
+/** The units of work in a connection's pipeline. */
 import type { ReadLevel } from '@rsl/core';
 import type { BundleWriter } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
-import type { WatchedKeys } from './watched-keys.ts';
+
+/** The keys that one connection watches, each with its version at the first WATCH. */
+export class WatchedKeys {
+  readonly versions = new Map<string, number>();
+  /** The size of all requested keys, including those whose versions are not yet known. */
+  bytes = 0;
+  /** A WATCH failed, so it is unknown whether its keys have changed. */
+  hasFailed = false;
+
+  get isEmpty(): boolean {
+    return this.bytes === 0;
+  }
+}
 
 /**
- * What a connection does in one go. Commands of a kind that come in a row are one run: its writes
- * are one proposal, its reads wait for one barrier. Runs go one after the other, so that a read
- * sees the writes before it and none after it, whatever happens to the leader meanwhile.
+ * Consecutive writes form one run and are proposed together. Consecutive reads form one run and
+ * share a barrier. Runs execute strictly in order, so a read sees all earlier writes of its
+ * connection and no later ones, even across a leader change.
  */
 export type CommandRun =
   | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
@@ -16,11 +29,10 @@ export type CommandRun =
       readonly receivedAtMs: number;
       readonly bundle: BundleWriter;
       readonly level: ReadLevel;
-      /** How far it has been executed. */
+      /** The offset in `bundle` of the next command to execute. */
       offset: number;
     }
   | { readonly kind: 'reply'; readonly bytes: Uint8Array }
-  /** Its answer comes when it comes. */
   | {
       readonly kind: 'async';
       readonly version: RespVersion;
@@ -44,12 +56,11 @@ export type CommandRun =
       readonly bytes: number;
     };
 
-/** The replies that a run owes. */
 export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;
 }
 
-/** About the memory that a run takes up. */
+/** Estimates the memory that a run holds. */
 export function memoryBytesOf(run: CommandRun): number {
   switch (run.kind) {
     case 'write':

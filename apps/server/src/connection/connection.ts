@@ -1,27 +1,29 @@
+/** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import type { ReadLevel } from '@rsl/core';
 import { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import { matchesArity, CommandError, type StateCommand } from '../state-commands/command.ts';
+import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
 import type { Slab } from '../resp/slab.ts';
-import { ProtocolError } from '../resp/protocol-error.ts';
-import { formatWrongArity } from '../state/error-messages.ts';
-import { allCommands } from '../server-commands/all-commands.ts';
+import { allCommands } from '../server-commands/command-table.ts';
 import type {
+  AsyncCommand,
   ClientContext,
   RedisCommand,
-  AsyncCommand,
   ServerContext,
 } from '../server-commands/command-types.ts';
+import { formatWrongArity } from '../state/error-messages.ts';
+import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { WatchedKeys } from './command-run.ts';
+import { formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
-import { formatUnknownCommand } from './unknown-command.ts';
-import { StallDetector } from './stall-detector.ts';
-import { WatchedKeys } from './watched-keys.ts';
 
-/** One client: takes its bytes in, hands its commands on, and bounds what it may take up. */
+/** A client has stalled after this many consecutive checks without progress. */
+export const checksPerStall = 3;
+
 export class Connection implements ClientContext {
   readonly id: number;
   readonly address: string;
@@ -38,17 +40,18 @@ export class Connection implements ClientContext {
   readonly #output: OutputBuffer;
   readonly #pipeline: Pipeline;
   readonly #scratch: ReplyWriter;
-  /** The commands since MULTI; undefined outside a transaction. */
+  /** The commands queued since MULTI, or undefined outside a transaction. */
   #queued: BundleWriter | undefined;
-  #queueIsBroken = false;
+  #isTransactionAborted = false;
   #watches = new WatchedKeys();
   #isPumping = false;
   #inputHasEnded = false;
-  /** Nothing more is read; the connection closes when all is answered. */
+  /** No more commands are accepted. The connection closes after the last reply. */
   #isEnding = false;
   #isClosed = false;
-  #heldBytes = 0;
-  readonly #stall = new StallDetector();
+  #bufferedBytes = 0;
+  #lastProgress = 0;
+  #stalledChecks = 0;
 
   constructor(id: number, socket: Socket, slab: Slab, server: ServerContext) {
     this.id = id;
@@ -63,7 +66,7 @@ export class Connection implements ClientContext {
     this.#scratch = new ReplyWriter(slab, server.limits.outputBytesMax);
     this.#pipeline = new Pipeline(server.replica, server.machine, server.limits, this.#output, {
       onRunFinished: () => this.#pump(),
-      onReplyOverflow: () => this.#drop(),
+      onReplyOverflow: () => this.#destroy(),
     });
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
@@ -76,7 +79,7 @@ export class Connection implements ClientContext {
     });
   }
 
-  get #hasRoom(): boolean {
+  get #hasCapacity(): boolean {
     return this.#pipeline.hasCapacity && !this.#output.isFull;
   }
 
@@ -85,74 +88,77 @@ export class Connection implements ClientContext {
     this.#pump();
   }
 
-  /** To be called when the socket is closed. */
   onSocketClosed(): void {
     this.#isClosed = true;
     this.#pipeline.close();
-    this.server.counters.bufferedBytes -= this.#heldBytes;
-    this.#heldBytes = 0;
+    this.server.counters.bufferedBytes -= this.#bufferedBytes;
+    this.#bufferedBytes = 0;
   }
 
-  /** Closes the connection if its client shows no sign of life although it is its turn. */
+  /** Called periodically. An idle client never stalls, because the server is not waiting for it. */
   closeIfStalled(): void {
-    const untaken = this.#output.pendingBytes;
-    const isHalf = this.#parser.hasPartialCommand || this.#isEnding;
-    const isItsTurn = untaken > 0 || (isHalf && this.#pipeline.isIdle);
-    if (this.#stall.check(isItsTurn, this.#socket.bytesRead - untaken)) this.#drop();
+    const unsentBytes = this.#output.pendingBytes;
+    const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
+    const isWaitingForClient = unsentBytes > 0 || (expectsInput && this.#pipeline.isIdle);
+    const progress = this.#socket.bytesRead - unsentBytes;
+    const isStalled = isWaitingForClient && progress === this.#lastProgress;
+    this.#lastProgress = progress;
+    this.#stalledChecks = isStalled ? this.#stalledChecks + 1 : 0;
+    if (this.#stalledChecks >= checksPerStall) this.#destroy();
   }
 
-  /** Takes in as many commands as there is room for, and starts what can be started. */
+  /** Parses commands while there is capacity, advances the pipeline, and applies backpressure. */
   #pump(): void {
     if (this.#isPumping || this.#isClosed) return;
     this.#isPumping = true;
     try {
-      while (this.#hasRoom && !this.#isEnding) {
+      while (this.#hasCapacity && !this.#isEnding) {
         if (this.#parser.next()) this.#dispatch();
         else if (this.#inputHasEnded) this.#isEnding = true;
         else break;
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#hangUp(error.message);
+      this.#closeWithError(error.message);
     } finally {
       this.#isPumping = false;
     }
     this.#pipeline.advance();
-    this.#account();
-    if (this.#isEnding) this.#end();
-    else if (this.#hasRoom) this.#socket.resume();
+    this.#updateBufferedBytes();
+    if (this.#isEnding) this.#endIfIdle();
+    else if (this.#hasCapacity) this.#socket.resume();
     else this.#socket.pause();
   }
 
-  /** All connections together may hold so much; whoever asks for more has to go. */
-  #account(): void {
+  /** Closes this connection if its growth takes the server-wide total over the limit. */
+  #updateBufferedBytes(): void {
     const { counters, limits } = this.server;
-    const heldBytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
-    counters.bufferedBytes += heldBytes - this.#heldBytes;
-    const grew = heldBytes > this.#heldBytes;
-    this.#heldBytes = heldBytes;
+    const bytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
+    counters.bufferedBytes += bytes - this.#bufferedBytes;
+    const grew = bytes > this.#bufferedBytes;
+    this.#bufferedBytes = bytes;
     if (!grew || counters.bufferedBytes <= limits.bufferedBytesMax || this.#isEnding) return;
-    this.#hangUp(
-      `RSL_OVERLOADED clients have sent ${counters.bufferedBytes} bytes that wait to be executed, ` +
-        `more than the ${limits.bufferedBytesMax} that this server holds; try again later`,
+    this.#closeWithError(
+      `RSL_OVERLOADED ${counters.bufferedBytes} bytes of client commands are pending, ` +
+        `more than the ${limits.bufferedBytesMax} allowed; retry with backoff`,
     );
   }
 
-  /** Says why, after everything before it, and closes. */
-  #hangUp(text: string): void {
+  /** Sends the error after all pending replies, then closes the connection. */
+  #closeWithError(text: string): void {
     this.server.counters.closed++;
-    this.#refuse(text);
+    this.#replyError(text);
     this.#isEnding = true;
   }
 
-  #drop(): void {
+  #destroy(): void {
     if (this.#isClosed) return;
     this.#isEnding = true;
     this.server.counters.closed++;
     this.#socket.destroy();
   }
 
-  #end(): void {
+  #endIfIdle(): void {
     this.#socket.resume();
     if (!this.#pipeline.isIdle) return;
     this.#output.flush();
@@ -163,16 +169,16 @@ export class Connection implements ClientContext {
     const { args, nameStart, nameEnd } = this.#parser;
     this.server.counters.commands++;
     const command = allCommands.find(args.bytes, nameStart, nameEnd);
-    if (command === undefined) return this.#meetUnknown(nameStart, nameEnd);
+    if (command === undefined) return this.#rejectUnknown(nameStart, nameEnd);
     if (!matchesArity(command, args.count + 1)) {
-      this.#queueIsBroken = true;
-      return this.#refuse(formatWrongArity(command.name));
+      this.#isTransactionAborted = true;
+      return this.#replyError(formatWrongArity(command.name));
     }
-    if (this.#queued === undefined) this.#take(command);
-    else this.#takeInTransaction(command, this.#queued);
+    if (this.#queued === undefined) this.#handle(command);
+    else this.#handleInTransaction(command, this.#queued);
   }
 
-  #take(command: RedisCommand): void {
+  #handle(command: RedisCommand): void {
     const { args } = this.#parser;
     switch (command.kind) {
       case 'write':
@@ -188,27 +194,27 @@ export class Connection implements ClientContext {
       case 'connection':
         return this.#reply((reply) => command.run(this, args, reply));
       case 'async':
-        return this.#wait(command);
+        return this.#enqueueAsync(command);
       case 'slot':
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
         this.#queued = new BundleWriter(this.respVersion, 0);
-        this.#queueIsBroken = false;
+        this.#isTransactionAborted = false;
         return this.#reply((reply) => reply.simple('OK'));
       case 'watch':
         return this.#watch();
       case 'exec':
       case 'discard':
-        return this.#refuse(`ERR ${command.name.toUpperCase()} without MULTI`);
+        return this.#replyError(`ERR ${command.name.toUpperCase()} without MULTI`);
     }
   }
 
-  #takeInTransaction(command: RedisCommand, queued: BundleWriter): void {
+  #handleInTransaction(command: RedisCommand, queued: BundleWriter): void {
     switch (command.kind) {
       case 'multi':
-        return this.#refuse('ERR MULTI calls can not be nested');
+        return this.#replyError('ERR MULTI calls can not be nested');
       case 'watch':
-        return this.#refuse('ERR WATCH inside MULTI is not allowed');
+        return this.#replyError('ERR WATCH inside MULTI is not allowed');
       case 'discard':
         this.#endTransaction();
         return this.#reply((reply) => reply.simple('OK'));
@@ -217,9 +223,9 @@ export class Connection implements ClientContext {
       case 'slot':
       case 'async':
       case 'connection':
-        if (command.name === 'quit') return this.#take(command);
-        this.#queueIsBroken = true;
-        return this.#refuse('ERR Command not allowed inside a transaction');
+        if (command.name === 'quit') return this.#handle(command);
+        this.#isTransactionAborted = true;
+        return this.#replyError('ERR Command not allowed inside a transaction');
       case 'write':
       case 'timed-read':
       case 'read':
@@ -232,8 +238,8 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     const { commandBytesMax } = this.server.limits;
     if (queued.length + commandLength(args) + 8 > commandBytesMax) {
-      this.#queueIsBroken = true;
-      return this.#refuse(`ERR a transaction may have at most ${commandBytesMax} bytes`);
+      this.#isTransactionAborted = true;
+      return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
     }
     queued.add(command.id, args);
     this.#reply((reply) => reply.simple('QUEUED'));
@@ -241,10 +247,10 @@ export class Connection implements ClientContext {
 
   #exec(queued: BundleWriter): void {
     const watches = this.#watches;
-    const isBroken = this.#queueIsBroken;
+    const isAborted = this.#isTransactionAborted;
     this.#endTransaction();
-    if (isBroken) {
-      return this.#refuse('EXECABORT Transaction discarded because of previous errors.');
+    if (isAborted) {
+      return this.#replyError('EXECABORT Transaction discarded because of previous errors.');
     }
     if (queued.count > 0 || !watches.isEmpty) {
       return this.#pipeline.enqueueExec(queued, watches, this.respVersion);
@@ -254,7 +260,7 @@ export class Connection implements ClientContext {
 
   #endTransaction(): void {
     this.#queued = undefined;
-    this.#queueIsBroken = false;
+    this.#isTransactionAborted = false;
     this.#watches = new WatchedKeys();
   }
 
@@ -263,14 +269,14 @@ export class Connection implements ClientContext {
     const bytes = keys.reduce((sum, key) => sum + key.length + 16, this.#watches.bytes);
     const { commandBytesMax } = this.server.limits;
     if (bytes > commandBytesMax / 4) {
-      return this.#refuse(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);
+      return this.#replyError(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);
     }
     this.#watches.bytes = bytes;
     this.#pipeline.enqueueWatch(keys, this.#watches, this.respVersion);
   }
 
-  #wait(command: AsyncCommand): void {
-    // The parser goes on with its own; these are few, and short.
+  #enqueueAsync(command: AsyncCommand): void {
+    // Copy the arguments, because the parser reuses its own. Async commands are rare and short.
     const args = new Args();
     args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
@@ -282,23 +288,23 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
   }
 
-  #meetUnknown(nameStart: number, nameEnd: number): void {
+  #rejectUnknown(nameStart: number, nameEnd: number): void {
     const { args } = this.#parser;
     const name = args.bytes.toString('latin1', nameStart, nameEnd);
-    this.#queueIsBroken = true;
-    // A browser that was led here would go on with what somebody else put into its request.
-    if (/^(post|host:)$/i.test(name)) return this.#drop();
-    this.#refuse(formatUnknownCommand(name, args));
+    this.#isTransactionAborted = true;
+    // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
+    if (/^(post|host:)$/i.test(name)) return this.#destroy();
+    this.#replyError(formatUnknownCommand(name, args));
   }
 
-  #refuse(text: string): void {
+  #replyError(text: string): void {
     this.#reply((reply) => reply.error(text));
   }
 
-  /** Replies at once if nothing is pending, else when the turn of this command comes. */
+  /** Replies immediately if nothing is pending, and otherwise queues the reply in order. */
   #reply(write: (reply: ReplyWriter) => void): void {
-    const isNext = this.#pipeline.isIdle;
-    const writer = isNext ? this.#output.reply : this.#scratch;
+    const isIdle = this.#pipeline.isIdle;
+    const writer = isIdle ? this.#output.reply : this.#scratch;
     writer.version = this.respVersion;
     try {
       write(writer);
@@ -306,8 +312,8 @@ export class Connection implements ClientContext {
       if (!(error instanceof CommandError)) throw error;
       writer.error(error.message);
     }
-    if (writer.overflowed) return this.#drop();
-    if (isNext) this.#output.scheduleFlush();
+    if (writer.overflowed) return this.#destroy();
+    if (isIdle) this.#output.scheduleFlush();
     else this.#pipeline.enqueueReply(writer.take());
   }
 }

@@ -1,88 +1,88 @@
+/** Buffers a connection's replies, so that all those produced in one tick take a single write. */
 import type { Socket } from 'node:net';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import type { Slab } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** A piece that large is sent as it is, a smaller one is copied behind what comes before it. */
+/** Encoded replies up to this size are copied into the current chunk instead of starting one. */
 const copiedBytesMax = 2 * 1024;
-const pieceBytes = 64 * 1024;
+const chunkBytes = 64 * 1024;
 
-/** What a connection sends: whatever comes up in one turn is one write to its socket. */
 export class OutputBuffer {
   readonly reply: ReplyWriter;
   readonly #socket: Socket;
   readonly #pauseBytes: number;
-  readonly #drained: () => void;
-  #pieces: Uint8Array[] = [];
-  #piecesBytes = 0;
-  #scheduled = false;
-  readonly #write = (): void => this.flush();
+  readonly #onDrained: () => void;
+  #chunks: Uint8Array[] = [];
+  #chunksBytes = 0;
+  #isFlushScheduled = false;
+  readonly #flushCallback = (): void => this.flush();
 
-  /** `drained` is called when it was full and is so no more. */
-  constructor(socket: Socket, slab: Slab, limits: ClientLimits, drained: () => void) {
+  /** `onDrained` is called when the buffer is no longer full. */
+  constructor(socket: Socket, slab: Slab, limits: ClientLimits, onDrained: () => void) {
     this.#socket = socket;
-    this.#drained = drained;
-    socket.on('drain', drained);
+    this.#onDrained = onDrained;
+    socket.on('drain', onDrained);
     this.#pauseBytes = limits.outputPauseBytes;
     this.reply = new ReplyWriter(slab, limits.outputBytesMax);
   }
 
-  /** Bytes that the client has not taken. */
+  /** Bytes not yet handed to the kernel. */
   get pendingBytes(): number {
-    return this.#socket.writableLength + this.#piecesBytes + this.reply.length;
+    return this.#socket.writableLength + this.#chunksBytes + this.reply.length;
   }
 
   get isFull(): boolean {
     return this.pendingBytes > this.#pauseBytes;
   }
 
-  /** Sends RESP that was rendered elsewhere. */
+  /** Appends replies that are already encoded. */
   append(bytes: Uint8Array): void {
     if (this.reply.length > 0 && bytes.length <= copiedBytesMax) this.reply.appendEncoded(bytes);
     else {
-      this.#cut();
+      this.#finishChunk();
       this.#push(bytes);
     }
     this.scheduleFlush();
   }
 
-  /** To be called after something was written to `reply`. */
+  /** Must be called after writing to `reply`. */
   scheduleFlush(): void {
-    if (this.reply.length > pieceBytes) this.#cut();
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    process.nextTick(this.#write);
+    if (this.reply.length > chunkBytes) this.#finishChunk();
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    process.nextTick(this.#flushCallback);
   }
 
   flush(): void {
-    this.#scheduled = false;
+    this.#isFlushScheduled = false;
     const wasFull = this.isFull;
-    this.#cut();
-    this.#writePieces();
-    // What the kernel takes at once brings no `drain`. The others have a turn before we go on.
-    if (wasFull && !this.isFull) setImmediate(this.#drained);
+    this.#finishChunk();
+    this.#writeChunks();
+    // A write that completes synchronously emits no `drain`. Defer, so other connections can run.
+    if (wasFull && !this.isFull) setImmediate(this.#onDrained);
   }
 
-  #writePieces(): void {
-    const pieces = this.#pieces;
-    if (pieces.length === 0) return;
-    this.#pieces = [];
-    this.#piecesBytes = 0;
+  #writeChunks(): void {
+    const chunks = this.#chunks;
+    if (chunks.length === 0) return;
+    this.#chunks = [];
+    this.#chunksBytes = 0;
     if (!this.#socket.writable) return;
-    if (pieces.length === 1) this.#socket.write(pieces[0] as Uint8Array);
+    if (chunks.length === 1) this.#socket.write(chunks[0] as Uint8Array);
     else {
       this.#socket.cork();
-      for (const piece of pieces) this.#socket.write(piece);
+      for (const chunk of chunks) this.#socket.write(chunk);
       this.#socket.uncork();
     }
   }
 
-  #cut(): void {
+  #finishChunk(): void {
     if (this.reply.length > 0) this.#push(this.reply.take());
   }
 
-  #push(piece: Uint8Array): void {
-    this.#pieces.push(piece);
-    this.#piecesBytes += piece.length;
+  #push(chunk: Uint8Array): void {
+    this.#chunks.push(chunk);
+    this.#chunksBytes += chunk.length;
   }
 }

@@ -1,42 +1,40 @@
-import type { ResultListener, ReadLevel, Replica, RslError } from '@rsl/core';
+/** Executes the parsed commands of one connection in order, and writes their replies. */
+import type { ReadLevel, Replica, ResultListener, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
-import { Cursor } from '../bundle/cursor.ts';
+import type { ClientLimits } from '../client-limits.ts';
+import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
-import type { ClientLimits } from '../client-limits.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
+import { type CommandRun, memoryBytesOf, replyCountOf, type WatchedKeys } from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
-import { memoryBytesOf, replyCountOf, type CommandRun } from './command-run.ts';
-import type { WatchedKeys } from './watched-keys.ts';
 
 export interface PipelineCallbacks {
-  /** A run has ended; there may be room for more. */
+  /** The pipeline may have capacity for more commands. */
   onRunFinished(): void;
-  /** A reply was larger than may be kept: the connection is to be closed. */
+  /** A reply exceeded the size limit, so the connection must be closed. */
   onReplyOverflow(): void;
 }
 
-/** A run's memory to begin with, at most: it grows with what comes. */
-const capacityAtFirst = 1_024;
-/** Execution is synchronous, so one is enough for all connections. */
+const initialBundleBytes = 1_024;
+/** Shared by all connections, because execution is synchronous. */
 const cursor = new Cursor();
 
-/** The commands of one connection, from when they are understood until they are answered. */
 export class Pipeline implements ResultListener {
   readonly #replica: Replica;
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #output: OutputBuffer;
-  readonly #events: PipelineCallbacks;
+  readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
   #current: CommandRun | undefined;
   #isAdvancing = false;
   #isClosed = false;
-  /** A read run that waits until the client takes its replies. */
+  /** A read run that is paused until the output buffer drains. */
   #paused: (CommandRun & { kind: 'read' }) | undefined;
-  #commands = 0;
+  #pendingCommands = 0;
   #pendingBytes = 0;
 
   constructor(
@@ -44,75 +42,78 @@ export class Pipeline implements ResultListener {
     machine: KeyValueMachine,
     limits: ClientLimits,
     output: OutputBuffer,
-    events: PipelineCallbacks,
+    callbacks: PipelineCallbacks,
   ) {
     this.#replica = replica;
     this.#machine = machine;
     this.#limits = limits;
     this.#output = output;
-    this.#events = events;
+    this.#callbacks = callbacks;
   }
 
   get isIdle(): boolean {
     return this.#current === undefined && this.#runs.length === 0;
   }
 
-  /** About the memory that everything unanswered takes up. */
+  /** The approximate memory used by unanswered commands. */
   get pendingBytes(): number {
     return this.#pendingBytes;
   }
 
   get hasCapacity(): boolean {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
-    return this.#commands < pendingCommandsMax && this.#pendingBytes < pendingBytesMax;
+    return this.#pendingCommands < pendingCommandsMax && this.#pendingBytes < pendingBytesMax;
   }
 
   enqueueWrite(id: number, args: Args, version: RespVersion): void {
-    this.#put(this.#writes(version, commandLength(args)), id, args);
+    this.#addCommand(this.#writeBundleFor(version, commandLength(args)), id, args);
   }
 
   enqueueRead(id: number, args: Args, level: ReadLevel, version: RespVersion): void {
-    this.#put(this.#reads(level, version, commandLength(args)), id, args);
+    this.#addCommand(this.#readBundleFor(level, version, commandLength(args)), id, args);
   }
 
-  /** A reply that is known already; its turn comes after what is pending. */
+  /** Queues an encoded reply after the pending commands. */
   enqueueReply(bytes: Uint8Array): void {
-    this.#add({ kind: 'reply', bytes });
-    this.#commands++;
+    this.#addRun({ kind: 'reply', bytes });
   }
 
-  /** Begins in its turn; what comes after it waits. */
+  /** `handler` runs after all earlier commands, and later commands wait for it. */
   enqueueAsync(handler: () => Promise<DeferredReply>, version: RespVersion): void {
-    this.#add({ kind: 'async', version, handler });
-    this.#commands++;
+    this.#addRun({ kind: 'async', version, handler });
   }
 
-  /** The slot that this replica has executed once everything before it is answered. */
+  /** Replies with the last executed slot, once all earlier commands have been answered. */
   enqueueSlotQuery(version: RespVersion): void {
-    this.#add({ kind: 'slot', receivedAtMs: performance.now(), version });
-    this.#commands++;
+    this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), version });
   }
 
   enqueueWatch(keys: readonly string[], watches: WatchedKeys, version: RespVersion): void {
     const { bytes } = watches;
-    this.#add({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, version, bytes });
-    this.#commands++;
+    this.#addRun({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, version, bytes });
   }
 
   enqueueExec(queued: BundleWriter, watches: WatchedKeys, version: RespVersion): void {
-    this.#commands++;
     if (watches.isEmpty) {
-      const bundle = this.#writes(version, queued.length);
+      const bundle = this.#writeBundleFor(version, queued.length);
       const before = bundle.capacity;
       bundle.addExec(watches.versions, queued);
       this.#pendingBytes += bundle.capacity - before;
+      this.#pendingCommands++;
       return;
     }
     const bytes = watches.bytes + queued.capacity;
-    this.#add({ kind: 'exec', receivedAtMs: performance.now(), queued, watches, version, bytes });
+    this.#addRun({
+      kind: 'exec',
+      receivedAtMs: performance.now(),
+      queued,
+      watches,
+      version,
+      bytes,
+    });
   }
 
-  /** Starts the next run if none is under way. To be called when a turn's commands are in. */
+  /** Starts the next run unless one is in progress. Call it after enqueuing commands. */
   advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
@@ -126,7 +127,6 @@ export class Pipeline implements ResultListener {
     this.#isAdvancing = false;
   }
 
-  /** The client has taken its replies. */
   onOutputDrained(): void {
     const run = this.#paused;
     this.#paused = undefined;
@@ -139,14 +139,14 @@ export class Pipeline implements ResultListener {
     this.#runs.length = 0;
     this.#paused = undefined;
     this.#pendingBytes = 0;
-    this.#commands = 0;
+    this.#pendingCommands = 0;
   }
 
-  /** The replies of the write run under way, as the state machine rendered them. */
+  /** Receives the encoded replies of the current write run. Empty means they were too large. */
   result(_: number, bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const isTooLong = bytes.length > this.#limits.outputBytesMax;
-    if (bytes.length === 0 || isTooLong) return this.#events.onReplyOverflow();
+    if (bytes.length === 0 || isTooLong) return this.#callbacks.onReplyOverflow();
     this.#output.append(bytes);
     this.#finish();
   }
@@ -155,42 +155,43 @@ export class Pipeline implements ResultListener {
     if (!this.#isClosed) this.#fail(error);
   }
 
-  /** The bundle that the next write of that length goes to. */
-  #writes(version: RespVersion, length: number): BundleWriter {
+  /** Returns the last run's bundle if the write fits in it, and otherwise starts a new run. */
+  #writeBundleFor(version: RespVersion, length: number): BundleWriter {
     const last = this.#runs.at(-1);
-    if (last?.kind === 'write' && this.#joins(last.bundle, version, length)) return last.bundle;
+    if (last?.kind === 'write' && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
-    this.#add({ kind: 'write', receivedAtMs: performance.now(), bundle });
+    this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
     return bundle;
   }
 
-  #reads(level: ReadLevel, version: RespVersion, length: number): BundleWriter {
+  #readBundleFor(level: ReadLevel, version: RespVersion, length: number): BundleWriter {
     const last = this.#runs.at(-1);
-    const isSame = last?.kind === 'read' && last.level === level;
-    if (isSame && this.#joins(last.bundle, version, length)) return last.bundle;
+    const isSameLevel = last?.kind === 'read' && last.level === level;
+    if (isSameLevel && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
-    this.#add({ kind: 'read', receivedAtMs: performance.now(), bundle, level, offset: 1 });
+    this.#addRun({ kind: 'read', receivedAtMs: performance.now(), bundle, level, offset: 1 });
     return bundle;
   }
 
-  #put(bundle: BundleWriter, id: number, args: Args): void {
+  #addCommand(bundle: BundleWriter, id: number, args: Args): void {
     const before = bundle.capacity;
     bundle.add(id, args);
     this.#pendingBytes += bundle.capacity - before;
-    this.#commands++;
+    this.#pendingCommands++;
   }
 
-  #joins(bundle: BundleWriter, version: RespVersion, length: number): boolean {
+  #fits(bundle: BundleWriter, version: RespVersion, length: number): boolean {
     return bundle.version === version && bundle.length + length <= this.#limits.bundleBytesMax;
   }
 
   #newBundle(version: RespVersion, length: number): BundleWriter {
-    return new BundleWriter(version, Math.max(capacityAtFirst, length + 8));
+    return new BundleWriter(version, Math.max(initialBundleBytes, length + 8));
   }
 
-  #add(run: CommandRun): void {
+  #addRun(run: CommandRun): void {
     this.#runs.push(run);
     this.#pendingBytes += memoryBytesOf(run);
+    this.#pendingCommands += replyCountOf(run);
   }
 
   #start(run: CommandRun): void {
@@ -203,10 +204,10 @@ export class Pipeline implements ResultListener {
         this.#output.append(run.bytes);
         return this.#finish();
       case 'async':
-        return this.#wait(run);
+        return this.#runAsync(run);
       case 'slot':
         return this.#afterBarrier('local', run.receivedAtMs, (slot) =>
-          this.#slot(run.version, slot),
+          this.#replyWithSlot(run.version, slot),
         );
       case 'watch':
         return this.#afterBarrier('linearizable', run.receivedAtMs, () => this.#watch(run));
@@ -215,19 +216,19 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  #propose(bundle: BundleWriter, sinceMs: number): void {
+  #propose(bundle: BundleWriter, receivedAtMs: number): void {
     try {
-      const timeoutMs = this.#timeoutMs(sinceMs);
+      const timeoutMs = this.#remainingMs(receivedAtMs);
       this.#replica.proposeMany([bundle.bytes], this, { timeoutMs });
     } catch (error) {
       this.#fail(error);
     }
   }
 
-  #afterBarrier(level: ReadLevel, sinceMs: number, then: (slot: number) => void): void {
-    this.#replica.barrier(level, { timeoutMs: this.#timeoutMs(sinceMs) }).then(
+  #afterBarrier(level: ReadLevel, receivedAtMs: number, callback: (slot: number) => void): void {
+    this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
-        if (!this.#isClosed) then(slot);
+        if (!this.#isClosed) callback(slot);
       },
       (error: unknown) => {
         if (!this.#isClosed) this.#fail(error);
@@ -242,7 +243,7 @@ export class Pipeline implements ResultListener {
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
       this.#machine.read(cursor, reply);
-      if (reply.overflowed) return this.#events.onReplyOverflow();
+      if (reply.overflowed) return this.#callbacks.onReplyOverflow();
       this.#output.scheduleFlush();
     }
     run.offset = cursor.offset;
@@ -250,13 +251,13 @@ export class Pipeline implements ResultListener {
     else this.#paused = run;
   }
 
-  #wait({ handler, version }: CommandRun & { kind: 'async' }): void {
+  #runAsync({ handler, version }: CommandRun & { kind: 'async' }): void {
     handler().then(
       (write) => {
         if (this.#isClosed) return;
         this.#output.reply.version = version;
         write(this.#output.reply);
-        if (this.#output.reply.overflowed) return this.#events.onReplyOverflow();
+        if (this.#output.reply.overflowed) return this.#callbacks.onReplyOverflow();
         this.#output.scheduleFlush();
         this.#finish();
       },
@@ -266,7 +267,7 @@ export class Pipeline implements ResultListener {
     );
   }
 
-  #slot(version: RespVersion, slot: number): void {
+  #replyWithSlot(version: RespVersion, slot: number): void {
     this.#output.reply.version = version;
     this.#output.reply.integer(slot);
     this.#output.scheduleFlush();
@@ -295,12 +296,12 @@ export class Pipeline implements ResultListener {
     this.#propose(bundle, receivedAtMs);
   }
 
-  /** What is left of the deadline that began when the run's first command came in. */
-  #timeoutMs(sinceMs: number): number {
-    return Math.max(1, Math.ceil(this.#limits.timeoutMs - (performance.now() - sinceMs)));
+  /** The time left until the deadline, which is measured from the run's first command. */
+  #remainingMs(receivedAtMs: number): number {
+    return Math.max(1, Math.ceil(this.#limits.timeoutMs - (performance.now() - receivedAtMs)));
   }
 
-  /** Each command of the run under way is answered with the error. */
+  /** Answers every command of the current run with the error. */
   #fail(error: unknown): void {
     const run = this.#current;
     if (run === undefined) return;
@@ -315,9 +316,9 @@ export class Pipeline implements ResultListener {
     const run = this.#current;
     if (run === undefined) return;
     this.#current = undefined;
-    this.#commands -= replyCountOf(run);
+    this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();
-    this.#events.onRunFinished();
+    this.#callbacks.onRunFinished();
   }
 }

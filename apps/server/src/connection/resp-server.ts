@@ -1,20 +1,20 @@
+/** The TCP server for Redis clients. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { ListenError, type Logger, type Replica } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/transport-tcp';
+import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { requireLoopback } from '../require-loopback.ts';
 import { Slab } from '../resp/slab.ts';
-import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { allCommands } from '../server-commands/all-commands.ts';
-import type { ClientLimits } from '../client-limits.ts';
-import { Connection } from './connection.ts';
+import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
-import { checksPerStall } from './stall-detector.ts';
+import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
+import { Connection, checksPerStall } from './connection.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
-  /** Listen beyond loopback although commands are neither encrypted nor authenticated. */
+  /** Allows a non-loopback address, although commands are neither encrypted nor authenticated. */
   readonly allowPlaintext: boolean;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
@@ -24,17 +24,16 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
-/** Listens for Redis clients. */
 export class RespServer {
   readonly #server: Server;
   readonly #connections = new Map<Socket, Connection>();
   readonly #context: ServerContext;
   readonly #logger: Logger;
   readonly #slab = new Slab();
-  readonly #sweeper: NodeJS.Timeout;
+  readonly #stallTimer: NodeJS.Timeout;
   #nextId = 1;
 
-  /** RSL_LISTEN_FAILED if the address is not free, RSL_INVALID_OPTION if it is beyond loopback. */
+  /** Rejects with RSL_LISTEN_FAILED, or RSL_INVALID_OPTION for a disallowed address. */
   static async listen(options: RespServerOptions): Promise<RespServer> {
     if (!options.allowPlaintext) requireLoopback('--client', options.listen);
     const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
@@ -74,13 +73,13 @@ export class RespServer {
     };
     server.on('connection', (socket) => this.#accept(socket));
     server.on('error', (error) => {
-      this.#logger.warn({ error: error.message }, 'a client could not be accepted');
+      this.#logger.warn({ error: error.message }, 'failed to accept a client');
     });
-    this.#sweeper = setInterval(() => this.#sweep(), limits.stallMs / checksPerStall);
-    this.#sweeper.unref();
+    this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / checksPerStall);
+    this.#stallTimer.unref();
   }
 
-  /** Where clients connect, with the port that was taken. */
+  /** The listen address, with the port that was actually bound. */
   get address(): string {
     return this.#context.address;
   }
@@ -90,37 +89,37 @@ export class RespServer {
   }
 
   /**
-   * Sends clients elsewhere: takes no more of them, and closes those that are here one after the
-   * other, each once it has been answered. Until its turn comes a connection works as before.
+   * Stops accepting clients and closes the connections one by one, spread over `withinMs`. Each
+   * connection works normally until then, and receives its pending replies before it closes.
    */
   drain(withinMs: number): void {
     this.#server.close();
-    const left = [...this.#connections.values()];
-    const betweenMs = withinMs / Math.max(1, left.length);
-    for (const [i, connection] of left.entries()) {
-      setTimeout(() => connection.closeAfterReplies(), (i + 1) * betweenMs).unref();
+    const connections = [...this.#connections.values()];
+    const intervalMs = withinMs / Math.max(1, connections.length);
+    for (const [i, connection] of connections.entries()) {
+      setTimeout(() => connection.closeAfterReplies(), (i + 1) * intervalMs).unref();
     }
   }
 
-  /** Takes no more clients, answers what was sent, and closes; after `withinMs` at the latest. */
+  /** Stops accepting clients, answers pending commands, and closes within `withinMs`. */
   async close(withinMs: number): Promise<void> {
-    clearInterval(this.#sweeper);
+    clearInterval(this.#stallTimer);
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
     for (const connection of this.#connections.values()) connection.closeAfterReplies();
-    const cut = setTimeout(() => {
+    const deadline = setTimeout(() => {
       for (const socket of this.#connections.keys()) socket.destroy();
     }, withinMs);
     await closed;
-    clearTimeout(cut);
+    clearTimeout(deadline);
   }
 
   #accept(socket: Socket): void {
     const { counters, limits } = this.#context;
-    // Without a listener the error of a connection that is reset would end the process.
+    // Without a listener, a connection reset would crash the process.
     socket.on('error', (error) => {
-      this.#logger.debug({ error: error.message }, 'a client connection failed');
+      this.#logger.debug({ error: error.message }, 'client connection failed');
     });
     if (this.#connections.size >= limits.connectionsMax) {
       counters.rejected++;
@@ -138,7 +137,7 @@ export class RespServer {
     });
   }
 
-  #sweep(): void {
+  #closeStalled(): void {
     for (const connection of this.#connections.values()) connection.closeIfStalled();
   }
 }

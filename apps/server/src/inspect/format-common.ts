@@ -1,4 +1,7 @@
-interface Damaged {
+/** Text formatting shared by the log and snapshot reports. */
+import type { Member, Membership } from '@rsl/core/protocol';
+
+interface DamageReport {
   readonly damage: readonly {
     readonly file: string;
     readonly offset: number;
@@ -7,11 +10,23 @@ interface Damaged {
   readonly damageCount: number;
 }
 
-export function* formatDamage({ damage, damageCount }: Damaged): Generator<string> {
+export function* formatDamage({ damage, damageCount }: DamageReport): Generator<string> {
   yield `damage: ${damageCount === 0 ? 'none' : damageCount}`;
   for (const { file, offset, problem } of damage) yield `${file}, byte ${offset}: ${problem}`;
   if (damageCount > damage.length) yield `and ${damageCount - damage.length} more`;
 }
 
 export const formatInUseWarning = (usedBy: string): string =>
-  `used by ${usedBy}: this is a view of a moment, taken while it changed`;
+  `in use by ${usedBy}: the files may have changed while they were read`;
+
+export function formatMembership({ firstSlot, initialState, members, number }: Membership): string {
+  const text = `${number} from slot ${firstSlot}: ${members.map(formatMember).join('; ')}`;
+  if (initialState === undefined) return text;
+  const source = initialState.from === undefined ? 'another group' : `group ${initialState.from}`;
+  return `${text}; initial state from ${source} at slot ${initialState.slot}`;
+}
+
+function formatMember({ addresses, id, role, store }: Member): string {
+  const parts = Object.entries(addresses).map(([kind, text]) => ` ${kind} ${JSON.stringify(text)}`);
+  return `replica ${id} (${role}), store ${store}${parts.join(',')}`;
+}

@@ -1,15 +1,15 @@
+/** Formats one log record as text or JSON, without the bytes of its value. */
 import { formatBallot } from '@rsl/core/protocol';
 import type { InspectedRecord } from '@rsl/log-file/inspect';
-import { formatMembership } from './format-membership.ts';
+import { formatMembership } from './format-common.ts';
 
 type Record = InspectedRecord['record'];
 
-/** What was stored, in a few words; the bytes of a value are left out. */
 export function formatRecord(record: Record): string {
   switch (record.kind) {
     case 'vote':
     case 'decided':
-      return valueText(record);
+      return formatValueRecord(record);
     case 'promise':
       return `promise, ballot ${formatBallot(record.ballot)}`;
     case 'configuration':
@@ -18,7 +18,7 @@ export function formatRecord(record: Record): string {
     case 'start':
       return `start ${record.count}, nonce ${record.nonce}`;
     case 'store-versions':
-      return `standings of ${record.storeVersions.length} stores`;
+      return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
     case 'owner':
@@ -32,17 +32,16 @@ export function formatRecord(record: Record): string {
   }
 }
 
-function valueText(record: Extract<Record, { kind: 'vote' | 'decided' }>): string {
+function formatValueRecord(record: Extract<Record, { kind: 'vote' | 'decided' }>): string {
   const { ballot, bytes, checksum, kind, slot, value } = record;
-  const by = ballot === undefined ? '' : `, ballot ${formatBallot(ballot)}`;
+  const ballotText = ballot === undefined ? '' : `, ballot ${formatBallot(ballot)}`;
   const crc = checksum.toString(16).padStart(8, '0');
-  const lost = value === undefined ? ', which it fails' : '';
-  return `${kind}, slot ${slot}${by}, ${bytes} bytes, CRC ${crc}${lost}`;
+  const mismatch = value === undefined ? ' (mismatch)' : '';
+  return `${kind}, slot ${slot}${ballotText}, ${bytes} bytes, CRC ${crc}${mismatch}`;
 }
 
-/** The same as a plain object, without the bytes. */
 export function recordToJson(record: Record): object {
   if (record.kind !== 'vote' && record.kind !== 'decided') return record;
-  const { value, ...told } = record;
-  return { ...told, lost: value === undefined };
+  const { value, ...fields } = record;
+  return { ...fields, lost: value === undefined };
 }

@@ -1,19 +1,19 @@
-/** `rsl-server inspect`: 0 if all is well, 1 if there is damage, 2 if it cannot be looked at. */
-import { formatFailure } from '../cli/failure.ts';
+/** Runs `rsl-server inspect`. Exits with 0 if intact, 1 if damaged, and 2 if inspection fails. */
+import { formatFailure } from '../cli-common/failure.ts';
 import type { InspectActions } from './inspect-command.ts';
 import { printLog } from './inspect-log.ts';
 import { printSnapshots } from './inspect-snapshots.ts';
 import { TextWriter } from './text-writer.ts';
 
 export const inspectActions: InspectActions = {
-  inspectLog: (given) => printed((output) => printLog(given, output)),
-  inspectSnapshots: (given) => printed((output) => printSnapshots(given, output)),
+  inspectLog: (options) => runInspection((output) => printLog(options, output)),
+  inspectSnapshots: (options) => runInspection((output) => printSnapshots(options, output)),
 };
 
-async function printed(
+async function runInspection(
   print: (output: TextWriter) => Promise<{ readonly damageCount: number }>,
 ): Promise<void> {
-  // Whoever reads has seen enough, as in `… | head`.
+  // The reader closed the pipe, as `| head` does.
   process.stdout.on('error', () => process.exit(2));
   const output = new TextWriter(process.stdout);
   try {

@@ -1,71 +1,61 @@
+/** Defines the `inspect log` and `inspect snapshots` subcommands. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { parseSlot } from '../cli-common/option-parsers.ts';
 
-/** What `rsl-server inspect log` was told, checked. */
 export interface InspectLogOptions {
   readonly directory: string;
   readonly json: boolean;
-  /** Undefined: all groups of the log. */
+  /** Defaults to all groups in the log. */
   readonly group?: string;
-  /** Slots whose records are printed, inclusively. */
+  /** The inclusive range of slots whose records are printed. */
   readonly from: number;
   readonly to: number;
-  /** The bytes of values too. */
+  /** Also print the bytes of each value. */
   readonly values: boolean;
 }
 
-/** What `rsl-server inspect snapshots` was told. */
 export interface InspectSnapshotsOptions {
   readonly directory: string;
   readonly json: boolean;
-  /** Reads all content. */
+  /** Read and verify the content, not just headers and footers. */
   readonly verify: boolean;
 }
 
 export interface InspectActions {
-  inspectLog(this: void, given: InspectLogOptions): Promise<void>;
-  inspectSnapshots(this: void, given: InspectSnapshotsOptions): Promise<void>;
+  inspectLog(this: void, options: InspectLogOptions): Promise<void>;
+  inspectSnapshots(this: void, options: InspectSnapshotsOptions): Promise<void>;
 }
 
 const slotMax = Number.MAX_SAFE_INTEGER;
-const jsonAbout = 'JSON, an object on each line; the last one says all but the records';
+const jsonHelp = 'print one JSON object per line; the last line is the summary';
 
-/** `inspect log` and `inspect snapshots`. */
-export function addInspectCommands(
-  root: Command,
-  { inspectLog, inspectSnapshots }: InspectActions,
-): void {
+export function addInspectCommands(root: Command, actions: InspectActions): void {
   const inspect = root
     .command('inspect')
-    .description('Looks into what a replica has stored, and changes nothing; see README.md.');
+    .description('Examines the files of a replica without modifying them; see README.md.');
   inspect
     .command('log')
-    .description('Prints what is in a log, and verifies all of it. Exit code 1: it is damaged.')
-    .argument('<directory>', 'of the log: DATA/log')
-    .option('--json', jsonAbout, false)
-    .option('--group <name>', 'of a log of many groups, only this one')
-    .addOption(slotOption('--from <slot>', 'leave out records of slots below', 0))
-    .addOption(slotOption('--to <slot>', 'leave out records of slots above', slotMax))
-    .option('--values', 'print the bytes of values too', false)
-    .action((directory: string, given: Omit<InspectLogOptions, 'directory'>) => {
-      if (given.from > given.to) throw new InvalidArgumentError('--from is above --to.');
-      return inspectLog({ directory, ...given });
+    .description('Prints and verifies a log. Exits with 1 if it is damaged.')
+    .argument('<directory>', 'log directory (DATA/log)')
+    .option('--json', jsonHelp, false)
+    .option('--group <name>', 'print only this group of a shared log')
+    .addOption(slotOption('--from <slot>', 'omit records of earlier slots', 0))
+    .addOption(slotOption('--to <slot>', 'omit records of later slots', slotMax))
+    .option('--values', 'also print the bytes of each value', false)
+    .action((directory: string, options: Omit<InspectLogOptions, 'directory'>) => {
+      if (options.from > options.to) throw new InvalidArgumentError('--from must not exceed --to.');
+      return actions.inspectLog({ directory, ...options });
     });
   inspect
     .command('snapshots')
-    .description('Prints which snapshots there are. Exit code 1: one of them is damaged.')
-    .argument('<directory>', 'of the snapshots')
-    .option('--json', jsonAbout, false)
-    .option('--verify', 'read all content, and check it', false)
-    .action((directory: string, given: Omit<InspectSnapshotsOptions, 'directory'>) =>
-      inspectSnapshots({ directory, ...given }),
+    .description('Lists the snapshots in a directory. Exits with 1 if any is damaged.')
+    .argument('<directory>', 'snapshot directory (DATA/snapshots)')
+    .option('--json', jsonHelp, false)
+    .option('--verify', 'read and verify the content of each snapshot', false)
+    .action((directory: string, options: Omit<InspectSnapshotsOptions, 'directory'>) =>
+      actions.inspectSnapshots({ directory, ...options }),
     );
 }
 
-const slotOption = (flags: string, about: string, otherwise: number): Option =>
-  new Option(flags, about).default(otherwise, 'none').argParser(slot);
-
-function slot(text: string): number {
-  const value = /^\d+$/.test(text) ? Number(text) : -1;
-  if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new InvalidArgumentError('It must be a whole number: a slot.');
-}
+const slotOption = (flags: string, description: string, defaultValue: number): Option =>
+  new Option(flags, description).default(defaultValue, 'none').argParser(parseSlot);

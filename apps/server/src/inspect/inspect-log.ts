@@ -1,3 +1,4 @@
+/** `inspect log`: prints the records of a log, followed by a summary. */
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import {
@@ -6,46 +7,45 @@ import {
   inspectLog,
   type LogReport,
 } from '@rsl/log-file/inspect';
-import type { InspectLogOptions } from './inspect-command.ts';
 import { formatLogReport } from './format-log.ts';
+import { formatRecord, recordToJson } from './format-record.ts';
+import type { InspectLogOptions } from './inspect-command.ts';
 import type { TextWriter } from './text-writer.ts';
-import { recordToJson, formatRecord } from './format-record.ts';
 
-const namesMax = 10;
+const listedGroupsMax = 10;
 
-/** Prints what is in a log; gives what was found. */
-export async function printLog(given: InspectLogOptions, output: TextWriter): Promise<LogReport> {
-  const { directory, group, json } = given;
-  const visit = (found: InspectedGroup): Promise<void> => printGroup(found, given, output);
-  const whole = await inspectLog(directory, { visit });
-  const report = group === undefined ? whole : only(whole, group);
+export async function printLog(options: InspectLogOptions, output: TextWriter): Promise<LogReport> {
+  const { directory, group, json } = options;
+  const visit = (records: InspectedGroup): Promise<void> => printRecords(records, options, output);
+  const fullReport = await inspectLog(directory, { visit });
+  const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
   else for (const line of formatLogReport(report)) await output.writeLine(line);
   return report;
 }
 
-function only(report: LogReport, group: string): LogReport {
+function filterByGroup(report: LogReport, group: string): LogReport {
   const stores = report.stores.filter((store) => store.group === group);
   if (stores.length > 0) return { ...report, stores };
-  const names = report.stores.slice(0, namesMax).map((store) => JSON.stringify(store.group));
-  const more = report.stores.length > namesMax ? ', …' : '';
-  const what = `there is no ${JSON.stringify(group)} in ${report.directory}`;
-  throw new InvalidOptionError('group', `${what}; there are ${names.join(', ')}${more}`);
+  const names = report.stores.slice(0, listedGroupsMax).map((store) => JSON.stringify(store.group));
+  const more = report.stores.length > listedGroupsMax ? ', …' : '';
+  const problem = `${JSON.stringify(group)} not found in ${report.directory}`;
+  throw new InvalidOptionError('group', `${problem}; its groups are ${names.join(', ')}${more}`);
 }
 
-async function printGroup(
+async function printRecords(
   { file, records }: InspectedGroup,
-  given: InspectLogOptions,
+  options: InspectLogOptions,
   output: TextWriter,
 ): Promise<void> {
   const name = path.basename(file);
-  for (const found of records) {
-    if (!isWanted(found, given)) continue;
-    const { record } = found;
-    const text = given.json ? objectOf(name, found) : lineOf(name, found, given);
-    const value = 'value' in record && given.values ? record.value : undefined;
+  for (const entry of records) {
+    if (!matchesFilter(entry, options)) continue;
+    const { record } = entry;
+    const text = options.json ? formatJson(name, entry) : formatLine(name, entry, options);
+    const value = 'value' in record && options.values ? record.value : undefined;
     if (value === undefined) await output.writeLine(text);
-    else if (given.json) {
+    else if (options.json) {
       await output.write(`${text.slice(0, -1)},"value":"`);
       await output.writeBytes(value, 'base64');
       await output.writeLine('"}');
@@ -57,22 +57,19 @@ async function printGroup(
   }
 }
 
-function isWanted(
-  { group, record }: InspectedRecord,
-  { from, group: wanted, to }: InspectLogOptions,
-) {
-  if (wanted !== undefined && group !== wanted) return false;
+function matchesFilter({ group, record }: InspectedRecord, options: InspectLogOptions): boolean {
+  if (options.group !== undefined && group !== options.group) return false;
   if (!('slot' in record) || record.kind === 'decided-through' || record.kind === 'first-slot') {
     return true;
   }
-  return from <= record.slot && record.slot <= to;
+  return options.from <= record.slot && record.slot <= options.to;
 }
 
-const objectOf = (file: string, { copied, group, offset, record }: InspectedRecord): string =>
+const formatJson = (file: string, { copied, group, offset, record }: InspectedRecord): string =>
   JSON.stringify({ file, offset, group, ...(copied ? { copied } : {}), ...recordToJson(record) });
 
-function lineOf(file: string, found: InspectedRecord, given: InspectLogOptions): string {
-  const { copied, group, offset, record } = found;
-  const whose = given.group === undefined ? `${JSON.stringify(group)}  ` : '';
-  return `${file}:${offset}  ${whose}${formatRecord(record)}${copied ? ' (a copy)' : ''}`;
+function formatLine(file: string, entry: InspectedRecord, options: InspectLogOptions): string {
+  const { copied, group, offset, record } = entry;
+  const prefix = options.group === undefined ? `${JSON.stringify(group)}  ` : '';
+  return `${file}:${offset}  ${prefix}${formatRecord(record)}${copied ? ' (copied forward)' : ''}`;
 }

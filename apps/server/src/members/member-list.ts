@@ -1,42 +1,51 @@
+/** Parses and formats member addresses in the syntax of `--members`. */
 import type { Addresses, PeerAddress } from '@rsl/core';
 import { formatAddress, parseAddress } from '@rsl/transport-tcp';
 import { InvalidArgumentError } from 'commander';
 
 const membersMax = 31;
 
-/** `--members`: where replicas reach each one and, behind a slash, clients of @rsl/core/client. */
+/** Parses `ID=HOST:PORT,…`. An optional `/HOST:PORT` suffix is the address for session clients. */
 export function parseMemberList(text: string): readonly PeerAddress[] {
-  const members = text.split(',').map(member);
-  const isTwice = (values: readonly unknown[]): boolean => new Set(values).size < values.length;
-  if (isTwice(members.map(({ id }) => id))) {
-    throw new InvalidArgumentError('Two members have the same id.');
+  const members = text.split(',').map(parseMember);
+  const hasDuplicates = (values: readonly unknown[]): boolean =>
+    new Set(values).size < values.length;
+  if (hasDuplicates(members.map(({ id }) => id))) {
+    throw new InvalidArgumentError('Two members have the same ID.');
   }
-  if (isTwice(members.flatMap(({ addresses }) => Object.values(addresses)))) {
+  if (hasDuplicates(members.flatMap(({ addresses }) => Object.values(addresses)))) {
     throw new InvalidArgumentError('Two members have the same address.');
   }
   if (members.length > membersMax) {
-    throw new InvalidArgumentError(`There may be ${membersMax} members, not ${members.length}.`);
+    throw new InvalidArgumentError(
+      `Expected at most ${membersMax} members, got ${members.length}.`,
+    );
   }
   return members;
 }
 
-function member(part: string): PeerAddress {
+function parseMember(part: string): PeerAddress {
   const [, id = '', peers = '', clients] = /^(\d{1,5})=([^/]+)(?:\/(.+))?$/.exec(part) ?? [];
   const isRdma = peers.startsWith('rdma:');
-  const reached = fixedAddress(isRdma ? peers.slice(5) : peers);
-  const client = clients === undefined ? undefined : fixedAddress(clients);
-  const isWrong = reached === undefined || (clients !== undefined && client === undefined);
-  if (isWrong || Number(id) < 1 || Number(id) > 65_535) {
+  const peer = normalizeAddress(isRdma ? peers.slice(5) : peers);
+  const client = clients === undefined ? undefined : normalizeAddress(clients);
+  const isInvalid = peer === undefined || (clients !== undefined && client === undefined);
+  if (isInvalid || Number(id) < 1 || Number(id) > 65_535) {
     throw new InvalidArgumentError(
-      `'${part}' is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT with an id and ports of 1 … 65535.`,
+      `'${part}' is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT (IDs and ports are 1 to 65535).`,
     );
   }
-  const addresses: Addresses = isRdma ? { rdma: reached } : { tcp: reached };
+  const addresses: Addresses = isRdma ? { rdma: peer } : { tcp: peer };
   return { id: Number(id), addresses: client === undefined ? addresses : { ...addresses, client } };
 }
 
-/** As everybody writes it; a port of 0 leads nowhere. */
-function fixedAddress(text: string): string | undefined {
+/** Returns the canonical form, or undefined if invalid. Port 0 cannot be connected to. */
+function normalizeAddress(text: string): string | undefined {
   const parsed = parseAddress(text);
   return parsed === undefined || parsed.port === 0 ? undefined : formatAddress(parsed);
+}
+
+/** Formats a replica's peer address, preferring TCP. Returns '' if it has none. */
+export function formatReplicaAddress({ rdma, tcp }: Addresses): string {
+  return tcp ?? (rdma === undefined ? '' : `rdma:${rdma}`);
 }

@@ -1,105 +1,97 @@
+/** Implements `rsl-server init` and `rsl-server members` by calling a running server. */
 import { setTimeout } from 'node:timers/promises';
 import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
-import { type AdminClient, withAdminClient } from '../cli/admin-client.ts';
-import type { MembersActions } from './members-command.ts';
+import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
+import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
 import type { MembersState } from './members-admin.ts';
+import type { MembersActions } from './members-command.ts';
 import { formatMembersTable } from './members-table.ts';
 
-/** How often one who waits is told whom for. */
-const lookMs = 250;
+const progressPollMs = 250;
 
-const forceRisk =
-  '--force: the change is made even if too few of the new members are up or have learned ' +
-  'everything. Until they have, the group decides nothing; if they never do, it never will again.';
+const forceWarning =
+  '--force: the change is applied even if too few of the new members are up and caught up. ' +
+  'The group is unavailable until they are, and permanently if they never are.';
 
-/** `rsl-server init` and `rsl-server members …`: ask a running server. */
 export const membersActions: MembersActions = {
   async init({ client, members, timeoutMs }) {
-    const list = members.map(({ addresses: { client: clients, tcp }, id }) => {
-      return `${id}=${tcp}${clients === undefined ? '' : `/${clients}`}`;
+    const list = members.map(({ addresses, id }) => {
+      const suffix = addresses['client'] === undefined ? '' : `/${addresses['client']}`;
+      return `${id}=${addresses['tcp']}${suffix}`;
     });
-    const words = ['INIT', list.join(','), 'TIMEOUT', timeoutMs];
-    print(
-      await withAdminClient(client, (server) =>
-        server.requestWithoutTimeout('RSL.MEMBERS', ...words),
-      ),
+    const reply = await withAdminClient(client, (server) =>
+      server.requestWithoutTimeout('RSL.MEMBERS', 'INIT', list.join(','), 'TIMEOUT', timeoutMs),
     );
+    printLine(reply.toString());
   },
 
   async listMembers({ client, json }) {
-    const state = await withAdminClient(client, stateAt);
-    if (json) print(JSON.stringify(state));
-    else if (state === null) print('this server is in no group yet; see rsl-server init and join');
-    else print(formatMembersTable(state));
+    const state = await withAdminClient(client, fetchState);
+    if (json) printJson(state);
+    else if (state === null) printLine('not in a group yet; see rsl-server init and join');
+    else printLine(formatMembersTable(state));
   },
 
   async changeMembers({ client, force, name, timeoutMs, args }) {
-    if (force) warn(forceRisk);
+    if (force) printToStderr(forceWarning);
     const options = [...(force ? ['FORCE'] : []), 'TIMEOUT', timeoutMs];
-    const ended = new AbortController();
-    const progress = tellWaits(client, ended.signal);
+    const controller = new AbortController();
+    const progress = reportProgress(client, controller.signal);
     try {
-      const answer = await withAdminClient(client, async (server) => {
-        // Who cannot be reached has been told nothing.
-        await stateAt(server);
+      const reply = await withAdminClient(client, async (server) => {
+        // Check the connection first: a failure at this point means that no change was requested.
+        await fetchState(server);
         return server
           .requestWithoutTimeout('RSL.MEMBERS', name, ...args, ...options)
           .catch((error: unknown) => {
-            throw server.isDisconnected ? mayStillCome(error) : error;
+            throw server.isDisconnected ? toUnfinishedError(error) : error;
           });
       });
-      print(answer);
-      warnOfAwaited(answer.toString());
+      printLine(reply.toString());
+      warnIfCatchingUp(reply.toString());
     } finally {
-      ended.abort();
+      controller.abort();
       await progress;
     }
   },
 };
 
-/** Whoever was asked has asked the leader, perhaps, and cannot say what came of it. */
-function mayStillCome(error: unknown): ChangeUnfinishedError {
-  const why = error instanceof Error ? error.message : String(error);
-  return new ChangeUnfinishedError(`the change may still be made, see \`members list\`: ${why}`);
+/** The server may have forwarded the change to the leader before the connection was lost. */
+function toUnfinishedError(error: unknown): ChangeUnfinishedError {
+  const reason = error instanceof Error ? error.message : String(error);
+  return new ChangeUnfinishedError(`the change may still apply, see \`members list\`: ${reason}`);
 }
 
-/** On a connection of its own, for the other one waits; without it the change is made as well. */
-async function tellWaits(client: HostPort, ended: AbortSignal): Promise<void> {
-  let told = '';
-  const look = async (server: AdminClient): Promise<void> => {
+/** Polls on a second connection, because the change blocks the first. Errors are ignored. */
+async function reportProgress(client: HostPort, signal: AbortSignal): Promise<void> {
+  let lastLine = '';
+  const poll = async (server: AdminClient): Promise<void> => {
     while (true) {
-      await setTimeout(lookMs, undefined, { signal: ended });
-      const waits = (await stateAt(server))?.changeWaitingFor ?? [];
-      const line = waits.map(textOf).join('; ');
-      if (line !== told && line !== '') warn(`waits for ${line}`);
-      told = line;
+      await setTimeout(progressPollMs, undefined, { signal });
+      const lagging = (await fetchState(server))?.changeWaitingFor ?? [];
+      const line = lagging.map(formatLag).join('; ');
+      if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
+      lastLine = line;
     }
   };
-  await withAdminClient(client, look).catch(() => undefined);
+  await withAdminClient(client, poll).catch(() => undefined);
 }
 
-const textOf = ({ behindSlots, id }: LaggingMember): string =>
-  behindSlots === undefined ? `${id}: not heard of yet` : `${id}: ${behindSlots} slots behind`;
+const formatLag = ({ behindSlots, id }: LaggingMember): string =>
+  behindSlots === undefined ? `${id}: no contact yet` : `${id}: ${behindSlots} slots behind`;
 
-/** It is in force, and those who were removed are still needed. */
-function warnOfAwaited(answer: string): void {
-  const { waitingFor } = JSON.parse(answer) as { readonly waitingFor: readonly number[] };
+/** The change has taken effect, but the new members may still need data from the removed ones. */
+function warnIfCatchingUp(reply: string): void {
+  const { waitingFor } = JSON.parse(reply) as { readonly waitingFor: readonly number[] };
   if (waitingFor.length === 0) return;
-  warn(
-    `the members have changed, and ${waitingFor.join(', ')} have still to learn what was before: ` +
-      'leave those that were removed up, and their data in place, until `members list` says that ' +
-      'nobody has to learn any more',
+  printToStderr(
+    `the change is applied, but some members are still catching up (${waitingFor.join(', ')}); ` +
+      'keep the removed servers running, with their data, until `members list` shows none',
   );
   process.exitCode = 3;
 }
 
-async function stateAt(server: AdminClient): Promise<MembersState | null> {
-  return JSON.parse(
-    (await server.request('RSL.MEMBERS', 'LIST')).toString(),
-  ) as MembersState | null;
-}
-
-const print = (line: Buffer | string): void => void process.stdout.write(`${line.toString()}\n`);
-const warn = (line: string): void => void process.stderr.write(`${line}\n`);
+const fetchState = (server: AdminClient): Promise<MembersState | null> =>
+  server.requestJson('RSL.MEMBERS', 'LIST');

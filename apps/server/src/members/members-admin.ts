@@ -1,3 +1,4 @@
+/** The server side of membership administration, used by RSL.MEMBERS and INFO. */
 import {
   type LaggingMember,
   type ChangeCallOptions,
@@ -10,20 +11,19 @@ import {
 } from '@rsl/config-change';
 import type { Logger } from '@rsl/core';
 
-/** One moment of the group, for people and for JSON. */
+/** The reply to RSL.MEMBERS LIST. */
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
-  /** Whom the change waits for that this server leads, or was asked for. */
+  /** The members that the active change, or a change requested on this server, is waiting for. */
   readonly changeWaitingFor: readonly LaggingMember[];
 }
 
-/** What clients may ask of the members, and have changed. */
 export class MembersAdmin {
   readonly layer: ConfigChange;
-  /** Resolves when this replica was removed, and nobody needs it any more. */
+  /** Resolves when this replica has been removed and the group does not need its data. */
   readonly retired: Promise<void>;
   readonly #logger: Logger;
-  #waits: readonly LaggingMember[] = [];
+  #lagging: readonly LaggingMember[] = [];
 
   constructor(logger: Logger, options: { readonly renewsLostStores: boolean }) {
     this.#logger = logger;
@@ -34,28 +34,28 @@ export class MembersAdmin {
     this.layer = configChange({ ...options, onRetired });
   }
 
-  /** Undefined while this replica is in no group. */
+  /** Undefined until this replica is in a group. */
   get state(): MembersState | undefined {
     const { group } = this.layer;
     if (group === undefined) return undefined;
-    const newest = Math.max(0, ...group.members.map(({ through }) => through));
+    const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
     const members = group.members.map((member) => {
-      return { ...member, lagSlots: newest - member.through };
+      return { ...member, lagSlots: highestSlot - member.through };
     });
-    return { ...group, members, changeWaitingFor: group.change?.lagging ?? this.#waits };
+    return { ...group, members, changeWaitingFor: group.change?.lagging ?? this.#lagging };
   }
 
   /** See `ConfigChange.change`. */
-  async change(edit: MembersEdit, call: ChangeCallOptions): Promise<ChangeResult> {
-    const force = call.force === true;
-    this.#logger.info({ event: 'members-change', edit, force }, 'a change of members is wanted');
-    const onProgress = (waits: readonly LaggingMember[]): void => {
-      this.#waits = waits;
+  async change(edit: MembersEdit, options: ChangeCallOptions): Promise<ChangeResult> {
+    const force = options.force === true;
+    this.#logger.info({ event: 'members-change', edit, force }, 'membership change requested');
+    const onProgress = (lagging: readonly LaggingMember[]): void => {
+      this.#lagging = lagging;
     };
     try {
-      return await this.layer.change(edit, { ...call, onProgress });
+      return await this.layer.change(edit, { ...options, onProgress });
     } finally {
-      this.#waits = [];
+      this.#lagging = [];
     }
   }
 }

@@ -1,16 +1,17 @@
+/** Tests parsing of membership changes and formatting of the members table. */
 import type { GroupStatus } from '@rsl/config-change';
 import { expect, test } from 'vitest';
 import type { MembersState } from './members-admin.ts';
 import { findMembersSubcommand } from './members-subcommands.ts';
 import { formatMembersTable } from './members-table.ts';
 
-const one = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
+const voter = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
 const state: MembersState = {
   number: 3,
   firstSlot: 17,
   members: [
     {
-      ...one,
+      ...voter,
       addresses: { tcp: '127.0.0.1:7401', client: '127.0.0.1:7501' },
       through: 90,
       silentMs: 0,
@@ -40,17 +41,19 @@ test.each([
   ['demote 4', { demote: [4] }],
   ['renew 3', { renew: [3] }],
   ['cookie east', { cookie: 'east' }],
-])('%s', (line, edit) => {
-  const [name = '', ...words] = line.split(' ');
-  expect(findMembersSubcommand(name)?.parse(words, undefined)).toMatchObject(edit);
+])('parses %s', (line, edit) => {
+  const [name = '', ...args] = line.split(' ');
+  expect(findMembersSubcommand(name)?.parse(args, undefined)).toMatchObject(edit);
 });
 
-test('a member that moves keeps the address for clients, unless that is said too', () => {
-  const moved = (address: string, now: GroupStatus = state): unknown =>
-    findMembersSubcommand('address')?.parse(['1', address], now);
+test('changing a peer address retains the client address unless a new one is specified', () => {
+  const parseMove = (address: string, group: GroupStatus = state): unknown =>
+    findMembersSubcommand('address')?.parse(['1', address], group);
   const tcp = '10.0.0.1:7401';
-  expect(moved(tcp)).toEqual({ move: [{ id: 1, addresses: { tcp, client: '127.0.0.1:7501' } }] });
-  expect(moved(`${tcp}/10.0.0.1:1`)).toEqual({
+  expect(parseMove(tcp)).toEqual({
+    move: [{ id: 1, addresses: { tcp, client: '127.0.0.1:7501' } }],
+  });
+  expect(parseMove(`${tcp}/10.0.0.1:1`)).toEqual({
     move: [{ id: 1, addresses: { tcp, client: '10.0.0.1:1' } }],
   });
 });
@@ -63,20 +66,20 @@ test.each([
   'add 4',
   'address 1 here',
   'remove 65536',
-])('%s is refused', (line) => {
-  const [name = '', ...words] = line.split(' ');
-  expect(() => findMembersSubcommand(name)?.parse(words, undefined)).toThrow(/' is not ID/);
+])('rejects %s', (line) => {
+  const [name = '', ...args] = line.split(' ');
+  expect(() => findMembersSubcommand(name)?.parse(args, undefined)).toThrow(/' is not ID/);
 });
 
-test('the members, as people read them', () => {
+test('formats the members as an aligned table', () => {
   expect(formatMembersTable(state).split('\n')).toEqual([
-    'configuration 3, from slot 17 on',
-    'id  role      address         slots behind  silent for   store',
-    '1   voter     127.0.0.1:7401  0             0.0 s        00000000000000aa',
-    '12  non-member                90            never heard  00000000000000bb',
+    'configuration 3, from slot 17',
+    'id  role        address         lag (slots)  last contact  store',
+    '1   voter       127.0.0.1:7401  0            0.0 s         00000000000000aa',
+    '12  non-member                  90           never         00000000000000bb',
     'cookie: "east"',
-    'changes to: 1, 12',
-    'the change waits for: 12',
-    'still to learn what was before: 1',
+    'changing to: 1, 12',
+    'change is waiting for: 12',
+    'still catching up: 1',
   ]);
 });

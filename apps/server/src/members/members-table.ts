@@ -1,9 +1,9 @@
-import { formatReplicaAddress } from '../cli/replica-transport.ts';
+/** Formats the table that `rsl-server members list` prints. */
+import { formatReplicaAddress } from './member-list.ts';
 import type { MembersState } from './members-admin.ts';
 
-const heads = ['id', 'role', 'address', 'slots behind', 'silent for', 'store'] as const;
+const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'store'] as const;
 
-/** `rsl-server members list` for people. */
 export function formatMembersTable(state: MembersState): string {
   const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
   const rows = members.map(({ addresses, lagSlots, id, role, silentMs, store }) => [
@@ -11,28 +11,24 @@ export function formatMembersTable(state: MembersState): string {
     role,
     formatReplicaAddress(addresses),
     String(lagSlots),
-    silentMs === undefined ? 'never heard' : `${(silentMs / 1_000).toFixed(1)} s`,
+    silentMs === undefined ? 'never' : `${(silentMs / 1_000).toFixed(1)} s`,
     store,
   ]);
-  const widths = heads.map((head, i) => {
-    return Math.max(head.length, ...rows.map((row) => row[i]?.length ?? 0));
-  });
-  const line = (row: readonly string[]): string =>
-    row
-      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
-      .join('  ')
-      .trimEnd();
-  const ids = (list: readonly { readonly id: number }[]): string =>
-    list.map(({ id }) => id).join(', ');
+  const widths = headings.map((heading, i) =>
+    Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)),
+  );
+  const formatRow = (row: readonly string[]): string => {
+    const cells = row.map((cell, i) => cell.padEnd(widths[i] ?? 0));
+    return cells.join('  ').trimEnd();
+  };
+  const laggingIds = changeWaitingFor.map(({ id }) => id);
   return [
-    `configuration ${number}, from slot ${firstSlot} on`,
-    line(heads),
-    ...rows.map(line),
+    `configuration ${number}, from slot ${firstSlot}`,
+    formatRow(headings),
+    ...rows.map(formatRow),
     ...(cookie === undefined ? [] : [`cookie: ${JSON.stringify(cookie)}`]),
-    ...(change === undefined ? [] : [`changes to: ${change.members.join(', ')}`]),
-    ...(changeWaitingFor.length === 0 ? [] : [`the change waits for: ${ids(changeWaitingFor)}`]),
-    ...(waitingFor.length === 0
-      ? []
-      : [`still to learn what was before: ${waitingFor.join(', ')}`]),
+    ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
+    ...(laggingIds.length === 0 ? [] : [`change is waiting for: ${laggingIds.join(', ')}`]),
+    ...(waitingFor.length === 0 ? [] : [`still catching up: ${waitingFor.join(', ')}`]),
   ].join('\n');
 }

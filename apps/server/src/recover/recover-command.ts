@@ -1,40 +1,33 @@
+/** Defines the `recover` subcommand. docs/guide/operations.md explains its risks. */
 import type { Command } from 'commander';
+import { collectSlot, parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
 
-/** What `rsl-server recover` was told. */
 export interface RecoverOptions {
-  /** Of the survivor. */
+  /** The survivor's data directory. */
   readonly data: string;
-  /** Of the new group's first replica: empty, or made. */
+  /** The data directory for the new group's first replica. Must be empty or missing. */
   readonly to: string;
-  /** As the survivor, unless given. */
+  /** `id` and `group` default to those of the survivor. */
   readonly id?: number;
   readonly group?: string;
   readonly skipSlot: readonly number[];
-  /** Nobody is asked. */
+  /** Skips the confirmation prompt. */
   readonly yes: boolean;
 }
 
 export interface RecoverActions {
-  recover(this: void, given: RecoverOptions): Promise<void>;
+  recover(this: void, options: RecoverOptions): Promise<void>;
 }
 
-/** How options that other commands have too are read. */
-interface Parsers {
-  readonly id: (text: string) => number;
-  readonly group: (text: string) => string;
-  readonly slots: (text: string, before: readonly number[]) => readonly number[];
-}
-
-/** `recover`: read docs/guide/operations.md first. */
-export function addRecoverCommand(root: Command, actions: RecoverActions, parse: Parsers): void {
+export function addRecoverCommand(root: Command, actions: RecoverActions): void {
   root
     .command('recover')
-    .description('Forms a new group of one survivor, when a majority is gone for good.')
-    .requiredOption('--data <directory>', 'of the survivor, which is stopped')
-    .requiredOption('--to <directory>', 'of the new group’s first replica: empty, or made')
-    .option('--id <n>', 'the new replica, if not that of the survivor', parse.id)
-    .option('--group <name>', 'of the new group, if not that of the old one', parse.group)
-    .option('--skip-slot <n>', 'as the servers of the group were started', parse.slots, [])
-    .option('--yes', 'do it without asking', false)
-    .action((given: RecoverOptions) => actions.recover(given));
+    .description('Creates a new group from one survivor after the permanent loss of a majority.')
+    .requiredOption('--data <directory>', 'data directory of the survivor, which must be stopped')
+    .requiredOption('--to <directory>', 'data directory of the new replica (empty or missing)')
+    .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
+    .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)
+    .option('--skip-slot <n>', 'a slot that the servers were started to skip', collectSlot, [])
+    .option('--yes', 'do not ask for confirmation', false)
+    .action((options: RecoverOptions) => actions.recover(options));
 }

@@ -1,64 +1,84 @@
+/** `rsl-server recover`: turns the state of one survivor into the initial state of a new group. */
 import { join, resolve } from 'node:path';
+import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
 import { type LockedLog, lockLog } from '@rsl/log-file';
-import { isEmptyDirectory } from '../backup/is-empty-directory.ts';
-import { type OperatorConsole, createOperatorConsole } from './operator-console.ts';
-import type { RecoverOptions } from './recover-command.ts';
+import { isEmptyDirectory } from '../cli-common/is-empty-directory.ts';
+import { printJson, printToStderr } from '../cli-common/output.ts';
 import { formatNextSteps, formatSurvivorSummary } from './messages.ts';
-import { type Survivor, loadSurvivor } from './survivor.ts';
+import type { RecoverOptions } from './recover-command.ts';
+import { loadSurvivor, type Survivor } from './survivor.ts';
+
+export interface OperatorConsole {
+  print(this: void, text: string): void;
+  /** Undefined if there is no terminal. */
+  readonly prompt: ((this: void, question: string) => Promise<string>) | undefined;
+}
 
 /**
- * `rsl-server recover`: the state of a survivor becomes what a new group begins with, and then the
- * old store is given up. Whatever ends it between leaves an old store that can do nothing alone.
- * Without an answer nothing is written at all.
+ * Writes the new state first and abandons the old store second. A crash in between is safe, because
+ * the old store cannot form a quorum by itself. Nothing is written without confirmation.
  */
 export async function recover(
-  given: RecoverOptions,
-  by: OperatorConsole = createOperatorConsole(),
+  options: RecoverOptions,
+  operator: OperatorConsole = createOperatorConsole(),
 ): Promise<void> {
-  const { data, to, yes } = given;
+  const { data, to, yes } = options;
   if (!(await isEmptyDirectory(to))) {
-    throw new InvalidOptionError('to', `${to} is not empty; a new group begins in one that is`);
+    throw new InvalidOptionError('to', `${to} is not empty; recover into an empty directory`);
   }
-  if (!yes && by.prompt === undefined) {
-    by.print(formatSurvivorSummary(await loadSurvivor(given), Date.now()));
-    throw refused('nobody was there to answer: if that is what you want, run it with --yes');
+  if (!yes && operator.prompt === undefined) {
+    operator.print(formatSurvivorSummary(await loadSurvivor(options), Date.now()));
+    throw notConfirmed('there is no terminal to confirm on; rerun with --yes to proceed');
   }
-  const held = await lockLog(join(data, 'log'));
+  const lockedLog = await lockLog(join(data, 'log'));
   try {
-    const survivor = await loadSurvivor(given);
-    by.print(formatSurvivorSummary(survivor, Date.now()));
-    if (!yes) await expectAnswer(survivor.log.name, by);
-    await goOn(given, survivor, held, by);
+    const survivor = await loadSurvivor(options);
+    operator.print(formatSurvivorSummary(survivor, Date.now()));
+    if (!yes) await confirm(survivor.log.name, operator);
+    await createNewGroup(options, survivor, lockedLog, operator);
   } finally {
-    await held.release();
+    await lockedLog.release();
   }
 }
 
-async function expectAnswer(name: string, { prompt }: OperatorConsole): Promise<void> {
-  const answer = await prompt?.(`\nTo go on, type the name of the old group (${name}): `);
-  if (answer?.trim() !== name) throw refused('that was not the name of the old group');
+async function confirm(name: string, { prompt }: OperatorConsole): Promise<void> {
+  const answer = await prompt?.(`\nTo continue, type the name of the old group (${name}): `);
+  if (answer?.trim() !== name) throw notConfirmed('the group name did not match');
 }
 
-const refused = (why: string): InvalidOptionError =>
-  new InvalidOptionError('yes', `nothing was written, for ${why}`);
+const notConfirmed = (reason: string): InvalidOptionError =>
+  new InvalidOptionError('yes', `nothing was written because ${reason}`);
 
-async function goOn(
+async function createNewGroup(
   { data, group, id, to }: RecoverOptions,
   { log, replayResult }: Survivor,
-  held: LockedLog,
-  by: OperatorConsole,
+  lockedLog: LockedLog,
+  { print }: OperatorConsole,
 ): Promise<void> {
-  const member = { group: group ?? log.name, self: id ?? log.replica };
-  const came = await replayResult.writeInitialState({ ...member, to: join(to, 'snapshots') });
-  const { digest, slot } = came.initialState;
+  const target = { group: group ?? log.name, self: id ?? log.replica, to: join(to, 'snapshots') };
+  const { bytes, initialState, location } = await replayResult.writeInitialState(target);
   try {
-    held.abandon({ slot, digest, where: resolve(to) });
+    lockedLog.abandon({ slot: initialState.slot, digest: initialState.digest, where: resolve(to) });
   } catch (error) {
-    by.print(`${data} could not be given up, but ${to} was written: never start both.`);
+    print(`${to} was written, but ${data} could not be marked as abandoned. Never start both.`);
     throw error;
   }
-  by.print(formatNextSteps({ ...member, to }));
-  const { bytes, initialState, location } = came;
-  process.stdout.write(`${JSON.stringify({ ...initialState, bytes, location })}\n`);
+  print(formatNextSteps(target.group, target.self, to));
+  printJson({ ...initialState, bytes, location });
+}
+
+/** Uses stderr, because stdout is reserved for the JSON result. */
+const createOperatorConsole = (): OperatorConsole => ({
+  print: printToStderr,
+  prompt: process.stdin.isTTY && process.stderr.isTTY ? promptOnTerminal : undefined,
+});
+
+async function promptOnTerminal(question: string): Promise<string> {
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    return await terminal.question(question);
+  } finally {
+    terminal.close();
+  }
 }

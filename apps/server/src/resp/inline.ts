@@ -1,3 +1,4 @@
+/** Parses inline commands: the space-separated form of a request that is typed into telnet. */
 import { ProtocolError } from './protocol-error.ts';
 
 const escapes: Readonly<Record<string, string>> = {
@@ -9,68 +10,68 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * Splits a line typed by hand: words between blanks, "…" with escapes, '…' with none but \'. What
- * follows a closing quote must be a blank.
+ * Splits a line at whitespace. Double quotes support backslash escapes, and single quotes support
+ * only \'. A closing quote must be followed by whitespace or the end of the line.
  */
 export function splitInline(line: string): string[] {
   const words: string[] = [];
-  let at = 0;
+  let index = 0;
   while (true) {
-    while (at < line.length && isBlank(line[at])) at++;
-    if (at >= line.length) return words;
-    const word = wordFrom(line, at);
+    while (index < line.length && isWhitespace(line[index])) index++;
+    if (index >= line.length) return words;
+    const word = readWord(line, index);
     words.push(word.text);
-    at = word.end;
+    index = word.end;
   }
 }
 
-function wordFrom(line: string, start: number): { text: string; end: number } {
+function readWord(line: string, start: number): { text: string; end: number } {
   let text = '';
-  let at = start;
-  while (at < line.length && !isBlank(line[at])) {
-    const first = line[at] as string;
-    if (first !== '"' && first !== "'") {
-      text += first;
-      at++;
+  let index = start;
+  while (index < line.length && !isWhitespace(line[index])) {
+    const char = line[index] as string;
+    if (char !== '"' && char !== "'") {
+      text += char;
+      index++;
       continue;
     }
-    const quoted = quotedFrom(line, at + 1, first);
+    const quoted = readQuoted(line, index + 1, char);
     text += quoted.text;
-    at = quoted.end;
-    if (at < line.length && !isBlank(line[at])) throw unbalanced();
+    index = quoted.end;
+    if (index < line.length && !isWhitespace(line[index])) throw unbalancedQuotes();
   }
-  return { text, end: at };
+  return { text, end: index };
 }
 
-function quotedFrom(line: string, start: number, quote: string): { text: string; end: number } {
+function readQuoted(line: string, start: number, quote: string): { text: string; end: number } {
   let text = '';
-  let at = start;
-  while (at < line.length) {
-    const each = line[at] as string;
-    if (each === quote) return { text, end: at + 1 };
-    const escaped = each === '\\' ? escapeAt(line, at, quote) : undefined;
-    text += escaped?.text ?? each;
-    at += escaped?.length ?? 1;
+  let index = start;
+  while (index < line.length) {
+    const char = line[index] as string;
+    if (char === quote) return { text, end: index + 1 };
+    const escaped = char === '\\' ? readEscape(line, index, quote) : undefined;
+    text += escaped?.text ?? char;
+    index += escaped?.length ?? 1;
   }
-  throw unbalanced();
+  throw unbalancedQuotes();
 }
 
-function escapeAt(
+function readEscape(
   line: string,
-  at: number,
+  index: number,
   quote: string,
 ): { text: string; length: number } | undefined {
-  const next = line[at + 1];
+  const next = line[index + 1];
   if (next === undefined) return undefined;
   if (quote === "'") return next === "'" ? { text: "'", length: 2 } : undefined;
-  const hexadecimal = /^x([0-9a-fA-F]{2})/.exec(line.slice(at + 1, at + 4))?.[1];
+  const hexadecimal = /^x([0-9a-fA-F]{2})/.exec(line.slice(index + 1, index + 4))?.[1];
   if (hexadecimal !== undefined) {
     return { text: String.fromCharCode(Number.parseInt(hexadecimal, 16)), length: 4 };
   }
   return { text: escapes[next] ?? next, length: 2 };
 }
 
-const isBlank = (each: string | undefined): boolean =>
-  each === ' ' || each === '\t' || each === '\n' || each === '\r' || each === '\v' || each === '\f';
+const isWhitespace = (char: string | undefined): boolean =>
+  char === ' ' || char === '\t' || char === '\n' || char === '\r' || char === '\v' || char === '\f';
 
-const unbalanced = (): ProtocolError => new ProtocolError('unbalanced quotes in request');
+const unbalancedQuotes = (): ProtocolError => new ProtocolError('unbalanced quotes in request');

@@ -1,7 +1,7 @@
-/** What a client sent is not RESP: it is told so once and its connection is closed. */
+/** The client sent invalid RESP. The message is sent as a reply, then the connection is closed. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
-  constructor(what: string) {
-    super(`ERR Protocol error: ${what}`);
+  constructor(problem: string) {
+    super(`ERR Protocol error: ${problem}`);
   }
 }

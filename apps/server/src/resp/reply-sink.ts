@@ -1,27 +1,27 @@
 /**
- * Where a command puts its reply: each call is one RESP value, and an array, map or set is followed
- * by its items. Texts are latin1 strings, one character for each byte.
+ * The interface through which commands reply. Each call writes one RESP value, and an array, map or
+ * set header is followed by its items. Strings are latin1, one character per byte.
  */
 export interface ReplySink {
-  /** A line such as `OK`. */
+  /** A status line such as `OK`. */
   simple(text: string): void;
-  /** `WRONGTYPE …`: the first word is the code. */
+  /** The first word is the error code, such as `WRONGTYPE`. */
   error(text: string): void;
   integer(value: number): void;
-  /** A 64-bit integer by its digits. */
+  /** A 64-bit integer in decimal form. */
   integerString(digits: string): void;
   bulk(value: string): void;
   null(): void;
-  /** Nothing where an array would have been; RESP2 tells the two apart. */
+  /** RESP2 distinguishes a null array from a null bulk string. */
   nullArray(): void;
   array(items: number): void;
   map(pairs: number): void;
   set(items: number): void;
-  /** A text for people; plain bulk in RESP2. */
+  /** Human-readable text. RESP2 sends it as a bulk string. */
   verbatim(text: string): void;
 }
 
-/** For commands whose result nobody waits for. */
+/** Discards replies that this replica does not need. */
 export const nullReplySink: ReplySink = {
   simple() {},
   error() {},

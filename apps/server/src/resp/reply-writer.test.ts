@@ -1,15 +1,16 @@
+/** Tests the RESP encoding, slab sharing and size limit of ReplyWriter. */
 import { expect, test } from 'vitest';
 import { ReplyWriter } from './reply-writer.ts';
 import { Slab } from './slab.ts';
 
-const written = (version: 2 | 3, write: (writer: ReplyWriter) => void): string => {
+const encode = (version: 2 | 3, write: (writer: ReplyWriter) => void): string => {
   const writer = new ReplyWriter(new Slab(), 1_000);
   writer.version = version;
   write(writer);
   return writer.take().toString('latin1');
 };
 
-test('every reply in both versions', () => {
+test('encodes every reply type in RESP2 and RESP3', () => {
   const write = (writer: ReplyWriter): void => {
     writer.simple('OK');
     writer.error('ERR two\r\nlines');
@@ -28,11 +29,11 @@ test('every reply in both versions', () => {
   const common =
     '+OK\r\n-ERR two  lines\r\n:-1234567890123\r\n:0\r\n:9223372036854775807\r\n' +
     '$3\r\né\r\n\r\n$0\r\n\r\n';
-  expect(written(2, write)).toBe(`${common}$-1\r\n*-1\r\n*2\r\n*6\r\n*10\r\n$4\r\ntext\r\n`);
-  expect(written(3, write)).toBe(`${common}_\r\n_\r\n*2\r\n%3\r\n~10\r\n=8\r\ntxt:text\r\n`);
+  expect(encode(2, write)).toBe(`${common}$-1\r\n*-1\r\n*2\r\n*6\r\n*10\r\n$4\r\ntext\r\n`);
+  expect(encode(3, write)).toBe(`${common}_\r\n_\r\n*2\r\n%3\r\n~10\r\n=8\r\ntxt:text\r\n`);
 });
 
-test('pieces of several writers on one slab do not touch', () => {
+test('writers that share a slab do not overwrite each other', () => {
   const slab = new Slab();
   const writers = [1, 2, 3].map(() => new ReplyWriter(slab, 1_000_000));
   const expected = ['', '', ''];
@@ -44,7 +45,7 @@ test('pieces of several writers on one slab do not touch', () => {
   expect(writers.map((writer) => writer.take().toString('latin1'))).toEqual(expected);
 });
 
-test('a reply that grows too large is dropped and said to be', () => {
+test('drops a reply that exceeds the limit and sets overflowed', () => {
   const writer = new ReplyWriter(new Slab(), 1_000);
   writer.bulk('x'.repeat(900));
   expect(writer.overflowed).toBe(false);

@@ -1,3 +1,4 @@
+/** Tests RequestParser with valid, invalid and arbitrarily split input. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProtocolError } from './protocol-error.ts';
@@ -5,10 +6,10 @@ import { RequestParser } from './request-parser.ts';
 
 const limits = { commandBytesMax: 4_096, argumentsMax: 64, inlineBytesMax: 1_024 };
 
-const encoded = (words: readonly string[]): string =>
+const encode = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 
-/** Every command in the chunks, and what the parser said in the end. */
+/** Returns the parsed commands, and the protocol error that ended parsing, if any. */
 function parse(chunks: readonly Buffer[]): { commands: string[][]; error: string | undefined } {
   const parser = new RequestParser(limits);
   const commands: string[][] = [];
@@ -28,7 +29,7 @@ function wordsOf({ args, nameStart, nameEnd }: RequestParser): string[] {
   return [args.bytes.toString('latin1', nameStart, nameEnd), ...args.texts(0)];
 }
 
-function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
+function split(bytes: Buffer, sizes: readonly number[]): Buffer[] {
   const chunks: Buffer[] = [];
   let start = 0;
   for (const size of sizes) {
@@ -44,33 +45,33 @@ const word = fc.string({
 });
 const sizes = fc.array(fc.integer({ min: 1, max: 20 }), { size: 'max', maxLength: 200 });
 
-test('commands come out as they went in, however the bytes are cut', () => {
+test('round-trips commands however the input is split', () => {
   const command = fc.array(word, { minLength: 1, maxLength: 6 });
   fc.assert(
-    fc.property(fc.array(command, { maxLength: 20 }), sizes, (commands, at) => {
-      const bytes = bytesOf(commands.map(encoded).join(''));
-      expect(parse(cut(bytes, at))).toEqual({ commands, error: undefined });
+    fc.property(fc.array(command, { maxLength: 20 }), sizes, (commands, chunkSizes) => {
+      const bytes = bytesOf(commands.map(encode).join(''));
+      expect(parse(split(bytes, chunkSizes))).toEqual({ commands, error: undefined });
     }),
     { seed: 1, numRuns: 500 },
   );
 });
 
-test('any bytes give the same commands and the same error, however they are cut', () => {
-  const piece = fc.oneof(
+test('parses arbitrary bytes to the same commands and error however they are split', () => {
+  const fragment = fc.oneof(
     word,
     fc.constantFrom('*1\r\n', '*2\r\n$3\r\n', '$4\r\nPING\r\n', '\r\n', '*-1\r\n', '"a\\x41', "'"),
-    fc.array(word, { minLength: 1, maxLength: 4 }).map(encoded),
+    fc.array(word, { minLength: 1, maxLength: 4 }).map(encode),
   );
   fc.assert(
-    fc.property(fc.array(piece, { maxLength: 12 }), sizes, (pieces, at) => {
-      const bytes = bytesOf(pieces.join(''));
-      expect(parse(cut(bytes, at))).toEqual(parse([bytes]));
+    fc.property(fc.array(fragment, { maxLength: 12 }), sizes, (fragments, chunkSizes) => {
+      const bytes = bytesOf(fragments.join(''));
+      expect(parse(split(bytes, chunkSizes))).toEqual(parse([bytes]));
     }),
     { seed: 2, numRuns: 1_000 },
   );
 });
 
-test('lines typed by hand are commands too', () => {
+test('parses inline commands', () => {
   const typed = 'PING\r\n\r\nset a "x \\x41\\n\\"" \n  get \'it\\\'s\'\r\n';
   expect(parse([bytesOf(typed)]).commands).toEqual([
     ['PING'],
@@ -79,12 +80,12 @@ test('lines typed by hand are commands too', () => {
   ]);
 });
 
-test('an empty array is nothing', () => {
-  expect(parse([bytesOf(`*0\r\n*-1\r\n${encoded(['PING'])}`)]).commands).toEqual([['PING']]);
+test('ignores empty and null arrays', () => {
+  expect(parse([bytesOf(`*0\r\n*-1\r\n${encode(['PING'])}`)]).commands).toEqual([['PING']]);
 });
 
-test('an array may begin with an empty word', () => {
-  expect(parse([bytesOf(encoded(['', 'x']))]).commands).toEqual([['', 'x']]);
+test('accepts an empty command name', () => {
+  expect(parse([bytesOf(encode(['', 'x']))]).commands).toEqual([['', 'x']]);
 });
 
 test.each([
@@ -108,25 +109,25 @@ test.each([
   expect(parse([bytesOf(bytes)]).error).toBe(expected);
 });
 
-test('a large command in small chunks is copied a few times at most', () => {
-  // Appending each chunk to one buffer would copy 128 MiB for this one.
+test('copies a bounded amount when a large command arrives in small chunks', () => {
+  // Reallocating the buffer for every chunk would take quadratic time.
   const parser = new RequestParser({ ...limits, commandBytesMax: 1024 * 1024 });
-  const bytes = bytesOf(encoded(['SET', 'a', 'x'.repeat(512 * 1024)]));
+  const bytes = bytesOf(encode(['SET', 'a', 'x'.repeat(512 * 1024)]));
   let copied = 0;
-  let held = 0;
-  for (const chunk of cut(bytes, new Array<number>(1_023).fill(512))) {
+  let capacity = 0;
+  for (const chunk of split(bytes, new Array<number>(1_023).fill(512))) {
     parser.push(chunk);
-    if (parser.args.bytes.length !== held) copied += parser.bufferedBytes;
-    held = parser.args.bytes.length;
+    if (parser.args.bytes.length !== capacity) copied += parser.bufferedBytes;
+    capacity = parser.args.bytes.length;
     if (parser.next()) expect(parser.args.length(1)).toBe(512 * 1024);
   }
   expect(copied).toBeGreaterThan(0);
   expect(copied).toBeLessThan(3 * bytes.length);
 });
 
-test('nothing is kept of commands that were taken', () => {
+test('releases its buffer once all commands are consumed', () => {
   const parser = new RequestParser(limits);
-  parser.push(bytesOf(encoded(['SET', 'a', 'x'.repeat(2_000)])));
+  parser.push(bytesOf(encode(['SET', 'a', 'x'.repeat(2_000)])));
   expect(parser.next()).toBe(true);
   expect(parser.next()).toBe(false);
   expect(parser.bufferedBytes).toBe(0);

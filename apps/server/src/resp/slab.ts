@@ -1,15 +1,14 @@
+/** A bump allocator, so that many small replies share one allocation. */
+
 const slabBytes = 64 * 1024;
 
-/**
- * Memory handed out from front to back and never again, so that many small pieces cost one
- * allocation. A piece keeps its slab alive: they are for what is sent soon, not for what is kept.
- */
+/** Memory is never reused. A range keeps its whole slab alive, so ranges must be short-lived. */
 export class Slab {
   bytes: Buffer = Buffer.alloc(0);
-  /** Everything before it is somebody's. */
+  /** The start of the unreserved space. */
   offset = 0;
 
-  /** Where a piece of that many bytes begins, in `bytes`. */
+  /** Returns the start of the reserved range in `bytes`, which this call may replace. */
   reserve(length: number): number {
     if (this.offset + length > this.bytes.length) {
       this.bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, length));
@@ -20,7 +19,7 @@ export class Slab {
     return start;
   }
 
-  /** Moves the end of a piece, if it is the last one and there is room; says whether. */
+  /** Moves the end of a range. Returns false unless it is the last range and the new end fits. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

@@ -1,3 +1,4 @@
+/** The CLIENT command and its subcommands. */
 import type { Args } from '../args.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -9,19 +10,17 @@ const textBytesMax = 256;
 
 type Subcommand = (context: ClientContext, args: Args, reply: ReplySink) => void;
 
-/** By name, with how many arguments follow it; the last is what may follow besides. */
-const subcommands: Readonly<
-  Record<string, readonly [args: number, run: Subcommand, more?: number]>
-> = {
+/** Each entry holds the required argument count, the handler, and the optional argument count. */
+const subcommands: Readonly<Record<string, readonly [number, Subcommand, number?]>> = {
   ID: [0, ({ id }, _, reply) => reply.integer(id)],
-  SETNAME: [1, setNameOf],
+  SETNAME: [1, handleSetName],
   GETNAME: [0, ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name))],
   SETINFO: [2, setInfo],
   INFO: [0, (context, _, reply) => reply.verbatim(describe(context))],
-  LIST: [0, list],
-  'NO-EVICT': [1, onOrOff],
-  'NO-TOUCH': [1, onOrOff],
-  'RSL-READ': [1, readAt, 1],
+  LIST: [0, listClients],
+  'NO-EVICT': [1, ignoreToggle],
+  'NO-TOUCH': [1, ignoreToggle],
+  'RSL-READ': [1, setReadLevel, 1],
   HELP: [0, help],
 };
 
@@ -32,48 +31,49 @@ export const clientCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['noscript', 'loading', 'stale'],
   group: 'connection',
-  summary: `What concerns this connection: ${Object.keys(subcommands).join(', ')}.`,
+  summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
-    const [count, run, more = 0] = subcommands[name] ?? [];
-    if (count === undefined || run === undefined) {
+    const [required, run, optional = 0] = subcommands[name] ?? [];
+    if (required === undefined || run === undefined) {
       throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try CLIENT HELP.`);
     }
-    const given = args.count - 1;
-    if (given < count || given > count + more)
+    const argCount = args.count - 1;
+    if (argCount < required || argCount > required + optional) {
       throw new CommandError(formatWrongArity(`client|${name.toLowerCase()}`));
+    }
     run(context, args, reply);
   },
 };
 
 export function setName(context: ClientContext, name: string): void {
-  context.name = checked(name, 'Client names');
+  context.name = validateText(name, 'Client names');
 }
 
-function setNameOf(context: ClientContext, args: Args, reply: ReplySink): void {
+function handleSetName(context: ClientContext, args: Args, reply: ReplySink): void {
   setName(context, args.text(1));
   reply.simple('OK');
 }
 
 function setInfo(context: ClientContext, args: Args, reply: ReplySink): void {
-  const value = checked(args.text(2), args.text(1).toLowerCase());
+  const value = validateText(args.text(2), args.text(1).toLowerCase());
   if (args.is(1, 'LIB-NAME')) context.libraryName = value;
   else if (args.is(1, 'LIB-VER')) context.libraryVersion = value;
   else throw new CommandError(`ERR Unrecognized option '${args.text(1)}'`);
   reply.simple('OK');
 }
 
-function checked(text: string, what: string): string {
+function validateText(text: string, label: string): string {
   if (!/^[!-~]*$/.test(text)) {
-    throw new CommandError(`ERR ${what} cannot contain spaces, newlines or special characters.`);
+    throw new CommandError(`ERR ${label} cannot contain spaces, newlines or special characters.`);
   }
   if (text.length > textBytesMax) {
-    throw new CommandError(`ERR ${what} cannot have more than ${textBytesMax} characters.`);
+    throw new CommandError(`ERR ${label} cannot have more than ${textBytesMax} characters.`);
   }
   return text;
 }
 
-function list({ server }: ClientContext, _: Args, reply: ReplySink): void {
+function listClients({ server }: ClientContext, _: Args, reply: ReplySink): void {
   let text = '';
   for (const client of server.clients) text += describe(client);
   reply.verbatim(text);
@@ -92,13 +92,12 @@ function describe(client: ClientContext): string {
     'lib-name': client.libraryName,
     'lib-ver': client.libraryVersion,
   };
-  return `${Object.entries(fields)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(' ')}\n`;
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
+  return `${pairs.join(' ')}\n`;
 }
 
-/** LINEARIZABLE, LOCAL, or AT-LEAST with the slot that was seen on another connection. */
-function readAt(context: ClientContext, args: Args, reply: ReplySink): void {
+/** Accepts LINEARIZABLE, LOCAL, or AT-LEAST with a slot from RSL.SLOT on another connection. */
+function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): void {
   if (args.is(1, 'AT-LEAST')) {
     const slot = args.count > 2 ? parseInteger(args.text(2)) : 0;
     if (slot === undefined || slot < 0 || slot > Number.MAX_SAFE_INTEGER) {
@@ -112,7 +111,7 @@ function readAt(context: ClientContext, args: Args, reply: ReplySink): void {
   reply.simple('OK');
 }
 
-function onOrOff(_: ClientContext, args: Args, reply: ReplySink): void {
+function ignoreToggle(_: ClientContext, args: Args, reply: ReplySink): void {
   if (!args.is(1, 'ON') && !args.is(1, 'OFF')) throw new CommandError(syntaxError);
   reply.simple('OK');
 }

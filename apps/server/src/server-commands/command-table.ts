@@ -1,16 +1,26 @@
+/** The table of every command that a client may send. */
 import { equalsIgnoreCase } from '../args.ts';
+import { stateCommands } from '../state-commands/state-commands.ts';
+import { clientCommand } from './client.ts';
 import type { RedisCommand } from './command-types.ts';
+import { configCommand } from './config.ts';
+import { connectionCommands, slotCommand } from './connection-commands.ts';
+import { infoCommands } from './info.ts';
+import { commandCommand } from './introspection.ts';
+import { membersCommand } from './members.ts';
+import { persistenceCommands, snapshotCommands } from './snapshots.ts';
+import { transactionCommands } from './transactions.ts';
 
-const buckets = 256;
+const bucketCount = 256;
 
-/** Finds commands by the bytes of their name, however capitalised, without making a string. */
-export class CommandTable {
+/** Looks up a command by the bytes of its name, ignoring case, without allocating a string. */
+class CommandTable {
   readonly all: readonly RedisCommand[];
   readonly #buckets: { readonly word: string; readonly command: RedisCommand }[][] = [];
 
   constructor(commands: readonly RedisCommand[]) {
     this.all = commands;
-    for (let i = 0; i < buckets; i++) this.#buckets.push([]);
+    for (let i = 0; i < bucketCount; i++) this.#buckets.push([]);
     for (const command of commands) {
       const word = command.name.toUpperCase();
       const bytes = Buffer.from(word);
@@ -20,8 +30,9 @@ export class CommandTable {
 
   find(bytes: Uint8Array, start: number, end: number): RedisCommand | undefined {
     const bucket = this.#buckets[bucketOf(bytes, start, end)] ?? [];
-    for (const { word, command } of bucket)
+    for (const { word, command } of bucket) {
       if (equalsIgnoreCase(bytes, start, end, word)) return command;
+    }
     return undefined;
   }
 
@@ -31,10 +42,24 @@ export class CommandTable {
   }
 }
 
-/** Small and capital letters differ in one bit, which does not count. */
+/** Masks out the bit that distinguishes lower case from upper case. */
 function bucketOf(bytes: Uint8Array, start: number, end: number): number {
   const last = Math.min(end, start + 32);
   let hash = end - start;
-  for (let at = start; at < last; at++) hash = (hash * 31 + ((bytes[at] as number) & 0xdf)) | 0;
-  return hash & (buckets - 1);
+  for (let i = start; i < last; i++) hash = (hash * 31 + ((bytes[i] as number) & 0xdf)) | 0;
+  return hash & (bucketCount - 1);
 }
+
+export const allCommands = new CommandTable([
+  ...stateCommands,
+  ...transactionCommands,
+  ...connectionCommands,
+  slotCommand,
+  ...infoCommands,
+  ...persistenceCommands,
+  ...snapshotCommands,
+  membersCommand,
+  clientCommand,
+  commandCommand,
+  configCommand,
+]);

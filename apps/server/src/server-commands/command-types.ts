@@ -1,3 +1,4 @@
+/** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { CommandSpec, StateCommand } from '../state-commands/command.ts';
@@ -8,30 +9,30 @@ import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** A command that is answered by the connection itself. */
+/** A command that the connection answers immediately, without the replica's log. */
 export interface ConnectionCommand extends CommandSpec {
   readonly kind: 'connection';
-  /** Gives one reply, or throws a Refusal before it has replied. */
+  /** Writes exactly one reply, or throws CommandError before writing anything. */
   run(context: ClientContext, args: Args, reply: ReplyWriter): void;
 }
 
-/** A command that begins, ends or guards a transaction: see Connection. */
+/** A transaction control command. `Connection` implements these. */
 export interface TransactionCommand extends CommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** The one command whose answer is only known in its turn: see Pipeline. */
+/** RSL.SLOT, whose reply is known only after all earlier commands. `Pipeline` implements it. */
 export interface SlotCommand extends CommandSpec {
   readonly kind: 'slot';
 }
 
-/** Writes one reply. */
+/** Writes exactly one reply. */
 export type DeferredReply = (reply: ReplySink) => void;
 
-/** A command whose answer takes its time, and that later ones of its connection wait for. */
+/** A slow command. Later commands on the same connection wait for it. */
 export interface AsyncCommand extends CommandSpec {
   readonly kind: 'async';
-  /** Rejects with a Refusal, or an error of the library. */
+  /** Rejects with CommandError or a library error. */
   run(server: ServerContext, args: Args): Promise<DeferredReply>;
 }
 
@@ -42,7 +43,7 @@ export type RedisCommand =
   | TransactionCommand
   | SlotCommand;
 
-/** What a connection command may see and change of its client. */
+/** The per-connection state that commands may access. */
 export interface ClientContext {
   readonly id: number;
   readonly address: string;
@@ -51,25 +52,25 @@ export interface ClientContext {
   libraryName: string;
   libraryVersion: string;
   respVersion: RespVersion;
-  /** What reads have to reflect: READONLY, READWRITE and CLIENT RSL-READ change it. */
+  /** The consistency of reads, set by READONLY, READWRITE and CLIENT RSL-READ. */
   readLevel: ReadLevel;
   readonly server: ServerContext;
-  /** Closes the connection once everything before has been answered. */
+  /** Closes the connection after all pending replies have been sent. */
   closeAfterReplies(): void;
 }
 
-/** What a connection command may see of the server. */
+/** The server-wide state that commands may access. */
 export interface ServerContext {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
-  /** Undefined: it keeps none. */
+  /** Undefined if snapshots are disabled. */
   readonly snapshots: SnapshotAdmin | undefined;
-  /** Undefined: they cannot be changed. */
+  /** Undefined if membership changes are disabled. */
   readonly members: MembersAdmin | undefined;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;
-  /** Where clients connect, as `host:port`. */
+  /** The listen address, as `host:port`. */
   readonly address: string;
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
@@ -80,7 +81,7 @@ export interface ServerCounters {
   accepted: number;
   rejected: number;
   commands: number;
-  /** Connections closed because of what they sent, did not read, or took up. */
+  /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
   closed: number;
   bufferedBytes: number;
 }

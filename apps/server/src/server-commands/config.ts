@@ -1,7 +1,7 @@
+/** CONFIG GET, limited to the Redis settings that client libraries and benchmarks request. */
 import { CommandError } from '../state-commands/command.ts';
 import type { ConnectionCommand, ServerContext } from './command-types.ts';
 
-/** CONFIG GET: what benchmarks and clients ask about, under the names of Redis. */
 export const configCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'config',
@@ -9,22 +9,20 @@ export const configCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
-  summary: 'Says how the server is set up: GET with patterns.',
+  summary: 'Returns the settings that match the patterns. Only GET is supported.',
   run({ server }, args, reply) {
     if (!args.is(0, 'GET')) {
-      throw new CommandError(
-        'ERR only CONFIG GET is known: give options when the server is started',
-      );
+      throw new CommandError('ERR only CONFIG GET is supported; use command-line options instead');
     }
     if (args.count < 2) {
       throw new CommandError("ERR wrong number of arguments for 'config|get' command");
     }
-    const patterns = args.texts(1).map(globPattern);
-    const found = Object.entries(settingsOf(server)).filter(([name]) =>
+    const patterns = args.texts(1).map(globToRegExp);
+    const matches = Object.entries(settingsOf(server)).filter(([name]) =>
       patterns.some((pattern) => pattern.test(name)),
     );
-    reply.map(found.length);
-    for (const [name, value] of found) {
+    reply.map(matches.length);
+    for (const [name, value] of matches) {
       reply.bulk(name);
       reply.bulk(value);
     }
@@ -48,8 +46,8 @@ function settingsOf({ address, limits }: ServerContext): Readonly<Record<string,
   };
 }
 
-/** `*` and `?` of a glob. A run of stars is one: otherwise a hostile pattern takes for ever. */
-function globPattern(glob: string): RegExp {
+/** Supports `*` and `?`. Collapses repeated stars, which would cause catastrophic backtracking. */
+function globToRegExp(glob: string): RegExp {
   const pattern = glob
     .slice(0, 64)
     .replace(/[\\^$.|+()[\]{}]/g, '\\$&')

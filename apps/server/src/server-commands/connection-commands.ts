@@ -1,3 +1,4 @@
+/** HELLO, QUIT, READONLY, READWRITE and RSL.SLOT. */
 import type { Args } from '../args.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -8,19 +9,19 @@ import { serverVersion } from '../version.ts';
 import { setName } from './client.ts';
 import type { ClientContext, ConnectionCommand, SlotCommand } from './command-types.ts';
 
-const plain = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
+const common = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
 
 export const connectionCommands: readonly ConnectionCommand[] = [
   {
-    ...plain,
+    ...common,
     name: 'hello',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast'],
-    summary: 'Chooses the version of the protocol, and says who the server is.',
+    summary: 'Selects the protocol version and returns server properties.',
     run: hello,
   },
   {
-    ...plain,
+    ...common,
     name: 'quit',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast'],
@@ -31,24 +32,24 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...plain,
+    ...common,
     name: 'readonly',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
     group: 'cluster',
-    summary: 'Answers reads of this connection with what this replica has, which may be old.',
+    summary: 'Serves reads on this connection from local state, which may be stale.',
     run(context, _, reply) {
       context.readLevel = 'local';
       reply.simple('OK');
     },
   },
   {
-    ...plain,
+    ...common,
     name: 'readwrite',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
     group: 'cluster',
-    summary: 'Makes reads of this connection linearizable again, as they are at first.',
+    summary: 'Makes reads on this connection linearizable, which is the default.',
     run(context, _, reply) {
       context.readLevel = 'linearizable';
       reply.simple('OK');
@@ -56,7 +57,6 @@ export const connectionCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-/** What a client carries to another connection: see CLIENT RSL-READ AT-LEAST. */
 export const slotCommand: SlotCommand = {
   kind: 'slot',
   name: 'rsl.slot',
@@ -64,20 +64,20 @@ export const slotCommand: SlotCommand = {
   keys: [0, 0, 0],
   flags: ['loading', 'stale', 'fast'],
   group: 'connection',
-  summary:
-    'A slot that reflects everything this connection was told, for CLIENT RSL-READ AT-LEAST.',
+  summary: 'Returns a slot that covers all earlier replies, for use with CLIENT RSL-READ AT-LEAST.',
 };
 
 function hello(context: ClientContext, args: Args, reply: ReplyWriter): void {
   let version: number = context.respVersion;
   if (args.count > 0) {
-    const wanted = parseInteger(args.text(0));
-    if (wanted === undefined) {
+    const requested = parseInteger(args.text(0));
+    if (requested === undefined) {
       throw new CommandError('ERR Protocol version is not an integer or out of range');
     }
-    if (wanted !== 2 && wanted !== 3)
+    if (requested !== 2 && requested !== 3) {
       throw new CommandError('NOPROTO unsupported protocol version');
-    version = wanted;
+    }
+    version = requested;
   }
   for (let i = 1; i < args.count; i++) {
     if (args.is(i, 'AUTH') && i + 2 < args.count) throw new CommandError(noPassword);
@@ -87,13 +87,13 @@ function hello(context: ClientContext, args: Args, reply: ReplyWriter): void {
     setName(context, args.text(++i));
   }
   context.respVersion = reply.version = version === 3 ? 3 : 2;
-  introduce(context, reply);
+  writeServerProperties(context, reply);
 }
 
 const noPassword =
-  'WRONGPASS this server has no passwords: connect without one, over a network that you trust';
+  'WRONGPASS passwords are not supported; connect without one on a trusted network';
 
-function introduce(context: ClientContext, reply: ReplySink): void {
+function writeServerProperties(context: ClientContext, reply: ReplySink): void {
   reply.map(7);
   reply.bulk('server');
   reply.bulk('redis');
@@ -106,7 +106,7 @@ function introduce(context: ClientContext, reply: ReplySink): void {
   reply.bulk('mode');
   reply.bulk('standalone');
   reply.bulk('role');
-  // Every replica takes every command: to a client each is a master.
+  // Every replica accepts writes, so each is a master from the client's point of view.
   reply.bulk('master');
   reply.bulk('modules');
   reply.array(0);

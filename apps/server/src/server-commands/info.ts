@@ -1,11 +1,16 @@
+/** The commands that report server state: INFO, ROLE, RSL.STATUS and RSL.METRICS. */
 import type { ReplicaStatus } from '@rsl/core';
+import { formatReplicaAddress } from '../members/member-list.ts';
+import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
 import { serverVersion } from '../version.ts';
 import type { ConnectionCommand, ServerContext } from './command-types.ts';
-import { membersInfoFields } from './members-info.ts';
-import { type InfoFields, snapshotInfoFields, persistenceInfoFields } from './snapshot-info.ts';
+import { jsonReply } from './json-reply.ts';
 
-const plain = {
+type InfoFields = Readonly<Record<string, string | number>>;
+
+const common = {
   kind: 'connection',
   keys: [0, 0, 0],
   flags: ['loading', 'stale'],
@@ -14,51 +19,49 @@ const plain = {
 
 export const infoCommands: readonly ConnectionCommand[] = [
   {
-    ...plain,
+    ...common,
     name: 'info',
     arity: -1,
     summary: 'Describes the server, its replica and its group.',
     run({ server }, args, reply) {
-      const asked = args.texts(0).map((name) => name.toLowerCase());
+      const requested = args.texts(0).map((name) => name.toLowerCase());
       const isWanted = (name: string): boolean =>
-        asked.length === 0 || asked.some((each) => allSections.has(each) || each === name);
+        requested.length === 0 || requested.some((arg) => allSections.has(arg) || arg === name);
       const status = server.replica.status();
       const parts = Object.entries(sections)
         .filter(([name]) => isWanted(name.toLowerCase()))
-        .map(([name, fieldsOf]) => section(name, fieldsOf(server, status)));
+        .map(([name, fieldsOf]) => formatSection(name, fieldsOf(server, status)));
       reply.verbatim(parts.join('\r\n'));
     },
   },
   {
-    ...plain,
+    ...common,
     name: 'role',
     arity: 1,
-    summary: 'Says whether this replica leads, and who its peers are.',
-    run: ({ server }, _, reply) => role(server.replica.status(), reply),
+    summary: 'Returns the replication role of this replica and the addresses of its peers.',
+    run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
-    ...plain,
+    ...common,
     name: 'rsl.status',
     arity: 1,
-    summary: 'The state of the replica and the server as JSON.',
+    summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
       const { counters, address, machine, snapshots } = server;
       const keys = machine.keyspace.size;
-      const own = { address, keys, ...counters, snapshots: snapshots?.state };
-      const status = { ...server.replica.status(), server: own };
-      reply.bulk(Buffer.from(JSON.stringify(status)).toString('latin1'));
+      const serverStatus = { address, keys, ...counters, snapshots: snapshots?.state };
+      jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
     },
   },
   {
-    ...plain,
+    ...common,
     name: 'rsl.metrics',
     arity: -1,
-    summary: 'What the replica has measured, as JSON; with RESET it begins anew.',
+    summary: 'Returns the metrics of the replica as JSON. RESET also clears them.',
     run({ server }, args, reply) {
       const reset = args.count === 1 && args.is(0, 'RESET');
-      if (args.count > 0 && !reset) return reply.error('ERR RSL.METRICS takes nothing but RESET');
-      const metrics = server.replica.metrics({ reset });
-      reply.bulk(Buffer.from(JSON.stringify(metrics)).toString('latin1'));
+      if (args.count > 0 && !reset) return reply.error('ERR RSL.METRICS accepts only RESET');
+      jsonReply(server.replica.metrics({ reset }))(reply);
     },
   },
 ];
@@ -90,7 +93,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // What clients wait for before they send anything; a replica answers when it can.
+    // Clients wait for 0 before sending commands. A replica queues commands until it is ready.
     loading: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.state, startedAtMs)),
     aof_enabled: 1,
@@ -137,15 +140,65 @@ const sections: Readonly<
   },
 };
 
-function section(name: string, fields: InfoFields): string {
+function persistenceInfoFields(state: SnapshotStatus, startedAtMs: number): InfoFields {
+  const { lastError, lastSave, inProgress } = state;
+  return {
+    rdb_bgsave_in_progress: inProgress.some(({ kind }) => kind === 'saving') ? 1 : 0,
+    rdb_last_save_time: Math.floor((lastSave?.atMs ?? startedAtMs) / 1_000),
+    rdb_last_bgsave_status: lastError === null ? 'ok' : 'err',
+  };
+}
+
+function snapshotInfoFields(state: SnapshotStatus): InfoFields {
+  const { retained, isSavingPaused, inProgress, counters } = state;
+  const [newest] = retained;
+  const fields: Record<string, string | number> = {
+    rsl_snapshots: retained.length,
+    rsl_snapshot_slot: newest?.slot ?? 0,
+    rsl_snapshot_bytes: newest?.bytes ?? 0,
+    rsl_snapshot_digest: newest?.digest ?? 'none',
+    rsl_snapshot_saving_paused: isSavingPaused ? 1 : 0,
+  };
+  for (const { kind, slot, bytes, bytesTotal } of inProgress) {
+    fields[`rsl_snapshot_${kind}_slot`] = slot;
+    fields[`rsl_snapshot_${kind}_bytes`] = bytes;
+    if (bytesTotal !== undefined) fields[`rsl_snapshot_${kind}_bytes_total`] = bytesTotal;
+  }
+  for (const [name, count] of Object.entries(counters)) fields[`rsl_snapshots_${name}`] = count;
+  return fields;
+}
+
+function membersInfoFields(state: MembersState | undefined): InfoFields {
+  if (state === undefined) return { rsl_members: 0 };
+  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
+  const formatIds = (ids: readonly number[]): string => (ids.length === 0 ? 'none' : ids.join(','));
+  return {
+    rsl_members: members.filter(({ role }) => role !== 'non-member').length,
+    rsl_members_configuration: number,
+    rsl_members_first_slot: firstSlot,
+    rsl_members_cookie_bytes: Buffer.byteLength(cookie ?? ''),
+    rsl_members_waiting_for: formatIds(waitingFor),
+    rsl_members_change: formatIds(change?.members ?? []),
+    rsl_members_change_waiting_for: formatIds(changeWaitingFor.map(({ id }) => id)),
+    ...Object.fromEntries(
+      members.map(({ addresses, lagSlots, id, role, silentMs }) => [
+        `rsl_members_${id}`,
+        `role=${role},address=${formatReplicaAddress(addresses)},lag_slots=${lagSlots},` +
+          `last_contact_ms=${silentMs ?? -1}`,
+      ]),
+    ),
+  };
+}
+
+function formatSection(name: string, fields: InfoFields): string {
   const lines = Object.entries(fields).map(([field, value]) => `${field}:${value}\r\n`);
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** As Redis says it; the addresses are those between replicas. */
-function role(status: ReplicaStatus, reply: ReplySink): void {
+/** Uses the Redis reply format, but with peer addresses instead of client addresses. */
+function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   const addressOf = (id: number | undefined): [string, string] => {
-    const member = status.members.find((each) => each.id === id);
+    const member = status.members.find((candidate) => candidate.id === id);
     const address = member?.addresses['tcp'] ?? member?.addresses['rdma'] ?? ':0';
     const colon = address.lastIndexOf(':');
     return [address.slice(0, colon), address.slice(colon + 1)];

@@ -1,9 +1,9 @@
+/** The COMMAND command, which clients use to discover the supported commands. */
 import type { Args } from '../args.ts';
-import { type CommandSpec, CommandError } from '../state-commands/command.ts';
+import { CommandError, type CommandSpec, matchesArity } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ConnectionCommand } from './command-types.ts';
 
-/** COMMAND: what clients learn the commands from. */
 export const commandCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'command',
@@ -16,15 +16,15 @@ export const commandCommand: ConnectionCommand = {
     const { commands } = server;
     if (args.count === 0) return describeAll(commands, reply);
     if (args.is(0, 'COUNT')) reply.integer(commands.length);
-    else if (args.is(0, 'LIST')) list(commands, reply);
+    else if (args.is(0, 'LIST')) listNames(commands, reply);
     else if (args.is(0, 'INFO')) describeSome(commands, args, reply);
-    else if (args.is(0, 'DOCS')) document(commands, args, reply);
+    else if (args.is(0, 'DOCS')) writeDocs(commands, args, reply);
     else if (args.is(0, 'GETKEYS')) listKeys(commands, args, reply);
     else throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try COMMAND HELP.`);
   },
 };
 
-function list(commands: readonly CommandSpec[], reply: ReplySink): void {
+function listNames(commands: readonly CommandSpec[], reply: ReplySink): void {
   reply.array(commands.length);
   for (const { name } of commands) reply.bulk(name);
 }
@@ -44,7 +44,7 @@ function describeSome(commands: readonly CommandSpec[], args: Args, reply: Reply
   }
 }
 
-/** Name, arity, flags, first key, last key, step, categories, tips, key specs, subcommands. */
+/** Writes name, arity, flags, key positions, categories, tips, key specs, subcommands. */
 function describe(command: CommandSpec, reply: ReplySink): void {
   reply.array(10);
   reply.bulk(command.name);
@@ -57,9 +57,9 @@ function describe(command: CommandSpec, reply: ReplySink): void {
   for (let i = 0; i < 3; i++) reply.array(0);
 }
 
-function document(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
-  const asked = args.count === 1 ? undefined : args.texts(1).map((name) => name.toLowerCase());
-  const documented = commands.filter(({ name }) => asked?.includes(name) ?? true);
+function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
+  const requested = args.count === 1 ? undefined : args.texts(1).map((name) => name.toLowerCase());
+  const documented = commands.filter(({ name }) => requested?.includes(name) ?? true);
   reply.map(documented.length);
   for (const { name, summary, group } of documented) {
     reply.bulk(name);
@@ -76,8 +76,9 @@ function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink
   if (command === undefined) throw new CommandError('ERR Invalid command specified');
   const [first, last, step] = command.keys;
   const count = args.count - 1;
-  const isShort = command.arity > 0 ? count !== command.arity : count < -command.arity;
-  if (isShort) throw new CommandError('ERR Invalid number of arguments specified for command');
+  if (!matchesArity(command, count)) {
+    throw new CommandError('ERR Invalid number of arguments specified for command');
+  }
   if (first === 0) throw new CommandError('ERR The command has no key arguments');
   const keys: string[] = [];
   const end = last < 0 ? count + last : last;

@@ -1,6 +1,6 @@
+/** Replies with a value as UTF-8 JSON in a bulk string. */
 import type { DeferredReply } from './command-types.ts';
 
-/** Any value as one bulk string. */
 export const jsonReply =
   (value: unknown): DeferredReply =>
   (reply) =>

@@ -1,3 +1,4 @@
+/** The snapshot commands: SAVE, BGSAVE and LASTSAVE as in Redis, and RSL.SNAPSHOT. */
 import type { Args } from '../args.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
@@ -11,101 +12,99 @@ import type {
 } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
-const plain = {
+const common = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
 } as const;
 
-/** Given at a time to who copies a snapshot; a reply has to hold it. */
+/** The most that one RSL.SNAPSHOT READ returns. */
 const readBytesMax = 256 * 1024;
 
-/** As operators of Redis know them. */
 export const persistenceCommands: readonly ConnectionCommand[] = [
   {
-    ...plain,
+    ...common,
     kind: 'connection',
     name: 'bgsave',
     arity: -1,
-    summary: 'Begins to save a snapshot, and does not wait for it.',
+    summary: 'Saves a snapshot in the background.',
     run({ server }, args, reply) {
-      const isKnown = args.count === 0 || (args.count === 1 && args.is(0, 'SCHEDULE'));
-      if (!isKnown) throw new CommandError(syntaxError);
-      // What becomes of it is in the log and in INFO.
-      deskOf(server)
-        .save()
-        .catch(() => undefined);
+      const isValid = args.count === 0 || (args.count === 1 && args.is(0, 'SCHEDULE'));
+      if (!isValid) throw new CommandError(syntaxError);
+      // The outcome is reported in the server log and in INFO.
+      const saving = requireAdmin(server).save();
+      saving.catch(() => undefined);
       reply.simple('Background saving started');
     },
   },
   {
-    ...plain,
+    ...common,
     kind: 'connection',
     name: 'lastsave',
     arity: 1,
-    summary: 'When a snapshot was last saved since the start, in seconds since 1970; or the start.',
+    summary: 'Returns the Unix time of the last save, or of server startup if there was none.',
     run({ server }, _, reply) {
-      reply.integer(Math.floor((deskOf(server).lastSaveMs || server.startedAtMs) / 1_000));
+      reply.integer(Math.floor((requireAdmin(server).lastSaveMs || server.startedAtMs) / 1_000));
     },
   },
 ];
 
-/** Those whose answer takes its time; only their own connection waits for it. */
+/** These block only the calling connection. */
 export const snapshotCommands: readonly AsyncCommand[] = [
   {
-    ...plain,
+    ...common,
     kind: 'async',
     name: 'save',
     arity: 1,
-    summary: 'Saves a snapshot, and answers once it is durable.',
+    summary: 'Saves a snapshot and replies once it is durable.',
     async run(server) {
-      await deskOf(server).save();
+      await requireAdmin(server).save();
       return ok;
     },
   },
   {
-    ...plain,
+    ...common,
     kind: 'async',
     name: 'rsl.snapshot',
     arity: -2,
-    summary: 'SAVE (says where), LIST, PAUSE and RESUME saving, READ digest offset bytes.',
+    summary: 'Manages snapshots: SAVE, LIST, PAUSE, RESUME, READ digest offset bytes.',
     async run(server, args) {
       const name = args.text(0).toUpperCase();
       const [count, run] = subcommands[name] ?? [];
       if (count === undefined || run === undefined) {
-        const known = Object.keys(subcommands).join(', ');
-        throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try ${known}.`);
+        const names = Object.keys(subcommands).join(', ');
+        throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try ${names}.`);
       }
       if (args.count - 1 !== count) {
         throw new CommandError(
           `ERR wrong number of arguments for 'rsl.snapshot|${name.toLowerCase()}'`,
         );
       }
-      return run(deskOf(server), args, server);
+      return run(requireAdmin(server), args, server);
     },
   },
 ];
 
 type Subcommand = (
-  desk: SnapshotAdmin,
+  admin: SnapshotAdmin,
   args: Args,
   server: ServerContext,
 ) => DeferredReply | Promise<DeferredReply>;
 
 const subcommands: Readonly<Record<string, readonly [args: number, run: Subcommand]>> = {
-  SAVE: [0, async (desk) => jsonReply(await desk.save())],
-  LIST: [0, (desk) => jsonReply(desk.list)],
+  SAVE: [0, async (admin) => jsonReply(await admin.save())],
+  LIST: [0, (admin) => jsonReply(admin.list)],
   PAUSE: [
     0,
-    (desk) => {
-      desk.pause();
+    (admin) => {
+      admin.pause();
       return ok;
     },
   ],
   RESUME: [
     0,
-    (desk) => {
-      desk.resume();
+    (admin) => {
+      admin.resume();
       return ok;
     },
   ],
@@ -113,21 +112,21 @@ const subcommands: Readonly<Record<string, readonly [args: number, run: Subcomma
 };
 
 async function read(
-  desk: SnapshotAdmin,
+  admin: SnapshotAdmin,
   args: Args,
   { limits }: ServerContext,
 ): Promise<DeferredReply> {
   const [offset, bytes] = [parseInteger(args.text(2)), parseInteger(args.text(3))];
-  const isNumber = (value: unknown): value is number => typeof value === 'number' && value >= 0;
-  if (!isNumber(offset) || !isNumber(bytes)) throw new CommandError(notAnInteger);
-  const most = Math.min(bytes, readBytesMax, Math.floor(limits.outputBytesMax / 2));
-  const piece = await desk.read(args.text(1), offset, most);
-  return (reply) => reply.bulk(Buffer.from(piece).toString('latin1'));
+  const isValid = (value: unknown): value is number => typeof value === 'number' && value >= 0;
+  if (!isValid(offset) || !isValid(bytes)) throw new CommandError(notAnInteger);
+  const bytesMax = Math.min(bytes, readBytesMax, Math.floor(limits.outputBytesMax / 2));
+  const chunk = await admin.read(args.text(1), offset, bytesMax);
+  return (reply) => reply.bulk(Buffer.from(chunk).toString('latin1'));
 }
 
 const ok: DeferredReply = (reply) => reply.simple('OK');
 
-function deskOf({ snapshots }: ServerContext): SnapshotAdmin {
+function requireAdmin({ snapshots }: ServerContext): SnapshotAdmin {
   if (snapshots !== undefined) return snapshots;
-  throw new CommandError('ERR this server keeps no snapshots');
+  throw new CommandError('ERR snapshots are disabled on this server');
 }

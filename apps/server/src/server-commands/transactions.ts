@@ -1,23 +1,24 @@
+/** Metadata for MULTI, EXEC, DISCARD and WATCH, which `Connection` implements. */
 import type { TransactionCommand } from './command-types.ts';
 
-const plain = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions' } as const;
+const common = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions' } as const;
 
 export const transactionCommands: readonly TransactionCommand[] = [
-  { ...plain, kind: 'multi', name: 'multi', arity: 1, summary: 'Starts a transaction.' },
+  { ...common, kind: 'multi', name: 'multi', arity: 1, summary: 'Starts a transaction.' },
   {
-    ...plain,
+    ...common,
     kind: 'exec',
     name: 'exec',
     arity: 1,
     summary: 'Executes all commands of a transaction, or none if a watched key has changed.',
   },
-  { ...plain, kind: 'discard', name: 'discard', arity: 1, summary: 'Drops a transaction.' },
+  { ...common, kind: 'discard', name: 'discard', arity: 1, summary: 'Discards a transaction.' },
   {
-    ...plain,
+    ...common,
     kind: 'watch',
     name: 'watch',
     arity: -2,
     keys: [1, -1, 1],
-    summary: 'Makes the next EXEC depend on keys not changing.',
+    summary: 'Makes the next EXEC fail if any of the keys changes.',
   },
 ];

@@ -1,24 +1,25 @@
+/** Implements `rsl-server snapshot` by calling a running server. Prints one JSON line each. */
 import { SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { copySnapshot, type SavedSnapshot } from '@rsl/snapshot';
-import { type AdminClient, withAdminClient } from '../cli/admin-client.ts';
-import type { SnapshotActions, SnapshotCopyOptions } from './snapshot-command.ts';
+import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
+import { printJson, printToStderr } from '../cli-common/output.ts';
+import type { SnapshotActions } from './snapshot-command.ts';
 
-const pieceBytes = 256 * 1024;
-/** Each time the one that was being copied had gone, and a newer one was there. */
-const triesMax = 5;
+const chunkBytes = 256 * 1024;
+/** A copy restarts with the newest snapshot if the server deletes the one being copied. */
+const attemptsMax = 5;
 
-/** `rsl-server snapshot …`: asks a running server, and prints a line of JSON for each snapshot. */
 export const snapshotActions: SnapshotActions = {
   async saveSnapshot(client) {
-    const answer = await withAdminClient(client, (server) =>
+    const reply = await withAdminClient(client, (server) =>
       server.requestWithoutTimeout('RSL.SNAPSHOT', 'SAVE'),
     );
-    const { meta, location } = JSON.parse(answer.toString()) as SavedSnapshot;
-    print({ ...shown(meta), location });
+    const { meta, location } = JSON.parse(reply.toString()) as SavedSnapshot;
+    printJson({ ...summarize(meta), location });
   },
   async listSnapshots(client) {
-    for (const meta of await withAdminClient(client, listOf)) print(shown(meta));
+    for (const meta of await withAdminClient(client, fetchSnapshots)) printJson(summarize(meta));
   },
   async pauseSnapshots(client) {
     await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'PAUSE'));
@@ -26,49 +27,46 @@ export const snapshotActions: SnapshotActions = {
   async resumeSnapshots(client) {
     await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'RESUME'));
   },
-  async copySnapshot(given) {
-    await withAdminClient(given.client, (server) => copyNewest(server, given));
+  async copySnapshot({ client, to }) {
+    await withAdminClient(client, (server) => copyNewest(server, to));
   },
 };
 
-async function copyNewest(server: AdminClient, { to }: SnapshotCopyOptions): Promise<void> {
-  const status = JSON.parse((await server.request('RSL.STATUS')).toString()) as { group: string };
+async function copyNewest(server: AdminClient, directory: string): Promise<void> {
+  const { group } = await server.requestJson<{ group: string }>('RSL.STATUS');
   for (let attempt = 1; ; attempt++) {
-    const [meta] = await listOf(server);
+    const [meta] = await fetchSnapshots(server);
     if (meta === undefined) {
-      throw new Error('the server has no snapshot yet; let it save one: rsl-server snapshot save');
+      throw new Error('the server has no snapshot yet; run `rsl-server snapshot save` first');
     }
-    const { group } = status;
     const read = (offset: number): Promise<Buffer> =>
-      server.request('RSL.SNAPSHOT', 'READ', meta.digest, offset, pieceBytes);
+      server.request('RSL.SNAPSHOT', 'READ', meta.digest, offset, chunkBytes);
+    const onBytes = createProgressReporter(meta.bytes);
     try {
-      const where = await copySnapshot({ directory: to, group, meta, read, onBytes: told(meta) });
-      return print({ ...shown(meta), where });
+      const location = await copySnapshot({ directory, group, meta, read, onBytes });
+      return printJson({ ...summarize(meta), location });
     } catch (error) {
-      if (!isGone(error) || attempt === triesMax) throw error;
+      if (!isSnapshotGone(error) || attempt === attemptsMax) throw error;
     }
   }
 }
 
-async function listOf(server: AdminClient): Promise<readonly SnapshotMeta[]> {
-  return JSON.parse((await server.request('RSL.SNAPSHOT', 'LIST')).toString()) as SnapshotMeta[];
-}
+const fetchSnapshots = (server: AdminClient): Promise<readonly SnapshotMeta[]> =>
+  server.requestJson('RSL.SNAPSHOT', 'LIST');
 
-/** How far a copy is, on stderr, now and then. */
-function told({ bytes }: SnapshotMeta): (so: number) => void {
-  let percentTold = 0;
-  return (so) => {
-    const percent = Math.floor((10 * so) / bytes) * 10;
-    if (percent <= percentTold) return;
-    percentTold = percent;
-    process.stderr.write(`${so} of ${bytes} bytes\n`);
+/** Prints a line to stderr at every 10% of progress. */
+function createProgressReporter(totalBytes: number): (copiedBytes: number) => void {
+  let reportedPercent = 0;
+  return (copiedBytes) => {
+    const percent = Math.floor((10 * copiedBytes) / totalBytes) * 10;
+    if (percent <= reportedPercent) return;
+    reportedPercent = percent;
+    printToStderr(`${copiedBytes} of ${totalBytes} bytes`);
   };
 }
 
-/** As the server says it, in a reply. */
-const isGone = (error: unknown): boolean =>
+/** An error reply carries its code at the start of the message. */
+const isSnapshotGone = (error: unknown): boolean =>
   error instanceof Error && error.message.startsWith(new SnapshotGoneError(0).code);
 
-const shown = ({ slot, bytes, digest }: SnapshotMeta): object => ({ slot, bytes, digest });
-
-const print = (line: object): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
+const summarize = ({ slot, bytes, digest }: SnapshotMeta): object => ({ slot, bytes, digest });

@@ -1,129 +1,129 @@
+/** The server side of snapshot administration: saving, pausing, and reading for `snapshot copy`. */
 import { type Logger, OverloadedError, SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotProgress, SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { SnapshotTracker, type SnapshotStatus } from './snapshot-tracker.ts';
 
-/** Snapshots that clients copy from here at a time. */
+/** The number of distinct snapshots that clients may read concurrently. */
 const readersMax = 4;
-/** Nobody has read from it for so long: whoever copied it is gone. */
-const idleMs = 60_000;
+/** A reader is closed after being idle for this long. */
+const idleTimeoutMs = 60_000;
 
-interface Reading {
+interface OpenSnapshot {
   readonly reader: Promise<SnapshotReader>;
-  /** A reader is read by one at a time. */
-  turn: Promise<unknown>;
-  lastMs: number;
-  /** Somebody has come to its end. */
+  /** The last queued read. A reader supports only one read at a time. */
+  lastRead: Promise<unknown>;
+  lastUsedMs: number;
+  /** A client has read to the end, so the reader may be closed early. */
   isDone: boolean;
 }
 
-/** What clients may ask of the snapshots, and are told about them. */
 export class SnapshotAdmin {
-  readonly #news: SnapshotTracker;
+  readonly #tracker: SnapshotTracker;
   readonly #logger: Logger;
-  readonly #readings = new Map<string, Reading>();
+  readonly #openByDigest = new Map<string, OpenSnapshot>();
   #snapshots: Snapshots | undefined;
-  #isStopped = false;
+  #isPaused = false;
 
   constructor(logger: Logger) {
     this.#logger = logger;
-    this.#news = new SnapshotTracker(logger);
-    setInterval(() => this.#sweep(), idleMs / 2).unref();
+    this.#tracker = new SnapshotTracker(logger);
+    setInterval(() => this.#closeIdle(), idleTimeoutMs / 2).unref();
   }
 
-  /** For `onProgress` of what is given to `serve`. */
-  readonly onProgress = (progress: SnapshotProgress): void => this.#news.onProgress(progress);
+  /** Pass this as the `onProgress` option of the layer, then `attach` the layer. */
+  readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {
     this.#snapshots = snapshots;
   }
 
   get state(): SnapshotStatus {
-    return this.#news.getStatus(this.list, this.#isStopped);
+    return this.#tracker.getStatus(this.list, this.#isPaused);
   }
 
-  /** The newest first. */
+  /** Newest first. */
   get list(): readonly SnapshotMeta[] {
     return this.#snapshots?.list ?? [];
   }
 
-  /** Wall time of the last one that was saved since the start; 0 if none was. */
+  /** The wall-clock time of the last save since startup, or 0. */
   get lastSaveMs(): number {
-    return this.#news.lastSaveMs;
+    return this.#tracker.lastSaveMs;
   }
 
-  /** Resolves once it is durable. RSL_STORAGE_FULL, RSL_STORAGE_FAILED, RSL_CLOSED. */
+  /** Resolves once durable. Rejects with RSL_STORAGE_FULL, RSL_STORAGE_FAILED or RSL_CLOSED. */
   async save(): Promise<SavedSnapshot> {
-    return this.#served.saveNow();
+    return this.#layer.saveNow();
   }
 
-  /** Nothing is saved by policy until `allow`. */
+  /** Suspends automatic snapshots until `resume`. */
   pause(): void {
-    this.#served.pauseSaving();
-    this.#isStopped = true;
-    this.#logger.warn({ event: 'snapshots-paused' }, 'no snapshot is saved until it is allowed');
+    this.#layer.pauseSaving();
+    this.#isPaused = true;
+    this.#logger.warn({ event: 'snapshots-paused' }, 'automatic snapshots paused');
   }
 
   resume(): void {
-    this.#served.resumeSaving();
-    this.#isStopped = false;
-    this.#logger.info({ event: 'snapshots-resumed' }, 'snapshots are saved again');
+    this.#layer.resumeSaving();
+    this.#isPaused = false;
+    this.#logger.info({ event: 'snapshots-resumed' }, 'automatic snapshots resumed');
   }
 
   /**
-   * Verified bytes of a snapshot, which stays readable between two calls for a minute at least.
-   * RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT; RSL_OVERLOADED while four others are being read.
+   * Returns verified bytes. A partly read snapshot stays readable for a minute after each call.
+   * Rejects with RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT, or RSL_OVERLOADED at `readersMax`.
    */
   async read(digest: string, offset: number, bytesMax: number): Promise<Uint8Array> {
-    const reading = this.#readings.get(digest) ?? this.#open(digest);
-    reading.lastMs = performance.now();
-    const reader = await reading.reader;
-    const read = reading.turn.then(() => reader.read(offset, bytesMax));
-    reading.turn = read.catch(() => undefined);
+    const entry = this.#openByDigest.get(digest) ?? this.#open(digest);
+    entry.lastUsedMs = performance.now();
+    const reader = await entry.reader;
+    const read = entry.lastRead.then(() => reader.read(offset, bytesMax));
+    entry.lastRead = read.catch(() => undefined);
     const bytes = await read;
-    reading.isDone ||= offset + bytes.length >= reader.meta.bytes;
+    entry.isDone ||= offset + bytes.length >= reader.meta.bytes;
     return bytes;
   }
 
-  get #served(): Snapshots {
-    if (this.#snapshots === undefined) throw new Error('the snapshots are not served yet');
+  get #layer(): Snapshots {
+    if (this.#snapshots === undefined) throw new Error('the snapshot layer is not attached yet');
     return this.#snapshots;
   }
 
-  #open(digest: string): Reading {
-    const meta = this.list.find((each) => each.digest === digest);
+  #open(digest: string): OpenSnapshot {
+    const meta = this.list.find((snapshot) => snapshot.digest === digest);
     if (meta === undefined) throw new SnapshotGoneError(0);
-    if (this.#readings.size >= readersMax) this.#closeOneThatIsDone();
-    if (this.#readings.size >= readersMax) {
-      throw new OverloadedError('readersMax', `${readersMax} snapshots are being copied from here`);
+    if (this.#openByDigest.size >= readersMax) this.#closeOneFinished();
+    if (this.#openByDigest.size >= readersMax) {
+      throw new OverloadedError('readersMax', `${readersMax} snapshots are already being copied`);
     }
-    const reader = this.#served.open(meta);
-    const turn = Promise.resolve();
-    const reading: Reading = { reader, turn, lastMs: performance.now(), isDone: false };
-    this.#readings.set(digest, reading);
-    reader.catch(() => this.#readings.delete(digest));
-    return reading;
+    const reader = this.#layer.open(meta);
+    const lastRead = Promise.resolve();
+    const entry: OpenSnapshot = { reader, lastRead, lastUsedMs: performance.now(), isDone: false };
+    this.#openByDigest.set(digest, entry);
+    reader.catch(() => this.#openByDigest.delete(digest));
+    return entry;
   }
 
   #close(digest: string): void {
-    const reading = this.#readings.get(digest);
-    this.#readings.delete(digest);
-    if (reading === undefined) return;
-    const close = async (): Promise<void> => (await reading.reader).close();
-    reading.turn.then(close).catch((err: unknown) => {
-      this.#logger.warn({ err }, 'a snapshot that nobody reads any more cannot be closed');
+    const entry = this.#openByDigest.get(digest);
+    this.#openByDigest.delete(digest);
+    if (entry === undefined) return;
+    const close = async (): Promise<void> => (await entry.reader).close();
+    entry.lastRead.then(close).catch((err: unknown) => {
+      this.#logger.warn({ err }, 'failed to close a snapshot reader');
     });
   }
 
-  #closeOneThatIsDone(): void {
-    const done = [...this.#readings].find(([, { isDone }]) => isDone);
-    if (done !== undefined) this.#close(done[0]);
+  #closeOneFinished(): void {
+    const finished = [...this.#openByDigest].find(([, { isDone }]) => isDone);
+    if (finished !== undefined) this.#close(finished[0]);
   }
 
-  #sweep(): void {
+  #closeIdle(): void {
     const nowMs = performance.now();
-    for (const [digest, { lastMs }] of this.#readings) {
-      if (nowMs - lastMs >= idleMs) this.#close(digest);
+    for (const [digest, { lastUsedMs }] of this.#openByDigest) {
+      if (nowMs - lastUsedMs >= idleTimeoutMs) this.#close(digest);
     }
   }
 }

@@ -1,10 +1,11 @@
-import type { Command } from 'commander';
+/** Defines the `snapshot save`, `list`, `pause`, `resume` and `copy` subcommands. */
 import type { HostPort } from '@rsl/transport-tcp';
+import type { Command } from 'commander';
+import { clientOption } from '../cli-common/option-parsers.ts';
 
-/** What `rsl-server snapshot copy` was told. */
 export interface SnapshotCopyOptions {
   readonly client: HostPort;
-  /** A directory of snapshots; made if missing. */
+  /** A snapshot directory, created if missing. */
   readonly to: string;
 }
 
@@ -13,42 +14,24 @@ export interface SnapshotActions {
   listSnapshots(this: void, client: HostPort): Promise<void>;
   pauseSnapshots(this: void, client: HostPort): Promise<void>;
   resumeSnapshots(this: void, client: HostPort): Promise<void>;
-  copySnapshot(this: void, given: SnapshotCopyOptions): Promise<void>;
+  copySnapshot(this: void, options: SnapshotCopyOptions): Promise<void>;
 }
 
-interface Address {
-  readonly flags: string;
-  readonly parse: (text: string) => HostPort;
-}
-
-/** `snapshot save|list|stop|allow|copy`: an operator's hand on a server that runs. */
-export function addSnapshotCommands(
-  root: Command,
-  actions: SnapshotActions,
-  address: Address,
-): void {
+export function addSnapshotCommands(root: Command, actions: SnapshotActions): void {
   const snapshot = root
     .command('snapshot')
-    .description('Saves, lists and copies the snapshots of a running server; see README.md.');
-  const asking = (name: string, about: string): Command =>
-    snapshot
-      .command(name)
-      .description(about)
-      .requiredOption(address.flags, 'where the server listens for clients', address.parse);
-  type Given = { readonly client: HostPort };
-  asking('save', 'Saves one now, waits until it is durable, and prints where it is.').action(
-    ({ client }: Given) => actions.saveSnapshot(client),
-  );
-  asking('list', 'Prints those that the server has, the newest first.').action(
-    ({ client }: Given) => actions.listSnapshots(client),
-  );
-  asking('pause', 'None is saved by itself until `allow` or a restart; the log grows.').action(
-    ({ client }: Given) => actions.pauseSnapshots(client),
-  );
-  asking('resume', 'They are saved by themselves again.').action(({ client }: Given) =>
-    actions.resumeSnapshots(client),
-  );
-  asking('copy', 'Copies the newest one into a directory while the server runs, and verifies it.')
-    .requiredOption('--to <directory>', 'a directory of snapshots; made if missing')
-    .action((given: SnapshotCopyOptions) => actions.copySnapshot(given));
+    .description('Manages the snapshots of a running server; see README.md.');
+  const add = (name: string, description: string): Command =>
+    snapshot.command(name).description(description).addOption(clientOption());
+  for (const [name, action, description] of [
+    ['save', actions.saveSnapshot, 'Saves a snapshot and prints its location once it is durable.'],
+    ['list', actions.listSnapshots, 'Lists the snapshots of the server, newest first.'],
+    ['pause', actions.pauseSnapshots, 'Pauses automatic snapshots until `resume` or a restart.'],
+    ['resume', actions.resumeSnapshots, 'Resumes automatic snapshots, and thus log compaction.'],
+  ] as const) {
+    add(name, description).action(({ client }: { client: HostPort }) => action(client));
+  }
+  add('copy', 'Copies the newest snapshot to a directory and verifies it.')
+    .requiredOption('--to <directory>', 'snapshot directory, created if missing')
+    .action((options: SnapshotCopyOptions) => actions.copySnapshot(options));
 }

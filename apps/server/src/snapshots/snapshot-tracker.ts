@@ -1,39 +1,40 @@
+/** Tracks snapshot progress for INFO and RSL.STATUS, and logs events that the layer does not. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotProgress } from '@rsl/snapshot';
 
-/** What is on its way, of how many bytes if that is known. */
+type OperationKind = 'saving' | 'copying' | 'loading';
+
+/** An operation in progress. The total size is unknown while saving. */
 export interface SnapshotOperation {
-  readonly kind: 'saving' | 'copying' | 'loading';
+  readonly kind: OperationKind;
   readonly slot: number;
   readonly bytes: number;
   readonly bytesTotal: number | undefined;
 }
 
-/** One moment of a replica's snapshots, for people and for JSON. */
 export interface SnapshotStatus {
-  /** The newest first. */
+  /** Newest first. */
   readonly retained: readonly Pick<SnapshotMeta, 'slot' | 'bytes' | 'digest'>[];
   readonly isSavingPaused: boolean;
   readonly inProgress: readonly SnapshotOperation[];
-  /** Of the last one that was saved since the start. */
+  /** Null until the first save since startup. */
   readonly lastSave: {
     readonly atMs: number;
     readonly durationMs: number;
     readonly location: string;
   } | null;
-  /** Why the last try failed; null if it did not. */
+  /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
-  /** Since the start. */
+  /** Totals since startup. */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>
   >;
 }
 
-/** Remembers what happens to snapshots, and says in the log what nobody else says there. */
 export class SnapshotTracker {
   readonly #logger: Logger;
-  readonly #inProgress = new Map<SnapshotOperation['kind'], SnapshotOperation>();
+  readonly #inProgress = new Map<OperationKind, SnapshotOperation>();
   readonly #counters = { saved: 0, failed: 0, copied: 0, loaded: 0, quarantined: 0 };
   #lastSave: SnapshotStatus['lastSave'] = null;
   #lastError: string | null = null;
@@ -46,9 +47,9 @@ export class SnapshotTracker {
     return this.#lastSave?.atMs ?? 0;
   }
 
-  getStatus(kept: readonly SnapshotMeta[], isSavingPaused: boolean): SnapshotStatus {
+  getStatus(snapshots: readonly SnapshotMeta[], isSavingPaused: boolean): SnapshotStatus {
     return {
-      retained: kept.map(({ slot, bytes, digest }) => ({ slot, bytes, digest })),
+      retained: snapshots.map(({ slot, bytes, digest }) => ({ slot, bytes, digest })),
       isSavingPaused,
       inProgress: [...this.#inProgress.values()],
       lastSave: this.#lastSave,
@@ -60,11 +61,11 @@ export class SnapshotTracker {
   onProgress(progress: SnapshotProgress): void {
     switch (progress.kind) {
       case 'saving':
-        return this.#isUnderWay('saving', progress.slot, progress.bytes);
+        return this.#update('saving', progress.slot, progress.bytes);
       case 'copying':
       case 'loading': {
         const { kind, meta, bytes } = progress;
-        return this.#isUnderWay(kind, meta.slot, bytes, meta.bytes);
+        return this.#update(kind, meta.slot, bytes, meta.bytes);
       }
       case 'saved': {
         const { ms, location } = progress;
@@ -82,7 +83,7 @@ export class SnapshotTracker {
       case 'copied':
         this.#logger.info(
           { event: 'snapshot-copied', slot: progress.meta.slot, bytes: progress.meta.bytes },
-          'a snapshot was copied from another replica',
+          'snapshot copied from a peer',
         );
         this.#counters.copied++;
         this.#inProgress.delete('copying');
@@ -99,28 +100,17 @@ export class SnapshotTracker {
         this.#lastError = progress.error.message;
         return;
       case 'no-source':
-        this.#lastError = `no peer gives a snapshot with slot ${progress.neededSlot} in it`;
+        this.#lastError = `no peer offers a snapshot that includes slot ${progress.neededSlot}`;
         return;
     }
   }
 
-  #isUnderWay(
-    kind: SnapshotOperation['kind'],
-    slot: number,
-    bytes: number,
-    bytesTotal?: number,
-  ): void {
-    const before = this.#inProgress.get(kind);
+  #update(kind: OperationKind, slot: number, bytes: number, bytesTotal?: number): void {
+    const previous = this.#inProgress.get(kind);
     this.#inProgress.set(kind, { kind, slot, bytes, bytesTotal });
-    const isNew = before?.slot !== slot || bytes < before.bytes;
-    const line = { event: `snapshot-${kind}`, slot, bytes, bytesTotal };
-    if (!isNew) this.#logger.debug(line, sentences[kind]);
-    else this.#logger.info(line, sentences[kind]);
+    const isNew = previous?.slot !== slot || bytes < previous.bytes;
+    const fields = { event: `snapshot-${kind}`, slot, bytes, bytesTotal };
+    if (isNew) this.#logger.info(fields, `${kind} a snapshot`);
+    else this.#logger.debug(fields, `${kind} a snapshot`);
   }
 }
-
-const sentences = {
-  saving: 'a snapshot is being saved',
-  copying: 'a snapshot is being copied from another replica',
-  loading: 'a snapshot is being loaded',
-} as const;

@@ -1,9 +1,11 @@
+/** The commands that read and change a key's time to live. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
+import { formatInvalidExpiry } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
+import { stateLimits } from '../state/state-limits.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { computeExpireAtMs } from './expiry-times.ts';
 import { requireInteger } from './values.ts';
 
 const write = {
@@ -12,7 +14,7 @@ const write = {
   flags: ['write', 'fast'],
   group: 'generic',
 } as const;
-const timed = { ...write, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
+const timedRead = { ...write, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
 
 export const expiryCommands: readonly StateCommand[] = [
   {
@@ -32,22 +34,22 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => expire(keyspace, args, 1, reply),
   },
   {
-    ...timed,
+    ...timedRead,
     name: 'ttl',
     id: 42,
     arity: 2,
-    summary: 'Returns the time to live of a key in seconds; −1: for ever, −2: no such key.',
+    summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     execute(keyspace, args, reply) {
-      const lifeMs = timeToLiveMs(keyspace, args);
-      reply.integer(lifeMs < 0 ? lifeMs : Math.floor((lifeMs + 500) / 1_000));
+      const ttlMs = timeToLiveMs(keyspace, args);
+      reply.integer(ttlMs < 0 ? ttlMs : Math.floor((ttlMs + 500) / 1_000));
     },
   },
   {
-    ...timed,
+    ...timedRead,
     name: 'pttl',
     id: 43,
     arity: 2,
-    summary: 'Returns the time to live of a key in milliseconds; −1: for ever, −2: no such key.',
+    summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
   },
   {
@@ -57,9 +59,9 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Removes the time to live of a key.',
     execute(keyspace, args, reply) {
-      const found = keyspace.find(args.text(0));
-      if (found === undefined || found.expireAtMs === 0) return reply.integer(0);
-      const entry = keyspace.makeWritable(found);
+      const existing = keyspace.find(args.text(0));
+      if (existing === undefined || existing.expireAtMs === 0) return reply.integer(0);
+      const entry = keyspace.makeWritable(existing);
       keyspace.expiries.setExpiry(entry, 0);
       keyspace.markChanged(entry);
       reply.integer(1);
@@ -67,45 +69,50 @@ export const expiryCommands: readonly StateCommand[] = [
   },
 ];
 
+/** Returns the group time `durationMs` from now, which is in the past for a negative duration. */
+export function computeExpireAtMs(keyspace: Keyspace, durationMs: number, command: string): number {
+  const timeMs = keyspace.timeMs + durationMs;
+  if (Math.abs(timeMs) <= stateLimits.expireAtMsMax) return timeMs;
+  throw new CommandError(formatInvalidExpiry(command));
+}
+
 function expire(keyspace: Keyspace, args: Args, unitMs: number, reply: ReplySink): void {
-  const isAllowed = conditionOf(args);
+  const isAllowed = parseCondition(args);
   const command = unitMs === 1 ? 'pexpire' : 'expire';
-  const timeMs = computeExpireAtMs(
-    keyspace,
-    Number(requireInteger(args.text(1))) * unitMs,
-    command,
-  );
-  const found = keyspace.find(args.text(0));
-  if (found === undefined || !isAllowed(found, timeMs)) return reply.integer(0);
-  if (timeMs <= keyspace.timeMs) keyspace.remove(found);
+  const durationMs = Number(requireInteger(args.text(1))) * unitMs;
+  const timeMs = computeExpireAtMs(keyspace, durationMs, command);
+  const existing = keyspace.find(args.text(0));
+  if (existing === undefined || !isAllowed(existing, timeMs)) return reply.integer(0);
+  if (timeMs <= keyspace.timeMs) keyspace.remove(existing);
   else {
-    const entry = keyspace.makeWritable(found);
+    const entry = keyspace.makeWritable(existing);
     keyspace.expiries.setExpiry(entry, timeMs);
     keyspace.markChanged(entry);
   }
   reply.integer(1);
 }
 
-/** What NX, XX, GT and LT together ask of a key before its expiry may change. */
-function conditionOf(args: Args): (found: ReadonlyEntry, timeMs: number) => boolean {
-  const asked = { NX: false, XX: false, GT: false, LT: false };
+/** Parses NX, XX, GT and LT into a predicate that decides whether the expiry may change. */
+function parseCondition(args: Args): (existing: ReadonlyEntry, timeMs: number) => boolean {
+  const flags = { NX: false, XX: false, GT: false, LT: false };
   for (let i = 2; i < args.count; i++) {
     const option = args.text(i).toUpperCase();
-    if (!Object.hasOwn(asked, option))
+    if (!Object.hasOwn(flags, option)) {
       throw new CommandError(`ERR Unsupported option ${args.text(i)}`);
-    asked[option as keyof typeof asked] = true;
+    }
+    flags[option as keyof typeof flags] = true;
   }
-  if (asked.NX && (asked.XX || asked.GT || asked.LT)) {
+  if (flags.NX && (flags.XX || flags.GT || flags.LT)) {
     throw new CommandError('ERR NX and XX, GT or LT options at the same time are not compatible');
   }
-  if (asked.GT && asked.LT) {
+  if (flags.GT && flags.LT) {
     throw new CommandError('ERR GT and LT options at the same time are not compatible');
   }
   return ({ expireAtMs }, timeMs) => {
     const expires = expireAtMs !== 0;
-    if ((asked.NX && expires) || (asked.XX && !expires)) return false;
-    if (asked.GT && (!expires || timeMs <= expireAtMs)) return false;
-    return !(asked.LT && expires && timeMs >= expireAtMs);
+    if ((flags.NX && expires) || (flags.XX && !expires)) return false;
+    if (flags.GT && (!expires || timeMs <= expireAtMs)) return false;
+    return !(flags.LT && expires && timeMs >= expireAtMs);
   };
 }
 

@@ -1,3 +1,4 @@
+/** The hash commands. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { HashValue } from '../state/entry.ts';
@@ -40,7 +41,7 @@ export const hashCommands: readonly StateCommand[] = [
     kind: 'write',
     arity: -3,
     flags: ['write', 'fast'],
-    summary: 'Deletes one or more fields of a hash, and the key with the last one.',
+    summary: 'Deletes one or more fields of a hash, and the key if no fields remain.',
     execute: deleteFields,
   },
   {
@@ -73,27 +74,27 @@ export const hashCommands: readonly StateCommand[] = [
 
 function setFields(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (args.count % 2 !== 1) throw new CommandError(formatWrongArity('hset'));
-  const found = keyspace.find(args.text(0));
-  const before = hashOf(found)?.size ?? 0;
-  checkItemLimit(before + (args.count - 1) / 2);
-  if (found === undefined) checkKeyLimit(keyspace, 1);
+  const current = keyspace.find(args.text(0));
+  const oldSize = hashOf(current)?.size ?? 0;
+  checkItemLimit(oldSize + (args.count - 1) / 2);
+  if (current === undefined) checkKeyLimit(keyspace, 1);
   const entry =
-    found === undefined ? keyspace.put(args.text(0), new Map()) : keyspace.makeWritable(found);
+    current === undefined ? keyspace.put(args.text(0), new Map()) : keyspace.makeWritable(current);
   const fields = entry.value as HashValue;
   for (let i = 1; i < args.count; i += 2) fields.set(args.text(i), args.text(i + 1));
   entry.value = upgradeHashIfLarge(fields);
-  if (found !== undefined) keyspace.markChanged(entry);
-  reply.integer(fields.size - before);
+  if (current !== undefined) keyspace.markChanged(entry);
+  reply.integer(fields.size - oldSize);
 }
 
 function deleteFields(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const found = keyspace.find(args.text(0));
-  if (found === undefined || hashOf(found) === undefined) return reply.integer(0);
-  const entry = keyspace.makeWritable(found);
+  const current = keyspace.find(args.text(0));
+  if (current === undefined || hashOf(current) === undefined) return reply.integer(0);
+  const entry = keyspace.makeWritable(current);
   const fields = entry.value as HashValue;
-  const before = fields.size;
+  const oldSize = fields.size;
   for (let i = 1; i < args.count; i++) fields.delete(args.text(i));
   if (fields.size === 0) keyspace.remove(entry);
-  else if (fields.size < before) keyspace.markChanged(entry);
-  reply.integer(before - fields.size);
+  else if (fields.size < oldSize) keyspace.markChanged(entry);
+  reply.integer(oldSize - fields.size);
 }

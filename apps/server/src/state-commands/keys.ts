@@ -1,3 +1,4 @@
+/** The commands that apply to keys of any type. */
 import { syntaxError } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
@@ -30,13 +31,13 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [1, -1, 1],
     flags: ['readonly', 'fast'],
     group: 'generic',
-    summary: 'Counts how many of the keys exist; one named twice counts twice.',
+    summary: 'Counts how many of the keys exist. A repeated key counts each time.',
     execute(keyspace, args, reply) {
-      let found = 0;
+      let count = 0;
       for (let i = 0; i < args.count; i++) {
-        if (keyspace.find(args.text(i)) !== undefined) found++;
+        if (keyspace.find(args.text(i)) !== undefined) count++;
       }
-      reply.integer(found);
+      reply.integer(count);
     },
   },
   {
@@ -60,8 +61,8 @@ export const keyCommands: readonly StateCommand[] = [
     group: 'server',
     summary: 'Removes all keys.',
     execute(keyspace, args, reply) {
-      const known = args.count === 0 || args.is(0, 'ASYNC') || args.is(0, 'SYNC');
-      if (args.count > 1 || !known) throw new CommandError(syntaxError);
+      const isValid = args.count === 0 || args.is(0, 'ASYNC') || args.is(0, 'SYNC');
+      if (args.count > 1 || !isValid) throw new CommandError(syntaxError);
       keyspace.clear();
       reply.simple('OK');
     },

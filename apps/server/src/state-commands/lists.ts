@@ -1,3 +1,4 @@
+/** The list commands. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { parseInteger } from '../state/integers.ts';
@@ -10,33 +11,38 @@ import { requireInteger, listOf, checkItemLimit, checkKeyLimit } from './values.
 type End = 'left' | 'right';
 
 const list = { keys: [1, 1, 1], group: 'list' } as const;
-const pushes = { ...list, kind: 'write', flags: ['write', 'denyoom', 'fast'], arity: -3 } as const;
-const pops = { ...list, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
+const pushSpec = {
+  ...list,
+  kind: 'write',
+  flags: ['write', 'denyoom', 'fast'],
+  arity: -3,
+} as const;
+const popSpec = { ...list, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
 
 export const listCommands: readonly StateCommand[] = [
   {
-    ...pushes,
+    ...pushSpec,
     name: 'lpush',
     id: 50,
     summary: 'Prepends one or more items to a list; creates the key if it does not exist.',
     execute: (keyspace, args, reply) => push(keyspace, args, 'left', reply),
   },
   {
-    ...pushes,
+    ...pushSpec,
     name: 'rpush',
     id: 51,
     summary: 'Appends one or more items to a list; creates the key if it does not exist.',
     execute: (keyspace, args, reply) => push(keyspace, args, 'right', reply),
   },
   {
-    ...pops,
+    ...popSpec,
     name: 'lpop',
     id: 52,
     summary: 'Removes and returns the first items of a list.',
     execute: (keyspace, args, reply) => pop(keyspace, args, 'left', reply),
   },
   {
-    ...pops,
+    ...popSpec,
     name: 'rpop',
     id: 53,
     summary: 'Removes and returns the last items of a list.',
@@ -66,13 +72,13 @@ export const listCommands: readonly StateCommand[] = [
 ];
 
 function push(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void {
-  const found = keyspace.find(args.text(0));
-  checkItemLimit((listOf(found)?.length ?? 0) + args.count - 1);
-  if (found === undefined) checkKeyLimit(keyspace, 1);
+  const current = keyspace.find(args.text(0));
+  checkItemLimit((listOf(current)?.length ?? 0) + args.count - 1);
+  if (current === undefined) checkKeyLimit(keyspace, 1);
   const entry =
-    found === undefined ? keyspace.put(args.text(0), new List()) : keyspace.makeWritable(found);
+    current === undefined ? keyspace.put(args.text(0), new List()) : keyspace.makeWritable(current);
   const items = entry.value as List;
-  if (found !== undefined) keyspace.markChanged(entry);
+  if (current !== undefined) keyspace.markChanged(entry);
   for (let i = 1; i < args.count; i++) {
     if (end === 'left') items.unshift(args.text(i));
     else items.push(args.text(i));
@@ -82,17 +88,17 @@ function push(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void 
 
 function pop(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void {
   if (args.count > 2) throw new CommandError(formatWrongArity(end === 'left' ? 'lpop' : 'rpop'));
-  const counted = args.count === 2;
-  const count = counted ? parseInteger(args.text(1)) : 1;
+  const hasCount = args.count === 2;
+  const count = hasCount ? parseInteger(args.text(1)) : 1;
   if (count === undefined || count < 0) throw new CommandError(notPositive);
-  const found = keyspace.find(args.text(0));
-  if (found === undefined || listOf(found) === undefined) {
-    return counted ? reply.nullArray() : reply.null();
+  const current = keyspace.find(args.text(0));
+  if (current === undefined || listOf(current) === undefined) {
+    return hasCount ? reply.nullArray() : reply.null();
   }
-  const entry = keyspace.makeWritable(found);
+  const entry = keyspace.makeWritable(current);
   const items = entry.value as List;
   const popped = Math.min(Number(count), items.length);
-  if (counted) reply.array(popped);
+  if (hasCount) reply.array(popped);
   for (let i = 0; i < popped; i++) reply.bulk(end === 'left' ? items.shift() : items.pop());
   if (items.length === 0) keyspace.remove(entry);
   else if (popped > 0) keyspace.markChanged(entry);

@@ -1,3 +1,4 @@
+/** The commands that increment and decrement 64-bit integers stored as strings. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { addInt64, type Integer, negateInt64 } from '../state/integers.ts';
@@ -19,8 +20,8 @@ export const numberCommands: readonly StateCommand[] = [
     name: 'incr',
     id: 20,
     arity: 2,
-    summary: 'Increments the integer value of a key by one; 0 if the key does not exist.',
-    execute: (keyspace, args, reply) => increase(keyspace, args, 1, reply),
+    summary: 'Increments the integer value of a key by one. A missing key counts as 0.',
+    execute: (keyspace, args, reply) => addTo(keyspace, args, 1, reply),
   },
   {
     ...write,
@@ -28,16 +29,15 @@ export const numberCommands: readonly StateCommand[] = [
     id: 21,
     arity: 3,
     summary: 'Increments the integer value of a key by a number.',
-    execute: (keyspace, args, reply) =>
-      increase(keyspace, args, requireInteger(args.text(1)), reply),
+    execute: (keyspace, args, reply) => addTo(keyspace, args, requireInteger(args.text(1)), reply),
   },
   {
     ...write,
     name: 'decr',
     id: 22,
     arity: 2,
-    summary: 'Decrements the integer value of a key by one; 0 if the key does not exist.',
-    execute: (keyspace, args, reply) => increase(keyspace, args, -1, reply),
+    summary: 'Decrements the integer value of a key by one. A missing key counts as 0.',
+    execute: (keyspace, args, reply) => addTo(keyspace, args, -1, reply),
   },
   {
     ...write,
@@ -46,20 +46,20 @@ export const numberCommands: readonly StateCommand[] = [
     arity: 3,
     summary: 'Decrements the integer value of a key by a number.',
     execute(keyspace, args, reply) {
-      const by = negateInt64(requireInteger(args.text(1)));
-      if (by === undefined) throw new CommandError('ERR decrement would overflow');
-      increase(keyspace, args, by, reply);
+      const delta = negateInt64(requireInteger(args.text(1)));
+      if (delta === undefined) throw new CommandError('ERR decrement would overflow');
+      addTo(keyspace, args, delta, reply);
     },
   },
 ];
 
-function increase(keyspace: Keyspace, args: Args, by: Integer, reply: ReplySink): void {
+function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink): void {
   const key = args.text(0);
-  const before = stringOf(keyspace.find(key));
-  const after = addInt64(before === undefined ? 0 : requireInteger(before), by);
-  if (after === undefined) throw new CommandError(wouldOverflow);
-  if (before === undefined) checkKeyLimit(keyspace, 1);
-  const digits = String(after);
+  const oldValue = stringOf(keyspace.find(key));
+  const newValue = addInt64(oldValue === undefined ? 0 : requireInteger(oldValue), delta);
+  if (newValue === undefined) throw new CommandError(wouldOverflow);
+  if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+  const digits = String(newValue);
   keyspace.put(key, digits);
   reply.integerString(digits);
 }

@@ -1,17 +1,17 @@
+/** Commands that need no state. They are state commands so that transactions can include them. */
 import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
 const pure = { kind: 'pure', keys: [0, 0, 0], flags: ['fast'], group: 'connection' } as const;
 
-/** They need no state; they are among the others because they may stand in a transaction. */
 export const pureCommands: readonly StateCommand[] = [
   {
     ...pure,
     name: 'ping',
     id: 2,
     arity: -1,
-    summary: 'Says PONG, or what it is given.',
+    summary: 'Returns PONG, or the argument if there is one.',
     execute(_, args, reply) {
       if (args.count > 1) throw new CommandError(formatWrongArity('ping'));
       if (args.count === 0) reply.simple('PONG');
@@ -23,7 +23,7 @@ export const pureCommands: readonly StateCommand[] = [
     name: 'echo',
     id: 3,
     arity: 2,
-    summary: 'Says what it is given.',
+    summary: 'Returns the argument.',
     execute: (_, args, reply) => reply.bulk(args.text(0)),
   },
   {
@@ -32,7 +32,7 @@ export const pureCommands: readonly StateCommand[] = [
     id: 5,
     arity: 1,
     group: 'transactions',
-    summary: 'Forgets what is watched; EXEC does so anyway.',
+    summary: 'Stops watching all keys.',
     execute: (_, _args, reply) => reply.simple('OK'),
   },
   {
@@ -40,7 +40,7 @@ export const pureCommands: readonly StateCommand[] = [
     name: 'select',
     id: 4,
     arity: 2,
-    summary: 'Chooses database 0; there is no other.',
+    summary: 'Selects a database. Only database 0 exists.',
     execute(_, args, reply) {
       const database = parseInteger(args.text(0));
       if (database === undefined) throw new CommandError(notAnInteger);

@@ -1,16 +1,17 @@
+/** The SET command and its options. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { syntaxError } from '../state/error-messages.ts';
+import { formatInvalidExpiry, syntaxError } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { parseExpireAtMs } from './expiry-times.ts';
-import { checkKeyLimit, stringOf } from './values.ts';
+import { computeExpireAtMs } from './expiry.ts';
+import { checkKeyLimit, requireInteger, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
-  answersBefore: boolean;
+  returnsOldValue: boolean;
   keepsExpiry: boolean;
-  /** Argument with the time to live, and what one of its units is. */
+  /** The index of the time-to-live argument, or 0 if there is none. */
   expiryArgument: number;
   expiryUnitMs: number;
 }
@@ -36,53 +37,58 @@ export const setStringCommand: StateCommand = {
 
 function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const options = parseOptions(args);
-  const expiry =
-    options.expiryArgument === 0
-      ? 0
-      : parseExpireAtMs(keyspace, args.text(options.expiryArgument), options.expiryUnitMs, 'set');
+  const expiry = parseExpiry(keyspace, args, options);
   const key = args.text(0);
-  const found = keyspace.find(key);
-  const before = options.answersBefore ? stringOf(found) : undefined;
-  const refused = options.condition === (found === undefined ? 'XX' : 'NX');
-  if (!refused) {
-    if (found === undefined) checkKeyLimit(keyspace, 1);
+  const current = keyspace.find(key);
+  const oldValue = options.returnsOldValue ? stringOf(current) : undefined;
+  const isSkipped = options.condition === (current === undefined ? 'XX' : 'NX');
+  if (!isSkipped) {
+    if (current === undefined) checkKeyLimit(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
     if (!options.keepsExpiry) keyspace.expiries.setExpiry(entry, expiry);
   }
-  if (before !== undefined) reply.bulk(before);
-  else if (refused || options.answersBefore) reply.null();
+  if (oldValue !== undefined) reply.bulk(oldValue);
+  else if (isSkipped || options.returnsOldValue) reply.null();
   else reply.simple('OK');
+}
+
+/** Returns the expiry time, or 0 for none. Unlike EXPIRE, SET requires a positive time to live. */
+function parseExpiry(keyspace: Keyspace, args: Args, options: SetOptions): number {
+  if (options.expiryArgument === 0) return 0;
+  const ttl = requireInteger(args.text(options.expiryArgument));
+  if (ttl <= 0) throw new CommandError(formatInvalidExpiry('set'));
+  return computeExpireAtMs(keyspace, Number(ttl) * options.expiryUnitMs, 'set');
 }
 
 function parseOptions(args: Args): SetOptions {
   const options: SetOptions = {
     condition: 'none',
-    answersBefore: false,
+    returnsOldValue: false,
     keepsExpiry: false,
     expiryArgument: 0,
     expiryUnitMs: 0,
   };
   for (let i = 2; i < args.count; i++) {
-    if (!takeOption(options, args, i)) throw new CommandError(syntaxError);
+    if (!applyOption(options, args, i)) throw new CommandError(syntaxError);
     if (options.expiryArgument === i + 1) i++;
   }
   return options;
 }
 
-/** False if option i is unknown or contradicts an earlier one. */
-function takeOption(options: SetOptions, args: Args, i: number): boolean {
+/** Returns false if option `i` is unknown or conflicts with an earlier option. */
+function applyOption(options: SetOptions, args: Args, i: number): boolean {
   if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
   else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
-  else if (args.is(i, 'GET')) options.answersBefore = true;
+  else if (args.is(i, 'GET')) options.returnsOldValue = true;
   else if (args.is(i, 'KEEPTTL') && options.expiryArgument === 0) options.keepsExpiry = true;
-  else return takeExpiry(options, args, i);
+  else return applyExpiryOption(options, args, i);
   return true;
 }
 
-function takeExpiry(options: SetOptions, args: Args, i: number): boolean {
+function applyExpiryOption(options: SetOptions, args: Args, i: number): boolean {
   const unitMs = args.is(i, 'EX') ? 1_000 : args.is(i, 'PX') ? 1 : 0;
-  const contradicts = options.expiryArgument !== 0 && options.expiryUnitMs !== unitMs;
-  if (unitMs === 0 || options.keepsExpiry || contradicts || i + 1 >= args.count) return false;
+  const conflicts = options.expiryArgument !== 0 && options.expiryUnitMs !== unitMs;
+  if (unitMs === 0 || options.keepsExpiry || conflicts || i + 1 >= args.count) return false;
   options.expiryArgument = i + 1;
   options.expiryUnitMs = unitMs;
   return true;

@@ -1,3 +1,4 @@
+/** The commands on sets. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SetValue } from '../state/entry.ts';
@@ -26,7 +27,7 @@ export const setCommands: readonly StateCommand[] = [
     kind: 'write',
     arity: -3,
     flags: ['write', 'fast'],
-    summary: 'Removes one or more members from a set, and the key with the last one.',
+    summary: 'Removes one or more members from a set, and the key if no members remain.',
     execute: removeMembers,
   },
   {
@@ -58,34 +59,34 @@ export const setCommands: readonly StateCommand[] = [
     id: 74,
     arity: 3,
     flags: ['readonly', 'fast'],
-    summary: 'Says whether a member belongs to a set: 1 or 0.',
+    summary: 'Returns 1 if the member belongs to the set, and 0 otherwise.',
     execute: (keyspace, args, reply) =>
       reply.integer(setOf(keyspace.find(args.text(0)))?.has(args.text(1)) === true ? 1 : 0),
   },
 ];
 
 function addMembers(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const found = keyspace.find(args.text(0));
-  const before = setOf(found)?.size ?? 0;
-  checkItemLimit(before + args.count - 1);
-  if (found === undefined) checkKeyLimit(keyspace, 1);
+  const current = keyspace.find(args.text(0));
+  const oldSize = setOf(current)?.size ?? 0;
+  checkItemLimit(oldSize + args.count - 1);
+  if (current === undefined) checkKeyLimit(keyspace, 1);
   const entry =
-    found === undefined ? keyspace.put(args.text(0), new Set()) : keyspace.makeWritable(found);
+    current === undefined ? keyspace.put(args.text(0), new Set()) : keyspace.makeWritable(current);
   const members = entry.value as SetValue;
   for (let i = 1; i < args.count; i++) members.add(args.text(i));
   entry.value = upgradeSetIfLarge(members);
-  if (found !== undefined && members.size > before) keyspace.markChanged(entry);
-  reply.integer(members.size - before);
+  if (current !== undefined && members.size > oldSize) keyspace.markChanged(entry);
+  reply.integer(members.size - oldSize);
 }
 
 function removeMembers(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const found = keyspace.find(args.text(0));
-  if (found === undefined || setOf(found) === undefined) return reply.integer(0);
-  const entry = keyspace.makeWritable(found);
+  const current = keyspace.find(args.text(0));
+  if (current === undefined || setOf(current) === undefined) return reply.integer(0);
+  const entry = keyspace.makeWritable(current);
   const members = entry.value as SetValue;
-  const before = members.size;
+  const oldSize = members.size;
   for (let i = 1; i < args.count; i++) members.delete(args.text(i));
   if (members.size === 0) keyspace.remove(entry);
-  else if (members.size < before) keyspace.markChanged(entry);
-  reply.integer(before - members.size);
+  else if (members.size < oldSize) keyspace.markChanged(entry);
+  reply.integer(oldSize - members.size);
 }

@@ -1,3 +1,4 @@
+/** All commands that can appear in the log or in a transaction. */
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -8,7 +9,6 @@ import { pureCommands } from './pure.ts';
 import { setCommands } from './sets.ts';
 import { stringCommands } from './strings.ts';
 
-/** Every command that a log or a transaction may hold. */
 export const stateCommands: readonly StateCommand[] = [
   ...pureCommands,
   ...stringCommands,
@@ -20,11 +20,8 @@ export const stateCommands: readonly StateCommand[] = [
   ...setCommands,
 ];
 
-/** By `id`. */
-export const stateCommandById: readonly (StateCommand | undefined)[] = byId();
-
-function byId(): (StateCommand | undefined)[] {
-  const commands = new Array<StateCommand | undefined>(256).fill(undefined);
-  for (const command of stateCommands) commands[command.id] = command;
-  return commands;
-}
+/** Indexed by command ID. */
+export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
+  { length: 256 },
+  (_, id) => stateCommands.find((command) => command.id === id),
+);

@@ -1,11 +1,12 @@
+/** The string commands. SET is in set-string.ts. */
 import { stateLimits } from '../state/state-limits.ts';
 import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { setStringCommand } from './set-string.ts';
 import { checkKeyLimit, stringOf } from './values.ts';
 
-/** An appended text is put together once its pieces cost as much memory as its characters. */
-const pieceBytes = 32;
+/** V8's cost per concatenation. APPEND flattens a string once this overhead exceeds its length. */
+const fragmentOverheadBytes = 32;
 
 export const stringCommands: readonly StateCommand[] = [
   {
@@ -52,11 +53,11 @@ export const stringCommands: readonly StateCommand[] = [
     summary: 'Returns the previous string value of a key after setting it to a new value.',
     execute(keyspace, args, reply) {
       const key = args.text(0);
-      const before = stringOf(keyspace.find(key));
-      if (before === undefined) checkKeyLimit(keyspace, 1);
+      const oldValue = stringOf(keyspace.find(key));
+      if (oldValue === undefined) checkKeyLimit(keyspace, 1);
       keyspace.expiries.setExpiry(keyspace.put(key, args.text(1)), 0);
-      if (before === undefined) reply.null();
-      else reply.bulk(before);
+      if (oldValue === undefined) reply.null();
+      else reply.bulk(oldValue);
     },
   },
   {
@@ -70,18 +71,18 @@ export const stringCommands: readonly StateCommand[] = [
     summary: 'Appends a string to the value of a key; creates the key if it does not exist.',
     execute(keyspace, args, reply) {
       const key = args.text(0);
-      const found = keyspace.find(key);
-      const before = stringOf(found);
-      const length = (before?.length ?? 0) + args.length(1);
+      const current = keyspace.find(key);
+      const oldValue = stringOf(current);
+      const length = (oldValue?.length ?? 0) + args.length(1);
       if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
-      if (found === undefined || before === undefined) {
+      if (current === undefined || oldValue === undefined) {
         checkKeyLimit(keyspace, 1);
         keyspace.put(key, args.text(1));
       } else {
-        const entry = keyspace.makeWritable(found);
-        entry.value = before + args.text(1);
+        const entry = keyspace.makeWritable(current);
+        entry.value = oldValue + args.text(1);
         entry.fragmentCount++;
-        if (entry.fragmentCount * pieceBytes > length) {
+        if (entry.fragmentCount * fragmentOverheadBytes > length) {
           entry.value = Buffer.from(entry.value, 'latin1').toString('latin1');
           entry.fragmentCount = 0;
         }

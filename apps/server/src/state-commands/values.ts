@@ -1,3 +1,4 @@
+/** Type and limit checks shared by the state commands. Each throws CommandError on failure. */
 import type {
   ReadonlyEntry,
   HashValue,
@@ -14,36 +15,36 @@ import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import { CommandError } from './command.ts';
 
-/** The string of a key; undefined if there is none. Refuses another type; so do the others. */
-export function stringOf(found: ReadonlyEntry | undefined): string | undefined {
-  if (found === undefined) return undefined;
-  if (typeof found.value !== 'string') throw new CommandError(wrongType);
-  return found.value;
+/** Like the three functions below, returns undefined for a missing key and rejects other types. */
+export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
+  if (entry === undefined) return undefined;
+  if (typeof entry.value !== 'string') throw new CommandError(wrongType);
+  return entry.value;
 }
 
-export function listOf(found: ReadonlyEntry | undefined): ReadonlyList | undefined {
-  if (found === undefined) return undefined;
-  if (!(found.value instanceof List)) throw new CommandError(wrongType);
-  return found.value;
+export function listOf(entry: ReadonlyEntry | undefined): ReadonlyList | undefined {
+  if (entry === undefined) return undefined;
+  if (!(entry.value instanceof List)) throw new CommandError(wrongType);
+  return entry.value;
 }
 
-export function hashOf(found: ReadonlyEntry | undefined): ReadonlyHashValue | undefined {
-  const value = found?.value;
+export function hashOf(entry: ReadonlyEntry | undefined): ReadonlyHashValue | undefined {
+  const value = entry?.value;
   if (value === undefined || value instanceof Map || value instanceof LargeHash) return value;
   throw new CommandError(wrongType);
 }
 
-export function setOf(found: ReadonlyEntry | undefined): ReadonlySetValue | undefined {
-  const value = found?.value;
+export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | undefined {
+  const value = entry?.value;
   if (value === undefined || value instanceof Set || value instanceof LargeSet) return value;
   throw new CommandError(wrongType);
 }
 
-/** To be called whenever a hash has more fields than before. */
+/** Must be called after adding fields to a hash. */
 export const upgradeHashIfLarge = (hash: HashValue): HashValue =>
   hash instanceof Map && hash.size > smallItemsMax ? new LargeHash(hash) : hash;
 
-/** To be called whenever a set has more members than before. */
+/** Must be called after adding members to a set. */
 export const upgradeSetIfLarge = (members: SetValue): SetValue =>
   members instanceof Set && members.size > smallItemsMax ? new LargeSet(members) : members;
 
@@ -53,11 +54,10 @@ export function requireInteger(text: string): Integer {
   return value;
 }
 
-/** Refuses new keys when the keyspace is full. */
-export function checkKeyLimit(keyspace: Keyspace, keys: number): void {
-  if (keyspace.size + keys > stateLimits.keysMax) throw new CommandError(tooManyKeys);
+export function checkKeyLimit(keyspace: Keyspace, newKeys: number): void {
+  if (keyspace.size + newKeys > stateLimits.keysMax) throw new CommandError(tooManyKeys);
 }
 
-export function checkItemLimit(items: number): void {
-  if (items > stateLimits.itemsMax) throw new CommandError(tooManyItems);
+export function checkItemLimit(itemCount: number): void {
+  if (itemCount > stateLimits.itemsMax) throw new CommandError(tooManyItems);
 }

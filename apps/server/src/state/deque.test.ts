@@ -1,8 +1,9 @@
+/** Checks Deque against an array model. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Deque } from './deque.ts';
 
-test('it is an array, only quicker at the front', () => {
+test('behaves like an array under random operations at both ends', () => {
   const step = fc.constantFrom('push', 'unshift', 'pop', 'shift');
   fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 300 }), (steps) => {

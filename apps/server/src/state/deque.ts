@@ -1,6 +1,7 @@
+/** A double-ended queue, implemented as a ring buffer whose capacity is a power of two. */
+
 const capacityMin = 4;
 
-/** A list with both ends open, in constant time: a ring whose capacity is a power of two. */
 export class Deque<T> {
   #items: (T | undefined)[];
   #head = 0;
@@ -17,30 +18,30 @@ export class Deque<T> {
     return this.#length;
   }
 
-  /** The i-th item, 0 ≤ i < length. */
+  /** Requires 0 ≤ i < length. */
   at(i: number): T {
     return this.#items[(this.#head + i) & (this.#items.length - 1)] as T;
   }
 
   push(item: T): void {
-    this.#makeRoom();
+    this.#growIfFull();
     this.#items[(this.#head + this.#length) & (this.#items.length - 1)] = item;
     this.#length++;
   }
 
   unshift(item: T): void {
-    this.#makeRoom();
+    this.#growIfFull();
     this.#head = (this.#head - 1) & (this.#items.length - 1);
     this.#items[this.#head] = item;
     this.#length++;
   }
 
   pop(): T {
-    const place = (this.#head + this.#length - 1) & (this.#items.length - 1);
-    const item = this.#items[place] as T;
-    this.#items[place] = undefined;
+    const index = (this.#head + this.#length - 1) & (this.#items.length - 1);
+    const item = this.#items[index] as T;
+    this.#items[index] = undefined;
     this.#length--;
-    this.#giveRoomBack();
+    this.#shrinkIfSparse();
     return item;
   }
 
@@ -49,7 +50,7 @@ export class Deque<T> {
     this.#items[this.#head] = undefined;
     this.#head = (this.#head + 1) & (this.#items.length - 1);
     this.#length--;
-    this.#giveRoomBack();
+    this.#shrinkIfSparse();
     return item;
   }
 
@@ -61,11 +62,11 @@ export class Deque<T> {
     return copy;
   }
 
-  #makeRoom(): void {
+  #growIfFull(): void {
     if (this.#length === this.#items.length) this.#resize(2 * this.#length);
   }
 
-  #giveRoomBack(): void {
+  #shrinkIfSparse(): void {
     const capacity = this.#items.length;
     if (capacity > capacityMin && this.#length <= capacity / 4) this.#resize(capacity / 2);
   }

@@ -1,18 +1,18 @@
+/** A dense, copy-on-write array of all entries, which defines their order in a snapshot. */
 import type { Entry } from './entry.ts';
 
 const shardBits = 10;
 const shardEntries = 1 << shardBits;
 
 /**
- * All entries, one after the other: a new one comes last, and the last one takes the place of one
- * that goes. So the order is a matter of what was executed alone, and a load that adds them in it
- * goes on as if nothing had been. Shards of 1,024 are copied before their first change while a view
- * has them.
+ * New entries are appended, and the last entry fills the gap of a removed one. The order thus
+ * depends only on the executed commands, and loading a snapshot reproduces it. A shard that a view
+ * may share is copied before its first change.
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /** By shard: views that were opened before it was made do not have it. */
-  #born: number[] = [];
+  /** Per shard, the value of `#viewsOpened` when it was created. Only later views share it. */
+  #generations: number[] = [];
   #size = 0;
   #viewsOpened = 0;
 
@@ -24,49 +24,48 @@ export class EntryTable {
     this.#put(entry, this.#size++);
   }
 
-  /** Another one takes its place. */
-  replace(entry: Entry, by: Entry): void {
-    this.#put(by, entry.tableIndex);
+  replace(entry: Entry, replacement: Entry): void {
+    this.#put(replacement, entry.tableIndex);
   }
 
   remove(entry: Entry): void {
-    const at = --this.#size;
-    const last = this.#ownShard(at >> shardBits).pop() as Entry;
+    const index = --this.#size;
+    const last = this.#writableShard(index >> shardBits).pop() as Entry;
     if (last !== entry) this.#put(last, entry.tableIndex);
-    if (at % shardEntries > 0) return;
+    if (index % shardEntries > 0) return;
     this.#shards.pop();
-    this.#born.pop();
+    this.#generations.pop();
   }
 
   clear(): void {
     this.#shards = [];
-    this.#born = [];
+    this.#generations = [];
     this.#size = 0;
   }
 
-  /** The entries as they are, in shards; each shard is let go of when it is taken. */
+  /** Returns the current shards. The generator releases each shard as it yields it. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
-    return taken([...this.#shards]);
+    return consume([...this.#shards]);
   }
 
-  #put(entry: Entry, at: number): void {
-    entry.tableIndex = at;
-    this.#ownShard(at >> shardBits)[at % shardEntries] = entry;
+  #put(entry: Entry, index: number): void {
+    entry.tableIndex = index;
+    this.#writableShard(index >> shardBits)[index % shardEntries] = entry;
   }
 
-  #ownShard(at: number): Entry[] {
-    const shard = this.#shards[at];
-    // Views that are closed count as well: a copy too many, of some microseconds.
-    if (shard !== undefined && this.#born[at] === this.#viewsOpened) return shard;
+  #writableShard(index: number): Entry[] {
+    const shard = this.#shards[index];
+    // Closed views count too, which at worst costs an unnecessary copy of a few microseconds.
+    if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
     const own = shard?.slice() ?? [];
-    this.#shards[at] = own;
-    this.#born[at] = this.#viewsOpened;
+    this.#shards[index] = own;
+    this.#generations[index] = this.#viewsOpened;
     return own;
   }
 }
 
-function* taken(shards: (readonly Entry[])[]): Generator<readonly Entry[], void, undefined> {
+function* consume(shards: (readonly Entry[])[]): Generator<readonly Entry[], void, undefined> {
   for (let i = 0; i < shards.length; i++) {
     const shard = shards[i] as readonly Entry[];
     shards[i] = [];

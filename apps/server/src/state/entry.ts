@@ -1,21 +1,18 @@
+/** A keyspace entry, and the types of value that it can hold. */
 import type { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 
 export type HashValue = Map<string, string> | LargeHash;
 export type SetValue = Set<string> | LargeSet;
 
-/** Texts are latin1 strings, one character for each byte. */
+/** Strings are latin1, one character per byte. */
 export type Value = string | List | HashValue | SetValue;
 
-/** A value that is only looked at. */
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
 export type ReadonlyHashValue = Pick<HashValue, 'get' | 'size'> & Iterable<[string, string]>;
 export type ReadonlySetValue = Pick<SetValue, 'has' | 'size'> & Iterable<string>;
 
-/**
- * What is under a key, to be looked at only: a view of the keyspace may have it, too.
- * `Keyspace.own` gives it to be changed.
- */
+/** An entry that a view may share. Call `Keyspace.makeWritable` before changing it. */
 export interface ReadonlyEntry {
   readonly key: string;
   readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
@@ -23,36 +20,35 @@ export interface ReadonlyEntry {
   readonly expireAtMs: number;
 }
 
-/** One key and what it holds. */
 export class Entry implements ReadonlyEntry {
   readonly key: string;
   value: Value;
-  /** Drawn anew from the keyspace's counter by each change: what WATCH compares. */
+  /** Taken from the keyspace's change counter on every change. WATCH compares it. */
   version = 0;
-  /** Group time at which the key is gone; 0 means never. */
+  /** The group time at which the key expires, or 0 for never. */
   expireAtMs = 0;
-  /** Where it stands in the heap of expiries; −1 if it does not expire. */
+  /** The index in the expiry heap, or −1 if the key does not expire. */
   heapIndex = -1;
-  /** Where it stands in the table of all entries. */
+  /** The index in the entry table. */
   tableIndex = -1;
-  /** Pieces that an appended text still consists of in memory; see APPEND. */
+  /** The number of APPENDs since the string was last flattened. */
   fragmentCount = 0;
-  /** Views of the keyspace that were opened before it was made: they do not have it. */
+  /** The number of views opened before this object was created. Only later views share it. */
   readonly generation: number;
 
-  constructor(key: string, value: Value, born: number) {
+  constructor(key: string, value: Value, generation: number) {
     this.key = key;
     this.value = value;
-    this.generation = born;
+    this.generation = generation;
   }
 
-  /** The same once more, to be changed. A large hash or set is shared: it is frozen by itself. */
-  copy(born: number): Entry {
-    return this.withValue(copyOf(this.value), born);
+  /** Large hashes and sets are not copied, because they implement copy-on-write themselves. */
+  copy(generation: number): Entry {
+    return this.withValue(copyValue(this.value), generation);
   }
 
-  withValue(value: Value, born: number): Entry {
-    const copy = new Entry(this.key, value, born);
+  withValue(value: Value, generation: number): Entry {
+    const copy = new Entry(this.key, value, generation);
     copy.version = this.version;
     copy.expireAtMs = this.expireAtMs;
     copy.heapIndex = this.heapIndex;
@@ -62,7 +58,7 @@ export class Entry implements ReadonlyEntry {
   }
 }
 
-function copyOf(value: Value): Value {
+function copyValue(value: Value): Value {
   if (value instanceof List) return value.copy();
   if (value instanceof Map) return new Map(value);
   return value instanceof Set ? new Set(value) : value;

@@ -1,4 +1,5 @@
-/** What Redis says, word for word: clients compare these. */
+/** Error replies. All but the OOM errors match Redis exactly, because clients compare them. */
+
 export const wrongType = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 export const notAnInteger = 'ERR value is not an integer or out of range';
 export const notPositive = 'ERR value is out of range, must be positive';

@@ -1,9 +1,10 @@
+/** Checks ExpiryHeap against a sorted array. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Entry } from './entry.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 
-test('the first is always the earliest, whatever was placed, moved and removed', () => {
+test('returns the earliest expiry after any sequence of inserts, updates and removals', () => {
   const step = fc.tuple(fc.integer({ min: 0, max: 15 }), fc.integer({ min: 0, max: 9 }));
   fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 200 }), (steps) => {

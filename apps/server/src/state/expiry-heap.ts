@@ -1,9 +1,7 @@
+/** A binary min-heap of the entries that expire. */
 import type { Entry } from './entry.ts';
 
-/**
- * The entries that expire, the earliest first; of two at the same time the one with the lesser
- * key, so that the order does not depend on how the heap came about.
- */
+/** Ties are broken by key, so the expiry order does not depend on the order of insertion. */
 export class ExpiryHeap {
   readonly #entries: Entry[] = [];
 
@@ -15,7 +13,7 @@ export class ExpiryHeap {
     return this.#entries[0];
   }
 
-  /** Puts an entry where its time belongs, whether or not it was in. 0 takes it out. */
+  /** Inserts or repositions the entry. An expiry of 0 removes it. */
   setExpiry(entry: Entry, expireAtMs: number): void {
     entry.expireAtMs = expireAtMs;
     if (expireAtMs === 0) return this.remove(entry);
@@ -23,56 +21,56 @@ export class ExpiryHeap {
       entry.heapIndex = this.#entries.length;
       this.#entries.push(entry);
     }
-    this.#settle(entry);
+    this.#sift(entry);
   }
 
-  /** Its time stays as it is: a view may have the entry. */
+  /** Does not reset `expireAtMs`, because a view may share the entry. */
   remove(entry: Entry): void {
-    const at = entry.heapIndex;
-    if (at < 0) return;
+    const index = entry.heapIndex;
+    if (index < 0) return;
     entry.heapIndex = -1;
     const last = this.#entries.pop() as Entry;
     if (last === entry) return;
-    this.#put(last, at);
-    this.#settle(last);
+    this.#put(last, index);
+    this.#sift(last);
   }
 
-  /** Another one of the same key and time stands for it from now on. */
-  replace(entry: Entry, by: Entry): void {
-    if (entry.heapIndex >= 0) this.#put(by, entry.heapIndex);
+  /** The replacement must have the same key and expiry. */
+  replace(entry: Entry, replacement: Entry): void {
+    if (entry.heapIndex >= 0) this.#put(replacement, entry.heapIndex);
   }
 
   clear(): void {
     this.#entries.length = 0;
   }
 
-  #settle(entry: Entry): void {
-    let at = entry.heapIndex;
-    while (at > 0) {
-      const above = this.#entries[(at - 1) >> 1] as Entry;
-      if (!isBefore(entry, above)) break;
-      this.#put(above, at);
-      at = (at - 1) >> 1;
+  #sift(entry: Entry): void {
+    let index = entry.heapIndex;
+    while (index > 0) {
+      const parent = this.#entries[(index - 1) >> 1] as Entry;
+      if (!isBefore(entry, parent)) break;
+      this.#put(parent, index);
+      index = (index - 1) >> 1;
     }
     while (true) {
-      const below = this.#lesserBelow(at);
-      if (below === undefined || !isBefore(below, entry)) break;
-      const next = below.heapIndex;
-      this.#put(below, at);
-      at = next;
+      const child = this.#smallerChild(index);
+      if (child === undefined || !isBefore(child, entry)) break;
+      const next = child.heapIndex;
+      this.#put(child, index);
+      index = next;
     }
-    this.#put(entry, at);
+    this.#put(entry, index);
   }
 
-  #lesserBelow(at: number): Entry | undefined {
-    const left = this.#entries[2 * at + 1];
-    const right = this.#entries[2 * at + 2];
+  #smallerChild(index: number): Entry | undefined {
+    const left = this.#entries[2 * index + 1];
+    const right = this.#entries[2 * index + 2];
     return left !== undefined && right !== undefined && isBefore(right, left) ? right : left;
   }
 
-  #put(entry: Entry, at: number): void {
-    this.#entries[at] = entry;
-    entry.heapIndex = at;
+  #put(entry: Entry, index: number): void {
+    this.#entries[index] = entry;
+    entry.heapIndex = index;
   }
 }
 

@@ -1,3 +1,4 @@
+/** Checks KeyIndex against a Map model. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Entry } from './entry.ts';
@@ -5,7 +6,7 @@ import { KeyIndex } from './key-index.ts';
 
 const keys = Array.from({ length: 16 }, (_, n) => `key-${n}`);
 
-test('it is a map, also of keys for which the first one has no room', () => {
+test('behaves like a Map, including for keys in the overflow map', () => {
   const step = fc.tuple(
     fc.constantFrom('add', 'add', 'replace', 'delete', 'clear'),
     fc.integer({ min: 0, max: 15 }),
@@ -16,14 +17,14 @@ test('it is a map, also of keys for which the first one has no room', () => {
       const map = new Map<string, Entry>();
       for (const [name, n] of steps) {
         const entry = new Entry(`key-${n}`, '', 0);
-        const isThere = map.has(entry.key);
+        const exists = map.has(entry.key);
         if (name === 'clear' && n === 0) {
           index.clear();
           map.clear();
-        } else if ((name === 'add' && !isThere) || (name === 'replace' && isThere)) {
+        } else if ((name === 'add' && !exists) || (name === 'replace' && exists)) {
           index[name](entry);
           map.set(entry.key, entry);
-        } else if (name === 'delete' && isThere) {
+        } else if (name === 'delete' && exists) {
           index.delete(entry.key);
           map.delete(entry.key);
         }

@@ -1,43 +1,44 @@
+/** Looks up entries by key, without the size limit or long resize pauses of a single Map. */
 import { SnapshotMap } from '@rsl/snapshot';
 import type { Entry } from './entry.ts';
 
-/** The quickest map there is stands still for too long when a larger one grows. */
-const firstMax = 2 ** 21;
+/** A native Map is fastest, but resizing it beyond this size blocks the event loop for too long. */
+const defaultPrimarySizeMax = 2 ** 21;
 
-/** Entries by key, any number of them. */
 export class KeyIndex {
-  readonly #first = new Map<string, Entry>();
-  /** Those for which there was no room; most servers have none. */
-  readonly #rest = new SnapshotMap<string, Entry>();
-  readonly #firstMax: number;
+  readonly #primary = new Map<string, Entry>();
+  /** Holds the entries that did not fit in the primary map. Usually empty. */
+  readonly #overflow = new SnapshotMap<string, Entry>();
+  readonly #primarySizeMax: number;
 
-  constructor(max = firstMax) {
-    this.#firstMax = max;
+  constructor(primarySizeMax = defaultPrimarySizeMax) {
+    this.#primarySizeMax = primarySizeMax;
   }
 
   get(key: string): Entry | undefined {
-    const entry = this.#first.get(key);
-    return entry === undefined && this.#rest.size > 0 ? this.#rest.get(key) : entry;
+    const entry = this.#primary.get(key);
+    return entry === undefined && this.#overflow.size > 0 ? this.#overflow.get(key) : entry;
   }
 
-  /** A key that is not there yet. */
+  /** The key must not be present. */
   add(entry: Entry): void {
-    if (this.#first.size < this.#firstMax) this.#first.set(entry.key, entry);
-    else this.#rest.set(entry.key, entry);
+    if (this.#primary.size < this.#primarySizeMax) this.#primary.set(entry.key, entry);
+    else this.#overflow.set(entry.key, entry);
   }
 
-  /** Another entry of a key that is there. */
-  replace(by: Entry): void {
-    if (this.#rest.size > 0 && !this.#first.has(by.key)) this.#rest.set(by.key, by);
-    else this.#first.set(by.key, by);
+  /** The key must be present. */
+  replace(entry: Entry): void {
+    if (this.#overflow.size > 0 && !this.#primary.has(entry.key)) {
+      this.#overflow.set(entry.key, entry);
+    } else this.#primary.set(entry.key, entry);
   }
 
   delete(key: string): void {
-    if (!this.#first.delete(key)) this.#rest.delete(key);
+    if (!this.#primary.delete(key)) this.#overflow.delete(key);
   }
 
   clear(): void {
-    this.#first.clear();
-    this.#rest.clear();
+    this.#primary.clear();
+    this.#overflow.clear();
   }
 }

@@ -1,60 +1,60 @@
+/** An immutable point-in-time view of a keyspace, from which a snapshot is saved. */
 import type { FrozenMap } from '@rsl/snapshot';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 
-type Large = LargeHash | LargeSet;
+type LargeValue = LargeHash | LargeSet;
 
-/** A keyspace as it was at one moment. */
 export class KeyspaceView {
   readonly timeMs: number;
   readonly changes: number;
   readonly size: number;
-  /** Of the views of a keyspace, the how manieth. */
+  /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
-  /** Large hashes and sets that were changed since, or are done with. */
+  /** Large hashes and sets, each frozen when it is first changed or read by `itemsOf`. */
   readonly #frozen = new Map<Entry, FrozenMap<string, string | true>>();
-  readonly #closed: () => void;
+  readonly #onClose: () => void;
 
   constructor(
-    of: Pick<KeyspaceView, 'timeMs' | 'changes' | 'size'>,
+    source: Pick<KeyspaceView, 'timeMs' | 'changes' | 'size'>,
     shards: Generator<readonly Entry[], void, undefined>,
-    number: number,
-    closed: () => void,
+    generation: number,
+    onClose: () => void,
   ) {
-    this.timeMs = of.timeMs;
-    this.changes = of.changes;
-    this.size = of.size;
-    this.generation = number;
+    this.timeMs = source.timeMs;
+    this.changes = source.changes;
+    this.size = source.size;
+    this.generation = generation;
     this.#shards = shards;
-    this.#closed = closed;
+    this.#onClose = onClose;
   }
 
   *entries(): Generator<Entry, void, undefined> {
     for (const shard of this.#shards) yield* shard;
   }
 
-  /** The fields of a large hash, or the members of a large set, which may be changing meanwhile. */
-  itemsOf(entry: Entry, value: Large): FrozenMap<string, string | true> {
-    return this.#frozenOf(entry, value);
+  /** Returns the items that a large hash or set had when this view was opened. */
+  itemsOf(entry: Entry, value: LargeValue): FrozenMap<string, string | true> {
+    return this.#freezeOnce(entry, value);
   }
 
-  /** The entry is about to be changed in place, as somebody else's copy. */
+  /** Must be called before a copy of `entry` changes the large hash or set that they share. */
   preserve(entry: Entry): void {
     const { value } = entry;
     if (entry.generation >= this.generation) return;
-    if (value instanceof LargeHash || value instanceof LargeSet) this.#frozenOf(entry, value);
+    if (value instanceof LargeHash || value instanceof LargeSet) this.#freezeOnce(entry, value);
   }
 
-  /** Nobody walks it any more. A second call does nothing. */
+  /** Releases the view. Safe to call more than once. */
   close(): void {
     this.#shards.return();
     for (const frozen of this.#frozen.values()) frozen.close();
     this.#frozen.clear();
-    this.#closed();
+    this.#onClose();
   }
 
-  #frozenOf(entry: Entry, value: Large): FrozenMap<string, string | true> {
+  #freezeOnce(entry: Entry, value: LargeValue): FrozenMap<string, string | true> {
     let frozen = this.#frozen.get(entry);
     if (frozen === undefined) this.#frozen.set(entry, (frozen = value.freeze()));
     return frozen;

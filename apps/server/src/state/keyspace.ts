@@ -1,5 +1,6 @@
+/** All keys and their values, with expiry and copy-on-write views for snapshots. */
 import { requires } from '@rsl/contracts';
-import { MalformedError } from '../bundle/cursor.ts';
+import { MalformedError } from '../encoding.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
 import { EntryTable } from './entry-table.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
@@ -7,25 +8,22 @@ import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { stateLimits } from './state-limits.ts';
 
-/** Expired keys that one batch removes at most; what is left is hidden, and goes with the next. */
+/** Any further expired keys are hidden from commands, and removed by later batches. */
 const removedPerBatchMax = 10_000;
 
-/**
- * All keys, at one moment of group time. Entries are changed in place; while a view is open that
- * has one, it is copied before its first change.
- */
+/** Entries change in place, except that one shared with an open view is copied first. */
 export class Keyspace {
   readonly expiries = new ExpiryHeap();
-  /** Group time of the last batch. */
+  /** The group time of the last batch. */
   timeMs = 0;
-  /** Counts changes of keys; each takes the next number as the key's version. */
+  /** Counts all changes. A changed key takes the new count as its version. */
   changes = 0;
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
   #viewsOpened = 0;
-  /** Number of the newest view that is open; 0 if none is. Entries born before are not ours. */
-  #frozen = 0;
+  /** The generation of the newest open view, or 0. Entries of lower generations are shared. */
+  #newestView = 0;
 
   get size(): number {
     return this.#table.size;
@@ -35,38 +33,38 @@ export class Keyspace {
     return this.#table.size >= stateLimits.keysMax;
   }
 
-  /** What lives under the key now. */
+  /** Ignores expired keys. */
   find(key: string): ReadonlyEntry | undefined {
     return this.#find(key);
   }
 
-  /** The number of the key's last change; 0 if there is no such key. */
+  /** Returns 0 if the key does not exist. */
   versionOf(key: string): number {
     return this.#find(key)?.version ?? 0;
   }
 
-  /** The same key, for changes in place: to be called before each command's first one. */
-  makeWritable(found: ReadonlyEntry): Entry {
-    const entry = found as Entry;
-    if (entry.generation >= this.#frozen) return entry;
+  /** Returns an entry that is safe to change in place. Call it before a command's first change. */
+  makeWritable(current: ReadonlyEntry): Entry {
+    const entry = current as Entry;
+    if (entry.generation >= this.#newestView) return entry;
     for (const view of this.#views) view.preserve(entry);
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 
-  /** Puts a value in place of whatever the key holds; an expiry stays. */
+  /** Creates the key or replaces its value. An existing expiry is retained. */
   put(key: string, value: Value): Entry {
-    const found = this.#index.get(key);
-    if (found !== undefined && !this.#isExpired(found)) {
+    const current = this.#index.get(key);
+    if (current !== undefined && !this.#isExpired(current)) {
       const entry =
-        found.generation >= this.#frozen
-          ? found
-          : this.#replace(found, found.withValue(value, this.#viewsOpened));
+        current.generation >= this.#newestView
+          ? current
+          : this.#replace(current, current.withValue(value, this.#viewsOpened));
       entry.value = value;
       entry.fragmentCount = 0;
       this.markChanged(entry);
       return entry;
     }
-    if (found !== undefined) this.remove(found);
+    if (current !== undefined) this.remove(current);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
     this.markChanged(entry);
@@ -77,14 +75,14 @@ export class Keyspace {
     entry.version = ++this.changes;
   }
 
-  remove(found: ReadonlyEntry): void {
+  remove(current: ReadonlyEntry): void {
     requires(
-      () => this.#index.get(found.key) === found,
-      'keyspace-1 what is removed is what is there, not what a view has',
+      () => this.#index.get(current.key) === current,
+      'keyspace-1 only the current entry of a key is removed, never an older one held by a view',
     );
-    this.#index.delete(found.key);
-    this.#table.remove(found as Entry);
-    this.expiries.remove(found as Entry);
+    this.#index.delete(current.key);
+    this.#table.remove(current as Entry);
+    this.expiries.remove(current as Entry);
     this.changes++;
   }
 
@@ -95,7 +93,7 @@ export class Keyspace {
     this.changes++;
   }
 
-  /** Group time has come to this; it never goes back. Removes what has expired by then. */
+  /** Advances group time, which never goes backwards, and removes expired keys. */
   advanceTime(timeMs: number): void {
     this.timeMs = Math.max(this.timeMs, timeMs);
     for (let removed = 0; removed < removedPerBatchMax; removed++) {
@@ -105,20 +103,21 @@ export class Keyspace {
     }
   }
 
-  /** As saved, in the order in which it was. */
+  /** Adds an entry from a snapshot. Entries must be restored in their saved order. */
   restore(entry: Entry, expireAtMs: number): void {
-    if (this.#index.get(entry.key) !== undefined)
-      throw new MalformedError('a saved key is there twice');
+    if (this.#index.get(entry.key) !== undefined) {
+      throw new MalformedError('duplicate key in snapshot');
+    }
     this.#add(entry);
     this.expiries.setExpiry(entry, expireAtMs);
   }
 
-  /** What there is now, to be walked once and in its own time; to be closed in the end. */
+  /** Opens a view of the current state. It can be iterated once, and must then be closed. */
   freeze(): KeyspaceView {
-    this.#frozen = ++this.#viewsOpened;
-    const view = new KeyspaceView(this, this.#table.freeze(), this.#frozen, () => {
+    this.#newestView = ++this.#viewsOpened;
+    const view = new KeyspaceView(this, this.#table.freeze(), this.#newestView, () => {
       this.#views.delete(view);
-      this.#frozen = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
+      this.#newestView = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
     });
     this.#views.add(view);
     return view;
@@ -134,12 +133,12 @@ export class Keyspace {
     return entry === undefined || this.#isExpired(entry) ? undefined : entry;
   }
 
-  /** The views keep the one that was there. */
-  #replace(entry: Entry, by: Entry): Entry {
-    this.#index.replace(by);
-    this.#table.replace(entry, by);
-    this.expiries.replace(entry, by);
-    return by;
+  /** Open views continue to see the old entry. */
+  #replace(entry: Entry, replacement: Entry): Entry {
+    this.#index.replace(replacement);
+    this.#table.replace(entry, replacement);
+    this.expiries.replace(entry, replacement);
+    return replacement;
   }
 
   #isExpired(entry: Entry): boolean {

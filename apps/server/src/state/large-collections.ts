@@ -1,21 +1,21 @@
+/** Hashes and sets that are too large to copy whole while a snapshot is being saved. */
 import { type FrozenMap, SnapshotMap } from '@rsl/snapshot';
 
-/** Beyond so many items a hash or a set is not copied as a whole any more. */
+/** A hash or set with more items becomes a LargeHash or LargeSet. */
 export const smallItemsMax = 128;
 
 /**
- * A hash of many fields, which stays one until it is gone: replicas agree on what is large, and so
- * on the order of replies. Small ones are in the order of insertion, large ones in that of
- * `SnapshotMap`; both are the same on every replica.
+ * A large hash never converts back, so replicas agree on which hashes are large, and therefore on
+ * the order of replies: insertion order for small hashes, and `SnapshotMap` order for large ones.
  */
 export class LargeHash extends SnapshotMap<string, string> {
   constructor(fields: Iterable<readonly [string, string]> = []) {
     super();
-    for (const [field, text] of fields) this.set(field, text);
+    for (const [field, value] of fields) this.set(field, value);
   }
 }
 
-/** A set of many members; see `LargeHash`. */
+/** The set counterpart of `LargeHash`. */
 export class LargeSet {
   readonly #members = new SnapshotMap<string, true>();
 

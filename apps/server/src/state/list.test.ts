@@ -1,9 +1,10 @@
+/** Checks List and its copies against an array model. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { test } from 'vitest';
 import { List } from './list.ts';
 
-test('it is an array, and a copy stays what it was', () => {
+test('behaves like an array, and changing a copy does not affect the original', () => {
   const step = fc.tuple(
     fc.constantFrom('push', 'unshift', 'pop', 'shift', 'copy'),
     fc.constantFrom(1, 100, 700, 2_000),

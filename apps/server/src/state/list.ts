@@ -1,31 +1,32 @@
+/** The list value type: a double-ended queue that is cheap to copy. */
 import { Deque } from './deque.ts';
 
 const blockItems = 512;
 const endItemsMax = 2 * blockItems;
 
 /**
- * The items of one key, with both ends open. What lies between the ends is in blocks that never
- * change, so a copy shares them: it costs at most the ends, and a pointer for each 512 items.
+ * Items between the two ends are stored in immutable blocks that copies share. A copy therefore
+ * costs only the two ends plus one pointer per block.
  */
 export class List {
-  /** Nothing unless there are blocks, or were some: then `back` is all of it. */
+  /** Undefined while the list is short, in which case `#back` holds all items. */
   #front: Deque<string> | undefined;
   #middle: Deque<readonly string[]> | undefined;
   #back = new Deque<string>();
 
   get length(): number {
-    return this.#front === undefined ? this.#back.length : this.#before + this.#back.length;
+    return this.#front === undefined ? this.#back.length : this.#backStart + this.#back.length;
   }
 
-  /** The i-th item, 0 ≤ i < length. */
+  /** Requires 0 ≤ i < length. */
   at(i: number): string {
     if (this.#front === undefined) return this.#back.at(i);
-    const inMiddle = i - this.#front.length;
-    if (inMiddle < 0) return this.#front.at(i);
-    const inBack = i - this.#before;
-    if (inBack >= 0) return this.#back.at(inBack);
-    const block = this.#middle?.at(Math.floor(inMiddle / blockItems)) ?? [];
-    return block[inMiddle % blockItems] as string;
+    const middleIndex = i - this.#front.length;
+    if (middleIndex < 0) return this.#front.at(i);
+    const backIndex = i - this.#backStart;
+    if (backIndex >= 0) return this.#back.at(backIndex);
+    const block = this.#middle?.at(Math.floor(middleIndex / blockItems)) ?? [];
+    return block[middleIndex % blockItems] as string;
   }
 
   push(item: string): void {
@@ -53,21 +54,21 @@ export class List {
     this.#middle.unshift(block);
   }
 
-  /** The last item of a list that has one. */
+  /** The list must not be empty. */
   pop(): string {
     if (this.#back.length === 0) {
       if (this.#middle !== undefined && this.#middle.length > 0) {
         this.#back = new Deque(this.#middle.pop());
-      } else this.#isAll(this.#front);
+      } else this.#collapseTo(this.#front);
     }
     return this.#back.pop();
   }
 
-  /** The first item of a list that has one. */
+  /** The list must not be empty. */
   shift(): string {
     if (this.#front === undefined) return this.#back.shift();
     if (this.#front.length === 0) {
-      if (this.#middle === undefined || this.#middle.length === 0) this.#isAll(this.#back);
+      if (this.#middle === undefined || this.#middle.length === 0) this.#collapseTo(this.#back);
       else this.#front = new Deque(this.#middle.shift());
     }
     return (this.#front ?? this.#back).shift();
@@ -85,11 +86,12 @@ export class List {
     for (let i = 0; i < this.length; i++) yield this.at(i);
   }
 
-  get #before(): number {
+  get #backStart(): number {
     return (this.#front?.length ?? 0) + blockItems * (this.#middle?.length ?? 0);
   }
 
-  #isAll(end: Deque<string> | undefined): void {
+  /** Returns to the short form, when `end` holds all remaining items. */
+  #collapseTo(end: Deque<string> | undefined): void {
     this.#back = end ?? this.#back;
     this.#front = undefined;
     this.#middle = undefined;

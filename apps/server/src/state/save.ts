@@ -1,4 +1,5 @@
-import { varintLengthMax, writeVarint } from '../bundle/varint.ts';
+/** Encodes a keyspace as a snapshot. Equal keyspaces produce identical bytes. */
+import { varintLengthMax, writeVarint } from '../encoding.ts';
 import type { Entry, Value } from './entry.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
@@ -17,68 +18,65 @@ export const snapshotEntryKinds = {
 } as const;
 
 const blockBytes = 64 * 1024;
-/** For the item that makes a block full; a larger one takes a larger block. */
+/** Extra capacity for the item that fills a block. A larger item causes a reallocation. */
 const spareBytes = 4 * 1024;
 
 /**
- * The keyspace as bytes, as it is at the call, encoded a block at a time as it is walked. Equal
- * keyspaces give equal bytes. Blocks are a 32-bit length (little-endian) and so many bytes, cut
- * between two items at about 64 KiB:
+ * Captures the keyspace at the time of the call, and encodes it lazily. Each block has a 32-bit
+ * little-endian length prefix, and ends between two items at about 64 KiB. Numbers are varints,
+ * and strings are length-prefixed.
  *
- *     header  format, group time, changes, keys
- *     key     kind, key, version, expiry (0: never), then
- *             string  its bytes
- *             list, set  number of items, then items; hash  number of fields, then field, value …
- *     end     kind 0, number of keys again
- *
- * Numbers are varints, texts a length and so many bytes.
+ *     header  format version, group time, change count, key count
+ *     key     kind, key, version, expiry (0 for never), value
+ *     value   a string; or an item count and the items (field and value for a hash)
+ *     end     kind 0, key count
  */
 export const saveKeyspace = (keyspace: Keyspace): Iterable<Uint8Array> =>
-  blocksOf(keyspace.freeze());
+  encodeBlocks(keyspace.freeze());
 
-function* blocksOf(view: KeyspaceView): Generator<Uint8Array, void, undefined> {
+function* encodeBlocks(view: KeyspaceView): Generator<Uint8Array, void, undefined> {
   try {
-    const saved = new SavedBlock();
-    saved.number(snapshotFormatVersion);
-    saved.number(view.timeMs);
-    saved.number(view.changes);
-    saved.number(view.size);
+    const writer = new BlockWriter();
+    writer.number(snapshotFormatVersion);
+    writer.number(view.timeMs);
+    writer.number(view.changes);
+    writer.number(view.size);
     for (const entry of view.entries()) {
-      saveHead(entry, saved);
-      if (typeof entry.value === 'string') saved.text(entry.value);
-      else yield* saveItems(view, entry, entry.value, saved);
-      if (saved.isFull) yield saved.take();
+      writeEntryHeader(entry, writer);
+      if (typeof entry.value === 'string') writer.text(entry.value);
+      else yield* writeItems(view, entry, entry.value, writer);
+      if (writer.isFull) yield writer.take();
     }
-    saved.number(snapshotEntryKinds.end);
-    saved.number(view.size);
-    yield saved.take();
+    writer.number(snapshotEntryKinds.end);
+    writer.number(view.size);
+    yield writer.take();
   } finally {
     view.close();
   }
 }
 
-function saveHead({ key, value, version, expireAtMs }: Entry, saved: SavedBlock): void {
-  saved.number(kindOf(value));
-  saved.text(key);
-  saved.number(version);
-  saved.number(expireAtMs);
+function writeEntryHeader({ key, value, version, expireAtMs }: Entry, writer: BlockWriter): void {
+  writer.number(kindOf(value));
+  writer.text(key);
+  writer.number(version);
+  writer.number(expireAtMs);
 }
 
-function* saveItems(
+function* writeItems(
   view: KeyspaceView,
   entry: Entry,
   value: Exclude<Value, string>,
-  saved: SavedBlock,
+  writer: BlockWriter,
 ): Generator<Uint8Array, void, undefined> {
   const isLarge = value instanceof LargeHash || value instanceof LargeSet;
   const items = isLarge ? view.itemsOf(entry, value) : value;
-  saved.number(items instanceof List ? items.length : items.size);
+  writer.number(items instanceof List ? items.length : items.size);
   for (const item of items) {
-    if (saved.isFull) yield saved.take();
-    if (typeof item === 'string') saved.text(item);
+    if (writer.isFull) yield writer.take();
+    if (typeof item === 'string') writer.text(item);
     else {
-      saved.text(item[0]);
-      if (item[1] !== true) saved.text(item[1]);
+      writer.text(item[0]);
+      if (item[1] !== true) writer.text(item[1]);
     }
   }
 }
@@ -91,40 +89,39 @@ function kindOf(value: Value): number {
   return value instanceof LargeHash ? snapshotEntryKinds.largeHash : snapshotEntryKinds.largeSet;
 }
 
-/** Fields one after the other, as a block that begins and ends between two items. */
-class SavedBlock {
+class BlockWriter {
   #bytes = Buffer.allocUnsafe(blockBytes + spareBytes);
-  /** The first four bytes are for the block's length. */
-  #at = 4;
+  /** The first four bytes are reserved for the length prefix. */
+  #offset = 4;
 
   get isFull(): boolean {
-    return this.#at >= blockBytes;
+    return this.#offset >= blockBytes;
   }
 
   number(value: number): void {
     this.#reserve(varintLengthMax);
-    this.#at = writeVarint(this.#bytes, this.#at, value);
+    this.#offset = writeVarint(this.#bytes, this.#offset, value);
   }
 
   text(text: string): void {
     this.number(text.length);
     this.#reserve(text.length);
-    this.#at += this.#bytes.write(text, this.#at, 'latin1');
+    this.#offset += this.#bytes.write(text, this.#offset, 'latin1');
   }
 
-  /** The block; the next one begins. */
+  /** Returns the finished block and starts a new one. */
   take(): Uint8Array {
-    this.#bytes.writeUInt32LE(this.#at - 4, 0);
-    const block = this.#bytes.subarray(0, this.#at);
+    this.#bytes.writeUInt32LE(this.#offset - 4, 0);
+    const block = this.#bytes.subarray(0, this.#offset);
     this.#bytes = Buffer.allocUnsafe(blockBytes + spareBytes);
-    this.#at = 4;
+    this.#offset = 4;
     return block;
   }
 
-  #reserve(more: number): void {
-    if (this.#at + more <= this.#bytes.length) return;
-    const larger = Buffer.allocUnsafe(this.#at + more + spareBytes);
-    this.#bytes.copy(larger, 0, 0, this.#at);
+  #reserve(extra: number): void {
+    if (this.#offset + extra <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafe(this.#offset + extra + spareBytes);
+    this.#bytes.copy(larger, 0, 0, this.#offset);
     this.#bytes = larger;
   }
 }

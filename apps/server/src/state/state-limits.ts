@@ -1,16 +1,12 @@
-const MiB = 1024 * 1024;
+/** Limits on the replicated state. They are not configurable, because all replicas must agree. */
 
-/**
- * Bounds of the state itself. A command that would exceed one is refused on every replica alike,
- * so they are the same everywhere and no options.
- */
 export const stateLimits = {
-  /** The heap of expiries is one array, and those of V8 end at 134,217,725 items. */
+  /** The expiry heap is a single array, and V8 limits arrays to 134,217,725 items. */
   keysMax: 100_000_000,
-  /** Items of one list, hash or set. */
+  /** Per list, hash or set. */
   itemsMax: 16_000_000,
-  /** One string; APPEND can make them longer than a command. */
-  stringBytesMax: 32 * MiB,
-  /** Beyond this a time cannot be told to the millisecond: 285,000 years. */
+  /** APPEND can grow a string beyond the size limit of a command. */
+  stringBytesMax: 32 * 1024 * 1024,
+  /** Later times (after about 285,000 years) would lose millisecond precision. */
   expireAtMsMax: Number.MAX_SAFE_INTEGER,
 } as const;

@@ -1,3 +1,4 @@
+/** `rsl-server backup`, `restore` and `replay`, with real processes. */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,8 +7,6 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
-
-// Whole processes: a backup of one group becomes another; a replica that stopped is replayed.
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -27,19 +26,19 @@ afterEach(async () => {
   fs.rmSync(folder, { recursive: true });
 });
 
-async function group(name: string, count: number, ...options: readonly string[]) {
+async function startGroup(name: string, count: number, ...options: readonly string[]) {
   const ports = await Promise.all(Array.from({ length: count }, freePort));
   const members = ports.map((port, i) => `${i + 1}=127.0.0.1:${port}`).join(',');
   const servers = ports.map((_, i) => {
-    const own = ['--id', `${i + 1}`, '--data', join(folder, name, `${i + 1}`)];
-    const all = [...own, '--members', members, '--client', '127.0.0.1:0', '--group', name];
-    return new ServerProcess('start', ...all, ...(i === 0 ? ['--bootstrap'] : []), ...options);
+    const replicaArgs = ['--id', `${i + 1}`, '--data', join(folder, name, `${i + 1}`)];
+    const args = [...replicaArgs, '--members', members, '--client', '127.0.0.1:0', '--group', name];
+    return new ServerProcess('start', ...args, ...(i === 0 ? ['--bootstrap'] : []), ...options);
   });
   for (const server of servers) running.add(server);
   return servers;
 }
 
-async function end(servers: readonly ServerProcess[]): Promise<void> {
+async function stopServers(servers: readonly ServerProcess[]): Promise<void> {
   for (const server of servers) {
     server.signal('SIGTERM');
     await server.exitCode;
@@ -47,56 +46,59 @@ async function end(servers: readonly ServerProcess[]): Promise<void> {
   }
 }
 
-async function clientOf([server]: readonly ServerProcess[]): Promise<RedisClient> {
+async function connectToFirst([server]: readonly ServerProcess[]): Promise<RedisClient> {
   return RedisClient.connect(await (server as ServerProcess).clientPort());
 }
 
-const portOf = async ([server]: readonly ServerProcess[]): Promise<string> =>
+const addressOfFirst = async ([server]: readonly ServerProcess[]): Promise<string> =>
   `127.0.0.1:${await (server as ServerProcess).clientPort()}`;
 
-/** The line of JSON that it prints last, or its exit code. */
-async function run(...args: readonly string[]): Promise<Record<string, unknown> | number | null> {
+/** Runs `rsl-server`. Returns its last line of output as JSON, or the exit code if it fails. */
+async function runCli(
+  ...args: readonly string[]
+): Promise<Record<string, unknown> | number | null> {
   const server = new ServerProcess(...args);
   const code = await server.exitCode;
   if (code !== 0) return code;
   return JSON.parse(server.output.trim().split('\n').at(-1) ?? '') as Record<string, unknown>;
 }
 
-test('a backup is one command, and so is a member of the group that begins with it', async () => {
-  const old = await group('old', 1);
-  const client = await clientOf(old);
-  for (const [key, value] of Object.entries({ a: '1', b: '2' }))
+test('a new group starts from a backup that is restored on each member', async () => {
+  const oldServers = await startGroup('old', 1);
+  const client = await connectToFirst(oldServers);
+  for (const [key, value] of Object.entries({ a: '1', b: '2' })) {
     await client.call('SET', key, value);
+  }
   const to = join(folder, 'backup');
-  const copied = await run('backup', '--client', await portOf(old), '--to', to);
+  const backup = await runCli('backup', '--client', await addressOfFirst(oldServers), '--to', to);
   await client.call('SET', 'a', 'later');
   client.close();
-  await end(old);
+  await stopServers(oldServers);
 
   const data = (id: number): string => join(folder, 'new', `${id}`);
   const restored = [];
   for (const id of [1, 2, 3]) {
-    const own = ['--data', data(id), '--id', `${id}`, '--group', 'new'];
-    restored.push(await run('restore', to, ...own));
+    const replicaArgs = ['--data', data(id), '--id', `${id}`, '--group', 'new'];
+    restored.push(await runCli('restore', to, ...replicaArgs));
   }
   const [first] = restored as [Record<string, unknown>];
-  expect(first).toMatchObject({ slot: (copied as Record<string, unknown>)['slot'] });
+  expect(first).toMatchObject({ slot: (backup as Record<string, unknown>)['slot'] });
   expect(restored).toMatchObject(restored.map(() => ({ digest: first['digest'] })));
-  const again = ['--data', data(1), '--id', '1', '--group', 'new'];
-  expect(await run('restore', to, ...again)).toBe(2);
+  const nonEmptyArgs = ['--data', data(1), '--id', '1', '--group', 'new'];
+  expect(await runCli('restore', to, ...nonEmptyArgs)).toBe(2);
 
-  const servers = await group('new', 3);
-  const there = await clientOf(servers);
-  expect(await there.call('GET', 'a')).toBe('1');
-  expect(await there.call('SET', 'c', '3')).toBe('OK');
-  const other = await clientOf(servers.slice(2));
-  expect(await other.call('MGET', 'a', 'b', 'c')).toEqual(['1', '2', '3']);
-  for (const one of [there, other]) one.close();
+  const servers = await startGroup('new', 3);
+  const firstClient = await connectToFirst(servers);
+  expect(await firstClient.call('GET', 'a')).toBe('1');
+  expect(await firstClient.call('SET', 'c', '3')).toBe('OK');
+  const thirdClient = await connectToFirst(servers.slice(2));
+  expect(await thirdClient.call('MGET', 'a', 'b', 'c')).toEqual(['1', '2', '3']);
+  for (const connection of [firstClient, thirdClient]) connection.close();
 });
 
-test('a stopped replica is replayed to any slot, and nothing of it is changed', async () => {
-  const servers = await group('one', 1, '--snapshot-every-slots', '20');
-  const client = await clientOf(servers);
+test('replays a stopped replica to a chosen slot without modifying its files', async () => {
+  const servers = await startGroup('one', 1, '--snapshot-every-slots', '20');
+  const client = await connectToFirst(servers);
   const slots: number[] = [];
   for (let n = 1; n <= 50; n++) {
     await client.call('SET', `key-${n}`, 'x');
@@ -107,22 +109,25 @@ test('a stopped replica is replayed to any slot, and nothing of it is changed', 
   }
   client.close();
   const data = join(folder, 'one', '1');
-  // What is decided is written down every half second.
+  // The replica writes its decided-through slot to the log only periodically.
   while ((await decidedLog(join(data, 'log'))).decidedThrough < (slots[49] as number));
-  await end(servers);
-  const files = () =>
+  await stopServers(servers);
+  const readFiles = () =>
     (fs.readdirSync(data, { recursive: true }) as string[])
       .filter((name) => fs.statSync(join(data, name)).isFile())
       .map((name) => [name, fs.readFileSync(join(data, name)).toString('base64')]);
-  const before = files();
-  const keysAt = async (n: number) => run('replay', '--data', data, '--through', `${slots[n - 1]}`);
-  for (const n of [45, 50]) expect(await keysAt(n)).toMatchObject({ slot: slots[n - 1], keys: n });
+  const before = readFiles();
+  const replayThroughKey = async (n: number) =>
+    runCli('replay', '--data', data, '--through', `${slots[n - 1]}`);
+  for (const n of [45, 50]) {
+    expect(await replayThroughKey(n)).toMatchObject({ slot: slots[n - 1], keys: n });
+  }
   const to = join(folder, 'replayed');
-  const whole = await run('replay', '--data', data, '--to', to);
-  expect(whole).toMatchObject({ slot: slots[49], keys: 50 });
-  expect((whole as { from: number }).from).toBeGreaterThan(0);
-  expect(files()).toEqual(before);
-  expect(await run('replay', '--data', data, '--through', '1000000')).toBe(2);
-  const own = ['--data', join(folder, 'again'), '--id', '1'];
-  expect(await run('restore', to, ...own)).toMatchObject({ slot: slots[49] });
+  const fullReplay = await runCli('replay', '--data', data, '--to', to);
+  expect(fullReplay).toMatchObject({ slot: slots[49], keys: 50 });
+  expect((fullReplay as { from: number }).from).toBeGreaterThan(0);
+  expect(readFiles()).toEqual(before);
+  expect(await runCli('replay', '--data', data, '--through', '1000000')).toBe(2);
+  const replicaArgs = ['--data', join(folder, 'again'), '--id', '1'];
+  expect(await runCli('restore', to, ...replicaArgs)).toMatchObject({ slot: slots[49] });
 });

@@ -1,3 +1,4 @@
+/** The `--direct` option, with a real process. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -11,20 +12,21 @@ afterEach(async () => {
   await group.destroy();
 });
 
-test('--direct can be given and left out from one start to the next', async () => {
+test('--direct can be turned on and off between restarts', async () => {
   group = await ServerGroup.create([1], '--snapshot-every-slots', '1');
   const value = 'v'.repeat(300_000);
-  const ways = [['--direct'], [], ['--direct']];
+  const optionsPerStart = [['--direct'], [], ['--direct']];
   await group.bootstrap(1);
-  for (const [i, way] of ways.entries()) {
+  for (const [i, options] of optionsPerStart.entries()) {
     await group.stop(1);
-    group.start(1, ...way);
+    group.start(1, ...options);
     const client = await group.connect(1);
     for (let key = 0; key < i; key += 1) expect(await client.call('GET', `${key}`)).toBe(value);
-    const saved = () => readdirSync(join(group.dataDirectory(1), 'snapshots')).filter(isSnapshot);
-    const before = saved();
+    const listSnapshots = () =>
+      readdirSync(join(group.dataDirectory(1), 'snapshots')).filter(isSnapshot);
+    const before = listSnapshots();
     expect(await client.call('SET', `${i}`, value)).toBe('OK');
-    await vi.waitFor(() => expect(saved()).not.toEqual(before), { timeout: 30_000 });
+    await vi.waitFor(() => expect(listSnapshots()).not.toEqual(before), { timeout: 30_000 });
     client.close();
   }
 });

@@ -1,3 +1,4 @@
+/** `rsl-server inspect`: its text and JSON output, and its exit codes. */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -14,7 +15,7 @@ import type { InspectLogOptions } from '../../src/inspect/inspect-command.ts';
 import { printLog } from '../../src/inspect/inspect-log.ts';
 import { printSnapshots } from '../../src/inspect/inspect-snapshots.ts';
 import { TextWriter } from '../../src/inspect/text-writer.ts';
-import { exitCodeOf, formatFailure } from '../../src/cli/failure.ts';
+import { exitCodeOf, formatFailure } from '../../src/cli-common/failure.ts';
 import { createProgram } from '../../src/cli/program.ts';
 import { membersActions } from '../../src/members/members-actions.ts';
 import { snapshotActions } from '../../src/snapshots/snapshot-actions.ts';
@@ -60,7 +61,7 @@ function vote(slot: number, bytes: Uint8Array): LogRecord {
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }
 
-async function store(port: Port<LogStore>, group: string, records: readonly LogRecord[]) {
+async function appendRecords(port: Port<LogStore>, group: string, records: readonly LogRecord[]) {
   const log = await port.open(contextOf(group));
   await log.recover(() => undefined);
   await new Promise<void>((resolve, reject) => {
@@ -69,13 +70,17 @@ async function store(port: Port<LogStore>, group: string, records: readonly LogR
   await log.close();
 }
 
-const small = { sync: 'inline', segmentBytes: 64 * 1024, writeBytesMax: 64 * 1024 } as const;
+const smallSegments = {
+  sync: 'inline',
+  segmentBytes: 64 * 1024,
+  writeBytesMax: 64 * 1024,
+} as const;
 const texts = ['one', 'two\n', 'three'];
 const values = texts.map((text) => Buffer.from(text));
 
-async function someLog(): Promise<string> {
+async function createLog(): Promise<string> {
   const directory = temporaryDirectory();
-  await store(fileLog(directory, small), 'g', [
+  await appendRecords(fileLog(directory, smallSegments), 'g', [
     { kind: 'start', count: 1, nonce: 9 },
     { kind: 'configuration', membership },
     ...values.map((bytes, i) => vote(i + 1, bytes)),
@@ -84,8 +89,8 @@ async function someLog(): Promise<string> {
   return directory;
 }
 
-/** Takes a little at a time, and never while it is asked. */
-class SlowText extends Writable {
+/** Collects text, with a tiny buffer and asynchronous writes to cause backpressure. */
+class SlowWritable extends Writable {
   text = '';
 
   constructor() {
@@ -103,28 +108,32 @@ const crcOf = (i: number): string =>
     .toString(16)
     .padStart(8, '0');
 
-const everything = { json: false, from: 0, to: Number.MAX_SAFE_INTEGER, values: false };
+const defaultOptions = { json: false, from: 0, to: Number.MAX_SAFE_INTEGER, values: false };
 
-/** What was written, when all of it has been taken. */
-async function written(print: (output: TextWriter) => Promise<unknown>): Promise<string> {
-  const slow = new SlowText();
-  const output = new TextWriter(slow);
+/** Returns everything that `print` writes. */
+async function captureOutput(print: (output: TextWriter) => Promise<unknown>): Promise<string> {
+  const stream = new SlowWritable();
+  const output = new TextWriter(stream);
   await print(output);
   await output.flush();
-  slow.end();
-  await finished(slow);
-  return slow.text.trimEnd();
+  stream.end();
+  await finished(stream);
+  return stream.text.trimEnd();
 }
 
-async function linesOfLog(directory: string, given: Partial<InspectLogOptions> = {}) {
-  const text = await written((output) => printLog({ ...everything, directory, ...given }, output));
+async function inspectLogLines(directory: string, options: Partial<InspectLogOptions> = {}) {
+  const text = await captureOutput((output) =>
+    printLog({ ...defaultOptions, directory, ...options }, output),
+  );
   return text.split('\n');
 }
 
-describe('a log for people', () => {
-  test('is its records, a line for each, then what they amount to', async () => {
-    const directory = await someLog();
-    const lines = (await linesOfLog(directory)).map((line) => line.replace(/:\d+ {2}/, ':N  '));
+describe('inspect log as text', () => {
+  test('prints one line per record, followed by a summary', async () => {
+    const directory = await createLog();
+    const lines = (await inspectLogLines(directory)).map((line) =>
+      line.replace(/:\d+ {2}/, ':N  '),
+    );
     expect(lines.slice(0, 6)).toEqual([
       '0000000001.log:N  "g"  start 1, nonce 9',
       '0000000001.log:N  "g"  configuration 1 from slot 1: ' +
@@ -138,13 +147,13 @@ describe('a log for people', () => {
       '',
       expect.stringMatching(/: group "g", replica 1, store [0-9a-f]{16}, format 1$/),
       '',
-      expect.stringMatching(/^0000000001\.log {2}\d+ of 65536 bytes used, groups of records: \d$/),
-      expect.stringMatching(/^files that are ready: 1, 65536 bytes$/),
+      expect.stringMatching(/^0000000001\.log {2}\d+ of 65536 bytes used, record groups: \d$/),
+      expect.stringMatching(/^spare files: 1, 65536 bytes$/),
       expect.stringMatching(/^ends at byte \d+ of 0000000001\.log$/),
       '',
       expect.stringMatching(/^group "g", replica 1, store [0-9a-f]{16}$/),
       '  slots 1 … 3, decided through 2',
-      '  in the files: votes 3, decided values 0',
+      '  stored records: votes 3, decided values 0',
       '  promise 1.2.3',
       '  configuration 1 from slot 1: replica 1 (voter), store 0123456789abcdef tcp "a:1"',
       '  start 1, nonce 9',
@@ -154,30 +163,30 @@ describe('a log for people', () => {
     ]);
   });
 
-  test('shows values where they are asked for, any byte of them', async () => {
-    const lines = await linesOfLog(await someLog(), { values: true, from: 2, to: 2 });
-    const shown = lines.filter((line) => /vote[, ]/.test(line));
-    expect(shown).toHaveLength(1);
-    expect(shown[0]).toMatch(/vote, slot 2, .*: two\\x0a$/);
+  test('prints values on request, escaping unprintable bytes', async () => {
+    const lines = await inspectLogLines(await createLog(), { values: true, from: 2, to: 2 });
+    const voteLines = lines.filter((line) => /vote[, ]/.test(line));
+    expect(voteLines).toHaveLength(1);
+    expect(voteLines[0]).toMatch(/vote, slot 2, .*: two\\x0a$/);
   });
 
-  test('shows a value of megabytes, whole', async () => {
+  test('prints a multi-megabyte value in full', async () => {
     const directory = temporaryDirectory();
     const bytes = new Uint8Array(3_000_000).map((_, i) => 97 + (i % 26));
-    const options = { ...small, segmentBytes: 4 * 1024 * 1024 };
-    await store(fileLog(directory, options), 'g', [vote(1, bytes)]);
-    const [line = ''] = await linesOfLog(directory, { values: true });
+    const options = { ...smallSegments, segmentBytes: 4 * 1024 * 1024 };
+    await appendRecords(fileLog(directory, options), 'g', [vote(1, bytes)]);
+    const [line = ''] = await inspectLogLines(directory, { values: true });
     expect(line.endsWith(Buffer.from(bytes).toString())).toBe(true);
-    const [json = ''] = await linesOfLog(directory, { values: true, json: true });
+    const [json = ''] = await inspectLogLines(directory, { values: true, json: true });
     const { value } = JSON.parse(json) as { value: string };
     expect(Buffer.from(value, 'base64').equals(bytes)).toBe(true);
   });
 });
 
-describe('a log for programs', () => {
-  test('is an object on each line, and all but the records on the last', async () => {
-    const directory = await someLog();
-    const lines = await linesOfLog(directory, { json: true, values: true, from: 1, to: 2 });
+describe('inspect log as JSON', () => {
+  test('prints one object per line, with the summary last', async () => {
+    const directory = await createLog();
+    const lines = await inspectLogLines(directory, { json: true, values: true, from: 1, to: 2 });
     const objects = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(objects.map(({ kind }) => kind)).toEqual([
       'start',
@@ -206,27 +215,27 @@ describe('a log for programs', () => {
     });
   });
 
-  test('of many groups is that of one group if that is asked for', async () => {
+  test('prints only the requested group of a shared log', async () => {
     const directory = temporaryDirectory();
     for (const group of ['a', 'b']) {
-      const shared = sharedFileLog(directory, small);
-      await store(shared.group(), group, [vote(7, Buffer.from(group))]);
+      const shared = sharedFileLog(directory, smallSegments);
+      await appendRecords(shared.group(), group, [vote(7, Buffer.from(group))]);
     }
-    const given = { json: true, values: true };
-    const all = await linesOfLog(directory, given);
-    expect(all.filter((line) => line.includes('"vote"'))).toHaveLength(2);
-    const lines = await linesOfLog(directory, { ...given, group: 'b' });
+    const options = { json: true, values: true };
+    const allLines = await inspectLogLines(directory, options);
+    expect(allLines.filter((line) => line.includes('"vote"'))).toHaveLength(2);
+    const lines = await inspectLogLines(directory, { ...options, group: 'b' });
     const objects = lines.map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(objects.slice(0, -1).map(({ group }) => group)).toEqual(['b', 'b']);
     expect(objects.at(-1)).toMatchObject({ isShared: true, stores: [{ group: 'b' }] });
-    await expect(linesOfLog(directory, { group: 'c' })).rejects.toMatchObject({
+    await expect(inspectLogLines(directory, { group: 'c' })).rejects.toMatchObject({
       code: 'RSL_INVALID_OPTION',
-      message: expect.stringContaining('there are "a", "b"'),
+      message: expect.stringContaining('its groups are "a", "b"'),
     });
   });
 });
 
-async function someSnapshots(): Promise<string> {
+async function createSnapshots(): Promise<string> {
   const directory = temporaryDirectory();
   const snapshots = await fileSnapshots(directory).open(contextOf('g'));
   const writer = await snapshots.create({ slot: 42, membership, layout: 3 });
@@ -236,11 +245,11 @@ async function someSnapshots(): Promise<string> {
   return directory;
 }
 
-describe('snapshots', () => {
-  test('are told for people', async () => {
-    const directory = await someSnapshots();
-    const given = { directory, json: false, verify: true };
-    const text = await written((output) => printSnapshots(given, output));
+describe('inspect snapshots', () => {
+  test('prints a text report', async () => {
+    const directory = await createSnapshots();
+    const options = { directory, json: false, verify: true };
+    const text = await captureOutput((output) => printSnapshots(options, output));
     expect(text.split('\n')).toEqual([
       `${directory}: committed snapshots: 1`,
       '0000000000000042.snapshot  group "g", slot 42, 10 bytes, verified',
@@ -252,10 +261,10 @@ describe('snapshots', () => {
     ]);
   });
 
-  test('are told for programs, in one object', async () => {
-    const directory = await someSnapshots();
-    const given = { directory, json: true, verify: false };
-    const text = await written((output) => printSnapshots(given, output));
+  test('prints the JSON report as a single object', async () => {
+    const directory = await createSnapshots();
+    const options = { directory, json: true, verify: false };
+    const text = await captureOutput((output) => printSnapshots(options, output));
     expect(JSON.parse(text)).toMatchObject({
       kind: 'snapshots',
       snapshots: [{ group: 'g', meta: { slot: 42, layout: 3, bytes: 10, membership } }],
@@ -265,18 +274,18 @@ describe('snapshots', () => {
 });
 
 describe('rsl-server inspect', () => {
-  /** Its exit code, and what it has printed. */
+  /** Runs `rsl-server inspect` to completion. */
   async function run(...args: readonly string[]) {
     const inspect = new ServerProcess('inspect', ...args);
     const exitCode = await inspect.exitCode;
-    return { exitCode, output: inspect.output, words: await inspect.waitForStderr() };
+    return { exitCode, output: inspect.output, stderr: await inspect.waitForStderr() };
   }
 
-  test('ends with 0 if all is well, 1 for damage, 2 if there is nothing to look at', async () => {
-    const log = await someLog();
-    const sound = await run('log', log, '--json');
-    expect(sound.exitCode).toBe(0);
-    expect(JSON.parse(sound.output.trimEnd().split('\n').at(-1) ?? '')).toMatchObject({
+  test('exits with 0 if intact, 1 if damaged, and 2 for invalid arguments', async () => {
+    const log = await createLog();
+    const intact = await run('log', log, '--json');
+    expect(intact.exitCode).toBe(0);
+    expect(JSON.parse(intact.output.trimEnd().split('\n').at(-1) ?? '')).toMatchObject({
       kind: 'log',
     });
     const file = path.join(log, '0000000001.log');
@@ -286,44 +295,44 @@ describe('rsl-server inspect', () => {
     const damaged = await run('log', log);
     expect(damaged.exitCode).toBe(1);
     expect(damaged.output).toContain('the value of slot 3 fails its checksum');
-    expect(await run('snapshots', await someSnapshots(), '--verify')).toMatchObject({
+    expect(await run('snapshots', await createSnapshots(), '--verify')).toMatchObject({
       exitCode: 0,
     });
     for (const args of [['log', path.join(log, 'nowhere')], ['snapshots', log], ['log'], []]) {
-      const refused = await run(...args);
-      expect(refused.exitCode).toBe(2);
-      expect(refused.words).toMatch(/^rsl-server: RSL_INVALID_OPTION: [^\n]+\n$/);
+      const result = await run(...args);
+      expect(result.exitCode).toBe(2);
+      expect(result.stderr).toMatch(/^rsl-server: RSL_INVALID_OPTION: [^\n]+\n$/);
     }
   });
 
-  test('looks into the log of a server that is up, and says so', async () => {
+  test('inspects the log of a running server, with a warning', async () => {
     const data = temporaryDirectory();
     const members = `1=127.0.0.1:${await freePort()}`;
-    const where = ['--client', '127.0.0.1:0', '--data', data, '--bootstrap'];
-    const server = new ServerProcess('start', '--id', '1', '--members', members, ...where);
+    const args = ['--client', '127.0.0.1:0', '--data', data, '--bootstrap'];
+    const server = new ServerProcess('start', '--id', '1', '--members', members, ...args);
     await server.waitForEvent('leading');
     const { exitCode, output } = await run('log', path.join(data, 'log'));
     expect(exitCode).toBe(0);
-    expect(output).toMatch(/^used by process \d+: this is a view of a moment/m);
+    expect(output).toMatch(/^in use by process \d+: the files may have changed/m);
     expect(output).toContain('configuration 1 from slot 1: replica 1 (voter)');
     server.signal('SIGTERM');
     expect(await server.exitCode).toBe(0);
   });
 
   test.each([
-    [['log', 'x', '--from', '-1'], 'It must be a whole number: a slot.'],
-    [['log', 'x', '--from', '3', '--to', '2'], '--from is above --to.'],
+    [['log', 'x', '--from', '-1'], 'Expected an integer from 0 to 9007199254740991 (a slot).'],
+    [['log', 'x', '--from', '3', '--to', '2'], '--from must not exceed --to.'],
     [['log', 'x', 'y'], 'too many arguments'],
     [['snapshots'], "missing required argument 'directory'"],
     [['nothing'], "unknown command 'nothing'"],
-  ])('%j is refused with code 2', async (args, why) => {
-    const never = async () => expect.unreachable();
-    const looking = { inspectLog: never, inspectSnapshots: never };
+  ])('rejects %j with exit code 2', async (args, message) => {
+    const unreachable = async () => expect.unreachable();
+    const inspectActions = { inspectLog: unreachable, inspectSnapshots: unreachable };
     const actions = {
-      start: never,
-      status: never,
-      ...looking,
-      join: never,
+      start: unreachable,
+      status: unreachable,
+      ...inspectActions,
+      join: unreachable,
       ...membersActions,
       ...snapshotActions,
       ...backupActions,
@@ -331,6 +340,6 @@ describe('rsl-server inspect', () => {
     const parsing = createProgram(actions).parseAsync(['inspect', ...args], { from: 'user' });
     const error: unknown = await parsing.catch((cause: unknown) => cause);
     expect(exitCodeOf(error)).toBe(2);
-    expect(formatFailure(error)).toContain(why);
+    expect(formatFailure(error)).toContain(message);
   });
 });

@@ -1,3 +1,4 @@
+/** A single-member group in a real process: startup, shutdown, restarts and startup errors. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
@@ -11,8 +12,6 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
-
-// A group of one, as a process of its own: everything real but the number of replicas.
 
 let folder: string;
 let peerPort: number;
@@ -33,21 +32,13 @@ afterEach(async () => {
 
 function start(...options: readonly string[]): ServerProcess {
   const members = `1=127.0.0.1:${peerPort}`;
-  const where = ['--client', '127.0.0.1:0', '--data', join(folder, 'data')];
-  const server = new ServerProcess(
-    'start',
-    '--id',
-    '1',
-    '--members',
-    members,
-    ...where,
-    ...options,
-  );
+  const args = ['--client', '127.0.0.1:0', '--data', join(folder, 'data')];
+  const server = new ServerProcess('start', '--id', '1', '--members', members, ...args, ...options);
   running.push(server);
   return server;
 }
 
-test('with a lease it serves, and a lease that cannot be is refused', async () => {
+test('serves with a lease, and rejects a lease longer than the election timeout', async () => {
   const leased = start('--bootstrap', '--lease', '250:0.001');
   const client = await RedisClient.connect(await leased.clientPort());
   expect(await client.call('SET', 'a', '1')).toBe('OK');
@@ -58,30 +49,30 @@ test('with a lease it serves, and a lease that cannot be is refused', async () =
   const refused = start('--bootstrap', '--lease', '3000:0.001');
   expect(await refused.exitCode).toBe(2);
   expect(await refused.waitForStderr()).toMatch(
-    /RSL_INVALID_OPTION: lease\.durationMs: an integer from \d+ to 299/,
+    /RSL_INVALID_OPTION: lease\.durationMs: expected an integer from \d+ to 299/,
   );
 });
 
-test('with its engine on a thread of its own it serves, stops, and comes back', async () => {
-  const isolated = ['--bootstrap', '--isolation', 'thread'];
-  const first = start(...isolated);
+test('serves, stops and restarts with the engine on a worker thread', async () => {
+  const threadArgs = ['--bootstrap', '--isolation', 'thread'];
+  const first = start(...threadArgs);
   const client = await RedisClient.connect(await first.clientPort());
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
   client.send('incr n\r\n'.repeat(1_000));
   first.signal('SIGTERM');
   expect(await first.exitCode).toBe(0);
 
-  const second = start(...isolated);
-  const again = await RedisClient.connect(await second.clientPort());
-  expect(await again.call('GET', 'a')).toBe('kept');
-  again.close();
-  // Two cannot use one directory, and the second one says why.
-  const third = start(...isolated, '--listen', '127.0.0.1:0');
+  const second = start(...threadArgs);
+  const secondClient = await RedisClient.connect(await second.clientPort());
+  expect(await secondClient.call('GET', 'a')).toBe('kept');
+  secondClient.close();
+  // A second process cannot use the same data directory.
+  const third = start(...threadArgs, '--listen', '127.0.0.1:0');
   expect(await third.exitCode).toBe(1);
   expect(await third.waitForStderr()).toContain('RSL_STORAGE_LOCKED');
 });
 
-test('it stops cleanly in the middle of work, and comes back with its data', async () => {
+test('shuts down cleanly with commands in flight, and retains its data', async () => {
   const first = start('--bootstrap');
   const client = await RedisClient.connect(await first.clientPort());
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
@@ -91,17 +82,17 @@ test('it stops cleanly in the middle of work, and comes back with its data', asy
   await client.waitForClose();
 
   const second = start('--bootstrap');
-  const again = await RedisClient.connect(await second.clientPort());
-  expect(await again.call('GET', 'a')).toBe('kept');
-  again.close();
+  const secondClient = await RedisClient.connect(await second.clientPort());
+  expect(await secondClient.call('GET', 'a')).toBe('kept');
+  secondClient.close();
 
-  // `kill -9` loses nothing that was acknowledged either.
+  // SIGKILL does not lose acknowledged writes either.
   second.signal('SIGKILL');
   await second.exitCode;
   const third = start();
-  const last = await RedisClient.connect(await third.clientPort());
-  expect(await last.call('GET', 'a')).toBe('kept');
-  last.close();
+  const thirdClient = await RedisClient.connect(await third.clientPort());
+  expect(await thirdClient.call('GET', 'a')).toBe('kept');
+  thirdClient.close();
 
   const status = new ServerProcess('status', '--client', `127.0.0.1:${await third.clientPort()}`);
   expect(await status.waitForStderr()).toBe('');
@@ -114,13 +105,13 @@ test('it stops cleanly in the middle of work, and comes back with its data', asy
   expect(await third.exitCode).toBe(0);
 });
 
-test('a client elsewhere increments once for each acknowledgement, through kills', async () => {
-  const clients = `127.0.0.1:${await freePort()}`;
-  let server = start('--bootstrap', '--session-listen', clients);
-  expect(await server.waitForEvent('ready')).toMatchObject({ sessionClients: clients });
+test('executes each command of a session client exactly once across kills', async () => {
+  const sessionAddress = `127.0.0.1:${await freePort()}`;
+  let server = start('--bootstrap', '--session-listen', sessionAddress);
+  expect(await server.waitForEvent('ready')).toMatchObject({ sessionClients: sessionAddress });
   const client = connectClient({
     group: 'default',
-    addresses: [clients],
+    addresses: [sessionAddress],
     connector: tcpConnector(),
     codec: textCodec,
   });
@@ -129,16 +120,16 @@ test('a client elsewhere increments once for each acknowledgement, through kills
     await client.propose(['INCR', 'n'], { timeoutMs: 50_000 });
     acknowledged += 1;
   };
-  const all: Promise<void>[] = [];
+  const increments: Promise<void>[] = [];
   for (let kills = 0; kills < 3; kills++) {
     const before = acknowledged;
-    for (let i = 0; i < 200; i++) all.push(increment());
+    for (let i = 0; i < 200; i++) increments.push(increment());
     while (acknowledged < before + 20) await setImmediate();
     server.signal('SIGKILL');
     await server.exitCode;
-    server = start('--session-listen', clients);
+    server = start('--session-listen', sessionAddress);
   }
-  await Promise.all(all);
+  await Promise.all(increments);
   expect(await client.query(['GET', 'n'])).toBe('600');
   expect(await client.propose(['INCR', 'n'])).toBe(601);
   await client.close();
@@ -146,7 +137,7 @@ test('a client elsewhere increments once for each acknowledgement, through kills
   expect(await server.exitCode).toBe(0);
 });
 
-test('a directory that another process uses is left alone', async () => {
+test('refuses a data directory that another process is using', async () => {
   await start('--bootstrap').waitForEvent('ready');
   const port = await freePort();
   const second = start('--listen', `127.0.0.1:${port}`);
@@ -154,7 +145,7 @@ test('a directory that another process uses is left alone', async () => {
   expect(await second.waitForStderr()).toMatch(/^rsl-server: RSL_STORAGE_LOCKED: [^\n]+\n$/);
 });
 
-test('a directory of another replica is refused, and so is one of another group', async () => {
+test('refuses a data directory that belongs to another group', async () => {
   const first = start('--bootstrap');
   await first.waitForEvent('configuration');
   first.signal('SIGTERM');
@@ -165,47 +156,47 @@ test('a directory of another replica is refused, and so is one of another group'
   expect(await other.waitForStderr()).toMatch(/^rsl-server: RSL_WRONG_STORE: [^\n]+\n$/);
 });
 
-test('a place that cannot be written is named, with what to do', async () => {
+test('reports an unusable data path as RSL_STORAGE_UNUSABLE', async () => {
   writeFileSync(join(folder, 'data'), 'a file');
   const server = start();
   expect(await server.exitCode).toBe(1);
   expect(await server.waitForStderr()).toMatch(/^rsl-server: RSL_STORAGE_UNUSABLE: [^\n]+\n$/);
 });
 
-test('an address that is in use is named, whichever it is', async () => {
-  const taken = createServer().listen(0, '127.0.0.1');
-  await once(taken, 'listening');
-  const address = taken.address();
+test('fails if the client, session or peer address is already in use', async () => {
+  const blocker = createServer().listen(0, '127.0.0.1');
+  await once(blocker, 'listening');
+  const address = blocker.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
 
-  const client = start('--client', `127.0.0.1:${port}`);
-  expect(await client.exitCode).toBe(1);
-  expect(await client.waitForStderr()).toMatch(
+  const clientClash = start('--client', `127.0.0.1:${port}`);
+  expect(await clientClash.exitCode).toBe(1);
+  expect(await clientClash.waitForStderr()).toMatch(
     new RegExp(`^rsl-server: RSL_LISTEN_FAILED: cannot listen on 127.0.0.1:${port}[^\n]+\n$`),
   );
-  const clients = start('--session-listen', `127.0.0.1:${port}`);
-  expect(await clients.exitCode).toBe(1);
-  expect(await clients.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
-  const peer = start('--listen', `127.0.0.1:${port}`);
-  expect(await peer.exitCode).toBe(1);
-  expect(await peer.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
-  taken.close();
+  const sessionClash = start('--session-listen', `127.0.0.1:${port}`);
+  expect(await sessionClash.exitCode).toBe(1);
+  expect(await sessionClash.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
+  const peerClash = start('--listen', `127.0.0.1:${port}`);
+  expect(await peerClash.exitCode).toBe(1);
+  expect(await peerClash.waitForStderr()).toMatch(/^rsl-server: RSL_LISTEN_FAILED: [^\n]+\n$/);
+  blocker.close();
 });
 
-test('a slot that is to be skipped is not executed, and its client hears so', async () => {
-  // Slot 1 is the leader's first batch, without commands; slots go to commands from then on.
+test('does not execute a skipped slot, and replies with RSL_SLOT_SKIPPED', async () => {
+  // Slot 1 is the leader's initial empty batch, so commands start at slot 2.
   const server = start('--bootstrap', '--skip-slot', '2', '--skip-slot', '3');
   await server.waitForEvent('recovered');
   const client = await RedisClient.connect(await server.clientPort());
-  const answers: unknown[] = [];
-  for (let i = 0; i < 6; i++) answers.push(await client.call('INCR', 'n'));
-  const skipped = answers.filter((each) => JSON.stringify(each).includes('RSL_SLOT_SKIPPED'));
+  const replies: unknown[] = [];
+  for (let i = 0; i < 6; i++) replies.push(await client.call('INCR', 'n'));
+  const skipped = replies.filter((reply) => JSON.stringify(reply).includes('RSL_SLOT_SKIPPED'));
   expect(skipped).toHaveLength(2);
-  expect(answers.at(-1)).toBe(4);
+  expect(replies.at(-1)).toBe(4);
   client.close();
 });
 
-test('options that are wrong end it with code 2', async () => {
+test('exits with code 2 for invalid options', async () => {
   const server = start('--timeout-ms', '0');
   expect(await server.exitCode).toBe(2);
   expect(await server.waitForStderr()).toMatch(/^rsl-server: RSL_INVALID_OPTION: [^\n]+\n$/);

@@ -1,11 +1,10 @@
+/** `rsl-server recover` with real processes, after two of three members are permanently lost. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { RedisClient } from '../redis-client.ts';
 import { ServerGroup } from '../server-group.ts';
 import { ServerProcess } from '../server-process.ts';
-
-// The worst day of an operator, with real processes: two of three are gone for good.
 
 vi.setConfig({ testTimeout: 240_000 });
 
@@ -15,10 +14,10 @@ afterEach(async () => {
   await group.destroy();
 });
 
-async function run(...args: readonly string[]) {
+async function runCli(...args: readonly string[]) {
   const command = new ServerProcess(...args);
-  const said = await command.waitForStderr();
-  return { exitCode: await command.exitCode, output: command.output, said };
+  const stderr = await command.waitForStderr();
+  return { exitCode: await command.exitCode, output: command.output, stderr };
 }
 
 async function kill(id: number): Promise<void> {
@@ -26,64 +25,68 @@ async function kill(id: number): Promise<void> {
   await group.server(id).exitCode;
 }
 
-/** Each one after it was acknowledged. */
-async function write(client: RedisClient, from: number, to: number): Promise<void> {
+/** Writes one key at a time, waiting for each acknowledgement. */
+async function writeKeys(client: RedisClient, from: number, to: number): Promise<void> {
   for (let n = from; n <= to; n++) expect(await client.call('SET', `key-${n}`, `${n}`)).toBe('OK');
 }
 
-const read = async (client: RedisClient, to: number): Promise<unknown> =>
+const readKeys = async (client: RedisClient, to: number): Promise<unknown> =>
   client.call('MGET', ...Array.from({ length: to }, (_, i) => `key-${i + 1}`));
 
-const numbers = (to: number): string[] => Array.from({ length: to }, (_, i) => `${i + 1}`);
+const expectedValues = (to: number): string[] => Array.from({ length: to }, (_, i) => `${i + 1}`);
 
-test('what reached the survivor goes on as a new group, and grows again', async () => {
+test("a new group starts from the survivor's state and can add members", async () => {
   group = await ServerGroup.create([1, 2, 3]);
   await group.bootstrap(1, 2, 3);
   const client = await group.connect(1);
-  await write(client, 1, 5);
-  // From here on a majority is the first and the third: whatever is acknowledged has reached it.
+  await writeKeys(client, 1, 5);
+  // The only quorum left is replicas 1 and 3, so every acknowledged write reaches replica 3.
   await kill(2);
-  await write(client, 6, 40);
-  // No time to say what was decided: the votes of the last half second are all that is left.
+  await writeKeys(client, 6, 40);
+  // The kill comes before the newest decisions are logged, so only votes remain for those slots.
   await Promise.all([kill(1), kill(3)]);
   client.close();
   for (const id of [1, 2]) rmSync(group.dataDirectory(id), { recursive: true });
 
   const to = join(group.folder, 'new', '3');
-  const recover = ['recover', '--data', group.dataDirectory(3), '--to', to];
-  const asked = await run(...recover);
-  expect(asked).toMatchObject({ exitCode: 2, output: '' });
-  expect(asked.said).toMatch(/with 40 keys.*What may be lost.*replica 2 \(voter\)/s);
-  expect(asked.said).toMatch(/nothing was written.*--yes/);
+  const recoverArgs = ['recover', '--data', group.dataDirectory(3), '--to', to];
+  const unconfirmed = await runCli(...recoverArgs);
+  expect(unconfirmed).toMatchObject({ exitCode: 2, output: '' });
+  expect(unconfirmed.stderr).toMatch(/with 40 keys.*What may be lost.*replica 2 \(voter\)/s);
+  expect(unconfirmed.stderr).toMatch(/nothing was written.*--yes/);
   expect(existsSync(to)).toBe(false);
 
-  const done = await run(...recover, '--yes');
-  expect(done).toMatchObject({ exitCode: 0 });
-  const initialState = JSON.parse(done.output) as { slot: number; digest: string; from: string };
+  const confirmed = await runCli(...recoverArgs, '--yes');
+  expect(confirmed).toMatchObject({ exitCode: 0 });
+  const initialState = JSON.parse(confirmed.output) as {
+    slot: number;
+    digest: string;
+    from: string;
+  };
   expect(readdirSync(to)).toEqual(['snapshots']);
-  const old = group.start(3);
-  expect(await old.exitCode).toBe(1);
-  const said = await old.waitForStderr();
-  expect(said).toContain('RSL_WRONG_STORE');
-  expect(said).toContain(`went on as a new group, from ${to}`);
+  const abandoned = group.start(3);
+  expect(await abandoned.exitCode).toBe(1);
+  const stderr = await abandoned.waitForStderr();
+  expect(stderr).toContain('RSL_WRONG_STORE');
+  expect(stderr).toContain(`continues as a new group in ${to}`);
 
   group.start(3, '--data', to, '--members', group.formatMembers(3), '--bootstrap');
   const survivor = await group.connect(3);
-  expect(await read(survivor, 40)).toEqual(numbers(40));
-  await write(survivor, 41, 42);
+  expect(await readKeys(survivor, 40)).toEqual(expectedValues(40));
+  await writeKeys(survivor, 41, 42);
   await group.join(1, 3);
   await group.join(2, 3);
-  const grown = await group.runCli(3, 'members', 'add', group.formatMembers(1, 2));
-  expect(grown).toMatchObject({ exitCode: 0 });
+  const added = await group.runCli(3, 'members', 'add', group.formatMembers(1, 2));
+  expect(added).toMatchObject({ exitCode: 0 });
   survivor.close();
   await group.stop(3);
   const other = await group.connect(2);
-  await write(other, 43, 43);
-  expect(await read(other, 43)).toEqual(numbers(43));
+  await writeKeys(other, 43, 43);
+  expect(await readKeys(other, 43)).toEqual(expectedValues(43));
   other.close();
 
-  // Where the group came from can be seen on every member, for ever.
-  const { output } = await run('inspect', 'log', join(group.dataDirectory(1), 'log'), '--json');
+  // Every member permanently records the origin of the group.
+  const { output } = await runCli('inspect', 'log', join(group.dataDirectory(1), 'log'), '--json');
   const { stores } = JSON.parse(output.trim().split('\n').at(-1) ?? '') as {
     stores: readonly { configuration: { initialState: object } }[];
   };

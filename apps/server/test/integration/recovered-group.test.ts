@@ -1,3 +1,7 @@
+/**
+ * How a recovered group treats the replicas and clients of the old group. Uses real stores and an
+ * in-memory network.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,21 +15,19 @@ import { type Reply, textCodec } from '../../src/codec/index.ts';
 import { KeyValueMachine } from '../../src/key-value-machine.ts';
 import { recover } from '../../src/recover/recover.ts';
 
-// Replicas of the old group that come back all the same: on a network in memory, with real stores.
-
 let folder: string;
 let network: MemoryNetwork;
-/** By directory. */
-const running = new Map<string, Running>();
+/** Keyed by data directory. */
+const running = new Map<string, RunningReplica>();
 
-interface Running {
+interface RunningReplica {
   readonly change: ConfigChange;
   readonly machine: KeyValueMachine;
   readonly replica: Replica;
 }
 
 const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });
-const data = (of: string, id: number): string => join(folder, of, `${id}`);
+const dataDirectory = (group: string, id: number): string => join(folder, group, `${id}`);
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'rsl-recovered-'));
@@ -61,81 +63,92 @@ async function stop(directory: string): Promise<void> {
   running.delete(directory);
 }
 
-const set = ({ replica }: Running, key: string) =>
+const setKey = ({ replica }: RunningReplica, key: string) =>
   replica.propose(textCodec.encodeCommand(['SET', key, 'x']));
 
-async function keysOf({ machine, replica }: Running): Promise<number> {
+async function countKeys({ machine, replica }: RunningReplica): Promise<number> {
   await replica.barrier('linearizable');
   return machine.keyspace.size;
 }
 
-/** Of three members, with three keys; all have stopped. */
-async function oldGroup(): Promise<void> {
+/** Bootstraps a group of three, writes three keys, and stops all members. */
+async function createOldGroup(): Promise<void> {
   const ids = [1, 2, 3];
-  const [first] = await Promise.all(ids.map((id) => start(data('old', id), id, ids)));
+  const [first] = await Promise.all(ids.map((id) => start(dataDirectory('old', id), id, ids)));
   await first?.replica.bootstrap(ids.map(memberAt));
-  for (const key of ['a', 'b', 'c']) await set(first as Running, key);
-  const third = running.get(data('old', 3)) as Running;
+  for (const key of ['a', 'b', 'c']) await setKey(first as RunningReplica, key);
+  const third = running.get(dataDirectory('old', 3)) as RunningReplica;
   await third.replica.barrier('linearizable');
-  for (const id of ids) await stop(data('old', id));
+  for (const id of ids) await stop(dataDirectory('old', id));
 }
 
-const given = () => ({ data: data('old', 3), to: data('new', 3), skipSlot: [], yes: false });
+const recoverOptions = () => ({
+  data: dataDirectory('old', 3),
+  to: dataDirectory('new', 3),
+  skipSlot: [],
+  yes: false,
+});
 
-/** Somebody who answers, and what that one was told. */
-function answering(answer: string) {
-  const told: string[] = [];
-  const tell = (text: string): void => void told.push(text);
-  return { told, by: { print: tell, prompt: async () => answer } };
+/** An operator who gives `answer` at the prompt. `printed` collects the output. */
+function createOperator(answer: string) {
+  const printed: string[] = [];
+  const print = (text: string): void => void printed.push(text);
+  return { printed, operator: { print, prompt: async () => answer } };
 }
 
-test('nothing is written before the name of the old group is given', async () => {
-  await oldGroup();
+test('recover writes nothing unless the operator types the name of the old group', async () => {
+  await createOldGroup();
   for (const answer of ['', 'yes']) {
-    const { by, told } = answering(answer);
-    await expect(recover(given(), by)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
-    expect(told.join('\n')).toMatch(/"tested".*with 3 keys.*may be lost.*at memory:2/s);
+    const { operator, printed } = createOperator(answer);
+    await expect(recover(recoverOptions(), operator)).rejects.toMatchObject({
+      code: 'RSL_INVALID_OPTION',
+    });
+    expect(printed.join('\n')).toMatch(/"tested".*with 3 keys.*may be lost.*at memory:2/s);
   }
-  // The old store is as good as before.
-  const third = await start(data('old', 3), 3);
+  // The old store still works.
+  const third = await start(dataDirectory('old', 3), 3);
   expect(third.replica.status().members).toHaveLength(3);
-  await expect(recover(given(), answering('tested').by)).rejects.toMatchObject({
+  await expect(recover(recoverOptions(), createOperator('tested').operator)).rejects.toMatchObject({
     code: 'RSL_STORAGE_LOCKED',
   });
 });
 
-test('stores of the old group are refused by the new one, a majority of them as well', async () => {
-  await oldGroup();
+test('the new group rejects replicas of the old group, even a majority of them', async () => {
+  await createOldGroup();
   const print = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await recover(given(), answering('tested').by).finally(() => print.mockRestore());
-  await expect(start(data('old', 3), 3)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  await recover(recoverOptions(), createOperator('tested').operator).finally(() =>
+    print.mockRestore(),
+  );
+  await expect(start(dataDirectory('old', 3), 3)).rejects.toMatchObject({
+    code: 'RSL_WRONG_STORE',
+  });
 
-  // Against all advice the others are there again: a majority, which goes on as what it was.
-  const one = await start(data('old', 1), 1);
-  const two = await start(data('old', 2), 2);
-  const three = await start(data('new', 3), 3, [1, 2]);
-  expect(await three.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
-  await set(three, 'new');
-  await set(one, 'old');
-  await set(two, 'older');
-  expect(await Promise.all([one, two, three].map(keysOf))).toEqual([5, 5, 4]);
-  const added = three.change.change({ add: [memberAt(1)] }, { timeoutMs: 2_000 });
+  // Despite the warning, the other two are restarted. As a majority, they revive the old group.
+  const old1 = await start(dataDirectory('old', 1), 1);
+  const old2 = await start(dataDirectory('old', 2), 2);
+  const new3 = await start(dataDirectory('new', 3), 3, [1, 2]);
+  expect(await new3.replica.bootstrap([memberAt(3)])).toBe('bootstrapped');
+  await setKey(new3, 'new');
+  await setKey(old1, 'old');
+  await setKey(old2, 'older');
+  expect(await Promise.all([old1, old2, new3].map(countKeys))).toEqual([5, 5, 4]);
+  const added = new3.change.change({ add: [memberAt(1)] }, { timeoutMs: 2_000 });
   await expect(added).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
-  const { configuration, counters, members } = three.replica.status();
+  const { configuration, counters, members } = new3.replica.status();
   expect([configuration, ...members.map(({ id }) => id)]).toEqual([1, 3]);
   expect(counters['framesDroppedWrongGroup']).toBeGreaterThan(0);
 
-  // As it should be: nobody of the old group runs, and who comes has an empty directory.
-  for (const id of [1, 2]) await stop(data('old', id));
-  const again = await start(data('new', 1), 1);
-  await three.change.change({ add: [memberAt(1)] }, { timeoutMs: 20_000 });
-  await set(again, 'later');
-  expect(await Promise.all([again, three].map(keysOf))).toEqual([5, 5]);
+  // The correct procedure: the old replicas stay down, and a new member has an empty directory.
+  for (const id of [1, 2]) await stop(dataDirectory('old', id));
+  const new1 = await start(dataDirectory('new', 1), 1);
+  await new3.change.change({ add: [memberAt(1)] }, { timeoutMs: 20_000 });
+  await setKey(new1, 'later');
+  expect(await Promise.all([new1, new3].map(countKeys))).toEqual([5, 5]);
 });
 
-test('a client that sends again what it had sent to the old group hears the same', async () => {
-  /** As its first command, whoever is asked. */
-  const increment = ({ replica }: Running, session: SessionId): Promise<Reply> =>
+test('a command resent from a session of the old group gets its original result', async () => {
+  /** Proposes INCR with sequence number 1, so that a second call is a resend. */
+  const increment = ({ replica }: RunningReplica, session: SessionId): Promise<Reply> =>
     new Promise((resolve, reject) => {
       const result = (_: number, bytes: Uint8Array): void => {
         resolve(textCodec.decodeResult(Uint8Array.from(bytes)));
@@ -144,14 +157,16 @@ test('a client that sends again what it had sent to the old group hears the same
       const commands = [textCodec.encodeCommand(['INCR', 'n'])];
       replica.relay.propose(part, commands, { result, error: (_, error) => reject(error) });
     });
-  const old = await start(data('old', 3), 3);
+  const old = await start(dataDirectory('old', 3), 3);
   await old.replica.bootstrap([memberAt(3)]);
   const session = await old.replica.relay.open(60_000);
   expect(await increment(old, session)).toBe(1);
-  await stop(data('old', 3));
+  await stop(dataDirectory('old', 3));
   const print = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await recover(given(), answering('tested').by).finally(() => print.mockRestore());
-  const next = await start(data('new', 3), 3);
-  await next.replica.bootstrap([memberAt(3)]);
-  expect(await increment(next, session)).toBe(1);
+  await recover(recoverOptions(), createOperator('tested').operator).finally(() =>
+    print.mockRestore(),
+  );
+  const recovered = await start(dataDirectory('new', 3), 3);
+  await recovered.replica.bootstrap([memberAt(3)]);
+  expect(await increment(recovered, session)).toBe(1);
 });

@@ -1,3 +1,4 @@
+/** A session client (@rsl/core/client) against three server processes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,31 +9,29 @@ import { afterEach, assert, beforeEach, expect, test, vi } from 'vitest';
 import { freePort } from '../free-port.ts';
 import { ServerProcess } from '../server-process.ts';
 
-// Three processes, and a client of @rsl/core/client.
-
 vi.setConfig({ testTimeout: 120_000 });
 
-interface Place {
+interface MemberAddresses {
   readonly id: number;
-  readonly peers: string;
-  readonly clients: string;
+  readonly peerAddress: string;
+  readonly sessionAddress: string;
 }
 
 let folder: string;
-let places: readonly Place[];
+let members: readonly MemberAddresses[];
 let client: Client<Command, Reply>;
 const running = new Map<number, ServerProcess>();
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'rsl-sessions-'));
-  places = await Promise.all(
+  members = await Promise.all(
     [1, 2, 3].map(async (id) => ({
       id,
-      peers: `127.0.0.1:${await freePort()}`,
-      clients: `127.0.0.1:${await freePort()}`,
+      peerAddress: `127.0.0.1:${await freePort()}`,
+      sessionAddress: `127.0.0.1:${await freePort()}`,
     })),
   );
-  for (const { id } of places) start(id);
+  for (const { id } of members) start(id);
 });
 
 afterEach(async () => {
@@ -42,11 +41,13 @@ afterEach(async () => {
 });
 
 function start(id: number): void {
-  const members = places.map(({ id: each, peers, clients }) => `${each}=${peers}/${clients}`);
-  const { clients } = places[id - 1] as Place;
-  const options = ['--id', `${id}`, '--members', members.join(), '--session-listen', clients];
+  const list = members.map(
+    (member) => `${member.id}=${member.peerAddress}/${member.sessionAddress}`,
+  );
+  const { sessionAddress } = members[id - 1] as MemberAddresses;
+  const options = ['--id', `${id}`, '--members', list.join(), '--session-listen', sessionAddress];
   options.push('--client', '127.0.0.1:0', '--data', join(folder, `${id}`));
-  // Processes that start at once may stand still for a while.
+  // Processes that start at the same time may stall for a while.
   options.push('--election-timeout-ms', '1000', ...(id === 1 ? ['--bootstrap'] : []));
   running.set(id, new ServerProcess('start', ...options));
 }
@@ -58,29 +59,30 @@ async function kill(id: number): Promise<void> {
   await server?.exitCode;
 }
 
-const until = (what: string, holds: () => Promise<boolean> | boolean): Promise<void> =>
-  vi.waitFor(async () => assert(await holds(), what), { timeout: 60_000 });
+const until = (description: string, condition: () => Promise<boolean> | boolean): Promise<void> =>
+  vi.waitFor(async () => assert(await condition(), description), { timeout: 60_000 });
 
-test('a client goes to the leader as --members say, and on through its end', async () => {
+test('a client finds the leader at its address in --members, and survives a failover', async () => {
   client = connectClient({
     group: 'default',
-    addresses: places.map(({ clients }) => clients),
+    addresses: members.map(({ sessionAddress }) => sessionAddress),
     connector: tcpConnector(),
     codec: textCodec,
   });
   expect(await client.propose(['INCR', 'n'], { timeoutMs: 60_000 })).toBe(1);
-  const atLeader = async (): Promise<boolean> => {
+  const isConnectedToLeader = async (): Promise<boolean> => {
     const { leader = 0 } = await client.status({ timeoutMs: 30_000 });
-    return client.connectedTo === places[leader - 1]?.clients;
+    return client.connectedTo === members[leader - 1]?.sessionAddress;
   };
-  await until('it is at the leader', atLeader);
-  const leader = places.find(({ clients }) => clients === client.connectedTo)?.id ?? 0;
+  await until('the client is connected to the leader', isConnectedToLeader);
+  const leader =
+    members.find(({ sessionAddress }) => sessionAddress === client.connectedTo)?.id ?? 0;
   const pending = Promise.all(
     Array.from({ length: 100 }, () => client.propose(['INCR', 'n'], { timeoutMs: 60_000 })),
   );
   await kill(leader);
   const replies = await pending;
   expect(new Set(replies)).toEqual(new Set(Array.from({ length: 100 }, (_, i) => i + 2)));
-  await until('it is at another leader', atLeader);
+  await until('the client is connected to the new leader', isConnectedToLeader);
   expect(await client.query(['GET', 'n'])).toBe('101');
 });

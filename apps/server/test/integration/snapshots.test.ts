@@ -1,3 +1,4 @@
+/** Snapshots and log compaction, with real processes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,13 +10,11 @@ import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
 import { ServerProcess } from '../server-process.ts';
 
-// Whole processes that keep snapshots, a few slots apart.
-
 vi.setConfig({ testTimeout: 120_000 });
 
 type Status = ReplicaStatus & { readonly server: { readonly snapshots: SnapshotStatus } };
 
-const often = ['--snapshot-every-slots', '50', '--retain-slots', '10'];
+const frequentSnapshots = ['--snapshot-every-slots', '50', '--retain-slots', '10'];
 
 let folder: string;
 let members: string;
@@ -34,103 +33,113 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function group(count: number): Promise<void> {
+async function allocateMembers(count: number): Promise<void> {
   const ports = await Promise.all(Array.from({ length: count }, freePort));
   members = ports.map((port, i) => `${i + 1}=127.0.0.1:${port}`).join(',');
 }
 
 function start(id: number, ...options: readonly string[]): ServerProcess {
-  const own = ['--id', `${id}`, '--members', members, '--data', join(folder, `${id}`)];
-  const server = new ServerProcess('start', ...own, '--client', '127.0.0.1:0', ...options);
+  const args = ['--id', `${id}`, '--members', members, '--data', join(folder, `${id}`)];
+  const server = new ServerProcess('start', ...args, '--client', '127.0.0.1:0', ...options);
   running.add(server);
   return server;
 }
 
-async function end(server: ServerProcess, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+async function stop(server: ServerProcess, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
   server.signal(signal);
   await server.exitCode;
   running.delete(server);
 }
 
-async function clientOf(server: ServerProcess): Promise<RedisClient> {
+async function connect(server: ServerProcess): Promise<RedisClient> {
   return RedisClient.connect(await server.clientPort());
 }
 
-async function statusOf(client: RedisClient): Promise<Status> {
+async function fetchStatus(client: RedisClient): Promise<Status> {
   return JSON.parse((await client.call('RSL.STATUS')) as string) as Status;
 }
 
-/** Each in a slot of its own. */
+/** Writes sequentially, so that each command takes a separate slot. */
 async function write(client: RedisClient, from: number, count: number): Promise<void> {
   for (let n = from; n < from + count; n++) {
     expect(await client.call('SET', `key-${n % 60}`, `${n}`)).toBe('OK');
   }
 }
 
-const until = (client: RedisClient, is: (status: Status) => boolean): Promise<Status> =>
-  vi.waitUntil(() => statusOf(client).then((status) => is(status) && status), { timeout: 60_000 });
+const waitForStatus = (
+  client: RedisClient,
+  condition: (status: Status) => boolean,
+): Promise<Status> =>
+  vi.waitUntil(() => fetchStatus(client).then((status) => condition(status) && status), {
+    timeout: 60_000,
+  });
 
-/** What `rsl-server …` prints; what it says on stderr is none of it. */
-async function run(...args: readonly string[]): Promise<{ out: string; code: number | null }> {
+/** Runs `rsl-server`, and returns its stdout and exit code. */
+async function runCli(...args: readonly string[]): Promise<{ out: string; code: number | null }> {
   const server = new ServerProcess(...args);
   const code = await server.exitCode;
   return { out: server.output, code };
 }
 
 test('the log stays short under load, and a restart loads a snapshot', async () => {
-  await group(1);
-  const first = start(1, '--bootstrap', ...often);
-  const client = await clientOf(first);
-  let longest = 0;
+  await allocateMembers(1);
+  const first = start(1, '--bootstrap', ...frequentSnapshots);
+  const client = await connect(first);
+  let logSlotsMax = 0;
   for (let n = 0; n < 1_000; n += 100) {
     await write(client, n, 100);
-    const { firstSlot, executedThrough } = await statusOf(client);
-    longest = Math.max(longest, executedThrough - firstSlot);
+    const { firstSlot, executedThrough } = await fetchStatus(client);
+    logSlotsMax = Math.max(logSlotsMax, executedThrough - firstSlot);
   }
-  // Two snapshots can be gone on from, and a third one may be under way.
-  expect(longest).toBeLessThan(400);
-  // There is a third one from when it is saved until the oldest is removed.
-  await until(client, ({ firstSlot, server }) => {
+  // The log reaches back to the older of two retained snapshots, and a third may be in progress.
+  expect(logSlotsMax).toBeLessThan(400);
+  // A third snapshot exists briefly, until the oldest is deleted.
+  await waitForStatus(client, ({ firstSlot, server }) => {
     const { retained, inProgress } = server.snapshots;
     return firstSlot > 800 && retained.length === 2 && inProgress.length === 0;
   });
   expect(await client.call('INFO', 'snapshots')).toContain('rsl_snapshots:2\r\n');
   client.close();
-  await end(first, 'SIGKILL');
+  await stop(first, 'SIGKILL');
 
-  const second = start(1, ...often);
-  const again = await clientOf(second);
+  const second = start(1, ...frequentSnapshots);
+  const restartedClient = await connect(second);
   expect(await second.waitForEvent('snapshot-loading')).toMatchObject({ slot: expect.any(Number) });
-  expect(await again.call('GET', 'key-39')).toBe('999');
-  expect(await again.call('DBSIZE')).toBe(60);
-  expect((await statusOf(again)).server.snapshots.counters.loaded).toBe(1);
-  again.close();
+  expect(await restartedClient.call('GET', 'key-39')).toBe('999');
+  expect(await restartedClient.call('DBSIZE')).toBe(60);
+  expect((await fetchStatus(restartedClient)).server.snapshots.counters.loaded).toBe(1);
+  restartedClient.close();
 });
 
-test('an operator saves now and hears where, and copies it while the server runs', async () => {
-  await group(1);
+test('an operator can save, list and copy a snapshot while the server runs', async () => {
+  await allocateMembers(1);
   const server = start(1, '--bootstrap');
-  const client = await clientOf(server);
+  const client = await connect(server);
   await client.call('SET', 'large', 'x'.repeat(500_000));
   await client.call('APPEND', 'large', 'y'.repeat(500_000));
-  const at = ['--client', `127.0.0.1:${await server.clientPort()}`];
+  const clientArgs = ['--client', `127.0.0.1:${await server.clientPort()}`];
   const to = join(folder, 'copy');
-  expect((await run('snapshot', 'copy', ...at, '--to', to)).code).toBe(1);
+  expect((await runCli('snapshot', 'copy', ...clientArgs, '--to', to)).code).toBe(1);
 
-  const saved = JSON.parse((await run('snapshot', 'save', ...at)).out) as Record<string, unknown>;
-  expect(saved).toMatchObject({ where: expect.stringContaining(join(folder, '1', 'snapshots')) });
-  expect(JSON.parse((await run('snapshot', 'list', ...at)).out)).toEqual({
+  const saved = JSON.parse((await runCli('snapshot', 'save', ...clientArgs)).out) as Record<
+    string,
+    unknown
+  >;
+  expect(saved).toMatchObject({
+    location: expect.stringContaining(join(folder, '1', 'snapshots')),
+  });
+  expect(JSON.parse((await runCli('snapshot', 'list', ...clientArgs)).out)).toEqual({
     slot: saved['slot'],
     bytes: saved['bytes'],
     digest: saved['digest'],
   });
-  const copied = await run('snapshot', 'copy', ...at, '--to', to);
+  const copied = await runCli('snapshot', 'copy', ...clientArgs, '--to', to);
   expect(JSON.parse(copied.out)).toMatchObject({ digest: saved['digest'] });
   const report = await inspectSnapshots(to, { verify: true });
   expect(report.damageCount).toBe(0);
   expect(report.snapshots).toHaveLength(1);
-  // What is there already is not copied again.
-  expect((await run('snapshot', 'copy', ...at, '--to', to)).out).toBe(copied.out);
+  // A repeated copy finds the snapshot already there and prints the same result.
+  expect((await runCli('snapshot', 'copy', ...clientArgs, '--to', to)).out).toBe(copied.out);
 
   expect(await client.call('SAVE')).toBe('OK');
   expect(await client.call('BGSAVE')).toBe('Background saving started');
@@ -138,49 +147,53 @@ test('an operator saves now and hears where, and copies it while the server runs
   client.close();
 });
 
-test('nothing is saved by itself while it is stopped, and by hand all the same', async () => {
-  await group(1);
-  const server = start(1, '--bootstrap', ...often);
-  const client = await clientOf(server);
-  const at = ['--client', `127.0.0.1:${await server.clientPort()}`];
-  expect((await run('snapshot', 'pause', ...at)).code).toBe(0);
+test('pausing stops automatic snapshots but not manual ones', async () => {
+  await allocateMembers(1);
+  const server = start(1, '--bootstrap', ...frequentSnapshots);
+  const client = await connect(server);
+  const clientArgs = ['--client', `127.0.0.1:${await server.clientPort()}`];
+  expect((await runCli('snapshot', 'pause', ...clientArgs)).code).toBe(0);
   await write(client, 0, 200);
-  const stopped = await statusOf(client);
-  expect(stopped.server.snapshots).toMatchObject({ retained: [], isSavingPaused: true });
+  const paused = await fetchStatus(client);
+  expect(paused.server.snapshots).toMatchObject({ retained: [], isSavingPaused: true });
   expect(await client.call('SAVE')).toBe('OK');
-  expect((await statusOf(client)).server.snapshots.retained).toHaveLength(1);
-  expect((await run('snapshot', 'resume', ...at)).code).toBe(0);
+  expect((await fetchStatus(client)).server.snapshots.retained).toHaveLength(1);
+  expect((await runCli('snapshot', 'resume', ...clientArgs)).code).toBe(0);
   await write(client, 0, 100);
-  await until(client, ({ server: { snapshots } }) => snapshots.retained.length > 1);
+  await waitForStatus(client, ({ server: { snapshots } }) => snapshots.retained.length > 1);
   client.close();
 });
 
-test('who was away until the log was cut comes back by a snapshot', async () => {
-  await group(3);
-  const servers = [1, 2, 3].map((id) => start(id, ...(id === 1 ? ['--bootstrap'] : []), ...often));
-  const clients = await Promise.all(servers.map(clientOf));
-  const [one, two, three] = clients as [RedisClient, RedisClient, RedisClient];
-  await write(three, 0, 20);
-  const { executedThrough } = await statusOf(three);
-  three.close();
-  await end(servers[2] as ServerProcess);
+test('a replica that is behind the compacted log catches up from a snapshot', async () => {
+  await allocateMembers(3);
+  const servers = [1, 2, 3].map((id) =>
+    start(id, ...(id === 1 ? ['--bootstrap'] : []), ...frequentSnapshots),
+  );
+  const clients = await Promise.all(servers.map(connect));
+  const [client1, client2, client3] = clients as [RedisClient, RedisClient, RedisClient];
+  await write(client3, 0, 20);
+  const { executedThrough } = await fetchStatus(client3);
+  client3.close();
+  await stop(servers[2] as ServerProcess);
 
-  await write(one, 0, 600);
-  for (const each of [one, two]) {
-    await until(each, ({ firstSlot }) => firstSlot > executedThrough + 1);
-    each.close();
+  await write(client1, 0, 600);
+  for (const client of [client1, client2]) {
+    await waitForStatus(client, ({ firstSlot }) => firstSlot > executedThrough + 1);
+    client.close();
   }
-  // A leader teaches what it has in memory, too: after a restart that is what the log keeps.
-  for (const server of servers.slice(0, 2)) await end(server);
-  for (const id of [1, 2]) start(id, ...often);
-  const back = start(3, ...often);
-  const again = await clientOf(back);
-  await until(again, ({ server }) => {
+  // A leader also serves slots from memory. After a restart it has only those in its log.
+  for (const server of servers.slice(0, 2)) await stop(server);
+  for (const id of [1, 2]) start(id, ...frequentSnapshots);
+  const restarted = start(3, ...frequentSnapshots);
+  const restartedClient = await connect(restarted);
+  await waitForStatus(restartedClient, ({ server }) => {
     const { copied, loaded } = server.snapshots.counters;
     return copied > 0 && loaded > 0;
   });
-  expect(await back.waitForEvent('snapshot-copied')).toMatchObject({ slot: expect.any(Number) });
-  expect(await again.call('GET', 'key-59')).toBe('599');
-  expect(await again.call('SET', 'key-59', 'and it takes part')).toBe('OK');
-  again.close();
+  expect(await restarted.waitForEvent('snapshot-copied')).toMatchObject({
+    slot: expect.any(Number),
+  });
+  expect(await restartedClient.call('GET', 'key-59')).toBe('599');
+  expect(await restartedClient.call('SET', 'key-59', 'and it takes part')).toBe('OK');
+  restartedClient.close();
 });

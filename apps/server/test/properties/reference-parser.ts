@@ -1,4 +1,4 @@
-/** Requests of the Redis protocol, read from all bytes at once and as simply as can be. */
+/** A naive parser of Redis requests that sees all input at once. It is the model for the tests. */
 
 export interface ParserLimits {
   readonly commandBytesMax: number;
@@ -6,59 +6,65 @@ export interface ParserLimits {
   readonly inlineBytesMax: number;
 }
 
-/** How the bytes end: nothing more to say, in the middle of a command, or with an error. */
-export type EndState = 'done' | 'more' | 'error' | 'open to choice';
+/** How parsing ended. With `unspecified`, the real parser may accept or reject the rest. */
+export type EndState = 'done' | 'incomplete' | 'error' | 'unspecified';
 
 export interface ParseResult {
   readonly commands: readonly (readonly string[])[];
   readonly end: EndState;
 }
 
-/** The next thing in the text, and where it ends. */
+/** The next command and the offset after it, or the reason that there is none. */
 type Step =
   | { readonly words: readonly string[]; readonly next: number }
   | Exclude<EndState, 'done'>;
 
 export function parse(text: string, limits: ParserLimits): ParseResult {
   const commands: (readonly string[])[] = [];
-  let at = 0;
-  while (at < text.length) {
-    const step = text[at] === '*' ? array(text, at, limits) : inline(text, at, limits);
+  let offset = 0;
+  while (offset < text.length) {
+    const step =
+      text[offset] === '*' ? parseArray(text, offset, limits) : parseInline(text, offset, limits);
     if (typeof step === 'string') return { commands, end: step };
     if (step.words.length > 0) commands.push(step.words);
-    at = step.next;
+    offset = step.next;
   }
   return { commands, end: 'done' };
 }
 
-/** `*3\r\n` or `$3\r\n`: the number, if it is written as everybody writes it. */
-function header(text: string, at: number): { value: number; next: number } | 'more' | 'odd' {
-  const end = text.indexOf('\r\n', at);
-  if (end < 0) return /^[*$](-?[0-9]*\r?)?$/.test(text.slice(at)) ? 'more' : 'odd';
-  const digits = text.slice(at + 1, end);
-  if (!/^(0|-?[1-9][0-9]{0,8})$/.test(digits)) return 'odd';
+/** Parses `*3\r\n` or `$3\r\n`. The number must be in canonical form. */
+function parseHeader(
+  text: string,
+  offset: number,
+): { value: number; next: number } | 'incomplete' | 'non-canonical' {
+  const end = text.indexOf('\r\n', offset);
+  if (end < 0) {
+    return /^[*$](-?[0-9]*\r?)?$/.test(text.slice(offset)) ? 'incomplete' : 'non-canonical';
+  }
+  const digits = text.slice(offset + 1, end);
+  if (!/^(0|-?[1-9][0-9]{0,8})$/.test(digits)) return 'non-canonical';
   return { value: Number(digits), next: end + 2 };
 }
 
-function array(text: string, at: number, limits: ParserLimits): Step {
-  const items = header(text, at);
-  if (items === 'more') return 'more';
-  if (items === 'odd') return 'open to choice';
+function parseArray(text: string, offset: number, limits: ParserLimits): Step {
+  const items = parseHeader(text, offset);
+  if (items === 'incomplete') return 'incomplete';
+  if (items === 'non-canonical') return 'unspecified';
   if (items.value > limits.argumentsMax) return 'error';
   const words: string[] = [];
   let { next } = items;
   for (let i = 0; i < items.value; i += 1) {
-    if (next >= text.length) return 'more';
+    if (next >= text.length) return 'incomplete';
     if (text[next] !== '$') return 'error';
-    const bulk = header(text, next);
-    if (bulk === 'more') return 'more';
-    if (bulk === 'odd') return 'open to choice';
+    const bulk = parseHeader(text, next);
+    if (bulk === 'incomplete') return 'incomplete';
+    if (bulk === 'non-canonical') return 'unspecified';
     if (bulk.value < 0 || bulk.value > limits.commandBytesMax) return 'error';
     const end = bulk.next + bulk.value;
-    // What one command may have counts its headers or does not: either will do.
-    if (end + 2 - at > limits.commandBytesMax) return 'open to choice';
+    // It is unspecified whether headers count towards the size limit of a command.
+    if (end + 2 - offset > limits.commandBytesMax) return 'unspecified';
     if (text.length < end + 2) {
-      return '\r\n'.startsWith(text.slice(end, end + 2)) ? 'more' : 'open to choice';
+      return '\r\n'.startsWith(text.slice(end, end + 2)) ? 'incomplete' : 'unspecified';
     }
     if (text.slice(end, end + 2) !== '\r\n') return 'error';
     words.push(text.slice(bulk.next, end));
@@ -67,20 +73,20 @@ function array(text: string, at: number, limits: ParserLimits): Step {
   return { words, next };
 }
 
-function inline(text: string, at: number, limits: ParserLimits): Step {
-  const end = text.indexOf('\n', at);
-  const line = text.slice(at, end < 0 ? text.length : end);
+function parseInline(text: string, offset: number, limits: ParserLimits): Step {
+  const end = text.indexOf('\n', offset);
+  const line = text.slice(offset, end < 0 ? text.length : end);
   if (line.length > limits.inlineBytesMax + 1) return 'error';
-  if (line.length >= limits.inlineBytesMax) return 'open to choice';
-  if (end < 0) return 'more';
-  if (/["']/.test(line)) return quoted(line, end + 1);
+  if (line.length >= limits.inlineBytesMax) return 'unspecified';
+  if (end < 0) return 'incomplete';
+  if (/["']/.test(line)) return parseQuoted(line, end + 1);
   return { words: line.split(/[ \t\r\v\f]+/).filter((word) => word !== ''), next: end + 1 };
 }
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
-/** Words in quotes from end to end; how a quote inside of a word is meant is open. */
-function quoted(line: string, next: number): Step {
+/** Handles fully quoted words. The meaning of a quote inside a word is unspecified. */
+function parseQuoted(line: string, next: number): Step {
   const words: string[] = [];
   let rest = line;
   for (;;) {
@@ -89,16 +95,16 @@ function quoted(line: string, next: number): Step {
     const double = /^"((?:[^"\\]|\\[^])*)"(?=$|[ \t\r\v\f])/.exec(rest);
     const single = /^'((?:[^'\\]|\\[^])*)'(?=$|[ \t\r\v\f])/.exec(rest);
     const plain = /^[^ \t\r\v\f"']+(?=$|[ \t\r\v\f])/.exec(rest);
-    const found = double ?? single ?? plain;
-    if (found === null) return 'open to choice';
-    const inner = found[1] ?? found[0];
-    if (double !== null) words.push(unescaped(inner));
+    const match = double ?? single ?? plain;
+    if (match === null) return 'unspecified';
+    const inner = match[1] ?? match[0];
+    if (double !== null) words.push(unescapeWord(inner));
     else words.push(single !== null ? inner.replaceAll("\\'", "'") : inner);
-    rest = rest.slice(found[0].length);
+    rest = rest.slice(match[0].length);
   }
 }
 
-const unescaped = (text: string): string =>
-  text.replace(/\\x([0-9a-fA-F]{2})|\\([^])/g, (_, hex: string | undefined, one: string) =>
-    hex === undefined ? (escapes[one] ?? one) : String.fromCharCode(Number.parseInt(hex, 16)),
+const unescapeWord = (text: string): string =>
+  text.replace(/\\x([0-9a-fA-F]{2})|\\([^])/g, (_, hex: string | undefined, char: string) =>
+    hex === undefined ? (escapes[char] ?? char) : String.fromCharCode(Number.parseInt(hex, 16)),
   );

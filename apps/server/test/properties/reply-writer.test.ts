@@ -1,3 +1,4 @@
+/** Property tests of `ReplyWriter`. */
 import assert from 'node:assert/strict';
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
@@ -10,7 +11,7 @@ import { propertyTimeoutMs, runParameters } from './run-parameters.ts';
 const bytesMax = 400;
 const numberBytesMax = 32;
 
-/** One call of a reply, what it is on the wire in both versions, and how a client sees it. */
+/** A call to a `ReplySink`, and its expected encoding in each RESP version. */
 interface Part {
   readonly call: (reply: ReplySink) => void;
   readonly wire: readonly [resp2: string, resp3: string];
@@ -22,25 +23,32 @@ const bulk = fc.oneof(
   { weight: 5, arbitrary: fc.string({ unit: byte, maxLength: 60 }) },
   { weight: 1, arbitrary: fc.string({ unit: byte, minLength: 100, maxLength: 700, size: 'max' }) },
 );
-const both = (text: string): readonly [string, string] => [text, text];
+const inBothVersions = (text: string): readonly [string, string] => [text, text];
 const counts = fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 2 ** 32 }));
 
 const part: Arbitrary<Part> = fc.oneof(
-  line.map((t): Part => ({ call: (r) => r.simple(t), wire: both(`+${t}\r\n`) })),
+  line.map((t): Part => ({ call: (r) => r.simple(t), wire: inBothVersions(`+${t}\r\n`) })),
+  fc.string({ unit: byte, maxLength: 40 }).map(
+    (t): Part => ({
+      call: (r) => r.error(t),
+      wire: inBothVersions(`-${t.replace(/[\r\n]/g, ' ')}\r\n`),
+    }),
+  ),
   fc
-    .string({ unit: byte, maxLength: 40 })
-    .map(
-      (t): Part => ({ call: (r) => r.error(t), wire: both(`-${t.replace(/[\r\n]/g, ' ')}\r\n`) }),
-    ),
-  fc.maxSafeInteger().map((n): Part => ({ call: (r) => r.integer(n), wire: both(`:${n}\r\n`) })),
+    .maxSafeInteger()
+    .map((n): Part => ({ call: (r) => r.integer(n), wire: inBothVersions(`:${n}\r\n`) })),
   fc
     .bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
-    .map((n): Part => ({ call: (r) => r.integerString(`${n}`), wire: both(`:${n}\r\n`) })),
-  bulk.map((t): Part => ({ call: (r) => r.bulk(t), wire: both(`$${t.length}\r\n${t}\r\n`) })),
+    .map(
+      (n): Part => ({ call: (r) => r.integerString(`${n}`), wire: inBothVersions(`:${n}\r\n`) }),
+    ),
+  bulk.map(
+    (t): Part => ({ call: (r) => r.bulk(t), wire: inBothVersions(`$${t.length}\r\n${t}\r\n`) }),
+  ),
   bulk.map((t): Part => ({ call: (r) => r.verbatim(t), wire: verbatimOf(t) })),
   fc.constant<Part>({ call: (r) => r.null(), wire: ['$-1\r\n', '_\r\n'] }),
   fc.constant<Part>({ call: (r) => r.nullArray(), wire: ['*-1\r\n', '_\r\n'] }),
-  counts.map((n): Part => ({ call: (r) => r.array(n), wire: both(`*${n}\r\n`) })),
+  counts.map((n): Part => ({ call: (r) => r.array(n), wire: inBothVersions(`*${n}\r\n`) })),
   counts.map((n): Part => ({ call: (r) => r.map(n), wire: [`*${2 * n}\r\n`, `%${n}\r\n`] })),
   counts.map((n): Part => ({ call: (r) => r.set(n), wire: [`*${n}\r\n`, `~${n}\r\n`] })),
 );
@@ -50,8 +58,8 @@ const verbatimOf = (text: string): readonly [string, string] => [
   `=${text.length + 4}\r\ntxt:${text}\r\n`,
 ];
 
-/** A writer beside the text that it should have written since it was taken or cleared. */
-class Pair {
+/** A writer, and the text that it should have written since the last `take` or `clear`. */
+class CheckedWriter {
   readonly writer: ReplyWriter;
   readonly taken: { readonly bytes: Buffer; readonly text: string }[] = [];
   #text = '';
@@ -65,17 +73,17 @@ class Pair {
     this.writer.version = version;
     call(this.writer);
     const text = wire[version - 2] as string;
-    // Room for a number is asked for whole, so just below the bound it may say so already.
+    // The writer reserves the maximum size of a number, so it may overflow just below the limit.
     const length = this.#text.length + text.length;
-    const isOpen = length > bytesMax - numberBytesMax && length <= bytesMax;
-    this.#tooLong ||= isOpen ? this.writer.overflowed : length > bytesMax;
+    const isNearLimit = length > bytesMax - numberBytesMax && length <= bytesMax;
+    this.#tooLong ||= isNearLimit ? this.writer.overflowed : length > bytesMax;
     if (!this.#tooLong) this.#text += text;
     assert.equal(this.writer.overflowed, this.#tooLong);
     if (!this.#tooLong) assert.equal(this.writer.length, this.#text.length);
     expect(this.writer.length).toBeLessThanOrEqual(bytesMax);
   }
 
-  /** One that overflowed is cleared, as its connection would do. */
+  /** Clears the writer instead if it overflowed, as a connection would. */
   take(): void {
     if (this.#tooLong) {
       this.writer.clear();
@@ -90,34 +98,34 @@ class Pair {
 }
 
 test(
-  'replies are what the protocol says, and nobody writes them again',
+  'replies are encoded correctly, and are never overwritten once taken',
   () => {
     const step = fc.record({
       writer: fc.nat({ max: 2 }),
       part: fc.option(part, { freq: 8, nil: undefined }),
       version: fc.constantFrom(2 as const, 3 as const),
     });
-    const outcomes = { whole: 0 };
+    const outcomes = { checked: 0 };
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const slab = new Slab();
-        const pairs = [new Pair(slab), new Pair(slab), new Pair(slab)];
-        for (const { writer, part: one, version } of steps) {
-          const pair = pairs[writer] as Pair;
-          if (one === undefined) pair.take();
-          else pair.add(one, version);
+        const writers = [new CheckedWriter(slab), new CheckedWriter(slab), new CheckedWriter(slab)];
+        for (const { writer, part: nextPart, version } of steps) {
+          const checked = writers[writer] as CheckedWriter;
+          if (nextPart === undefined) checked.take();
+          else checked.add(nextPart, version);
         }
-        for (const pair of pairs) {
-          pair.take();
-          for (const { bytes, text } of pair.taken) {
-            outcomes.whole += 1;
+        for (const checked of writers) {
+          checked.take();
+          for (const { bytes, text } of checked.taken) {
+            outcomes.checked += 1;
             assert.equal(bytes.toString('latin1'), text);
           }
         }
       }),
       runParameters(611, 600),
     );
-    expect(outcomes.whole).toBeGreaterThan(1_000);
+    expect(outcomes.checked).toBeGreaterThan(1_000);
   },
   propertyTimeoutMs,
 );
@@ -133,30 +141,30 @@ const value: Arbitrary<RespValue> = fc.letrec<{ value: RespValue }>((tie) => ({
   ),
 })).value;
 
-function write(reply: ReplySink, one: RespValue): void {
-  if (typeof one === 'string') reply.bulk(one);
-  else if (typeof one === 'number') reply.integer(one);
-  else if (one instanceof RespError) reply.error(one.text);
-  else if (Array.isArray(one)) {
-    reply.array(one.length);
-    for (const item of one) write(reply, item as RespValue);
-  } else reply.null();
+function write(sink: ReplySink, reply: RespValue): void {
+  if (typeof reply === 'string') sink.bulk(reply);
+  else if (typeof reply === 'number') sink.integer(reply);
+  else if (reply instanceof RespError) sink.error(reply.text);
+  else if (Array.isArray(reply)) {
+    sink.array(reply.length);
+    for (const item of reply) write(sink, item as RespValue);
+  } else sink.null();
 }
 
 test(
-  'a client reads back any reply, in both versions',
+  'any reply round-trips through a client, in both RESP versions',
   () => {
     fc.assert(
       fc.property(
         fc.array(value, { maxLength: 5 }),
         fc.constantFrom(2 as const, 3 as const),
-        (all, version) => {
+        (replies, version) => {
           const writer = new ReplyWriter(new Slab(), 1e6);
           writer.version = version;
-          for (const one of all) write(writer, one);
+          for (const reply of replies) write(writer, reply);
           const reader = new RespReader();
           reader.push(writer.take());
-          for (const one of all) assert.deepEqual(reader.next(), one);
+          for (const reply of replies) assert.deepEqual(reader.next(), reply);
           assert.equal(reader.hasUnreadBytes, false);
         },
       ),
@@ -166,8 +174,8 @@ test(
   propertyTimeoutMs,
 );
 
-test('a reply is never longer than it may be', () => {
-  // Not so yet: the bound is looked at only when the piece has to grow.
+test('the output never exceeds the size limit', () => {
+  // The writer checks the limit only when it grows, so it must never reserve past the limit.
   const writer = new ReplyWriter(new Slab(), bytesMax);
   writer.bulk('x'.repeat(250));
   while (!writer.overflowed) {

@@ -1,7 +1,12 @@
-const times = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
+/** The seeds and run counts of the property tests. RSL_PROPERTY_RUNS multiplies the counts. */
 
-/** A property's runs: the same ones every time, and RSL_PROPERTY_RUNS times as many if asked. */
-export const runParameters = (seed: number, count: number) => ({ seed, numRuns: count * times });
+const multiplier = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 
-/** For a test that runs a property: more runs may take longer. */
-export const propertyTimeoutMs = 120_000 * times;
+/** The seed is fixed, so that every test run checks the same cases. */
+export const runParameters = (seed: number, count: number) => ({
+  seed,
+  numRuns: count * multiplier,
+});
+
+/** The timeout of a property test, which scales with the number of runs. */
+export const propertyTimeoutMs = 120_000 * multiplier;

@@ -1,6 +1,6 @@
+/** Remembers the engine inputs that must carry over to the next configuration's protocol. */
 import type { Input, ReadId } from '@rsl/core/protocol';
 
-/** What a host has said to the protocol of one configuration, and the next has to know as well. */
 export class CarriedInputs {
   readonly #reads = new Set<ReadId>();
   #isFull = false;
@@ -15,7 +15,7 @@ export class CarriedInputs {
     this.#reads.delete(read);
   }
 
-  /** For a protocol that begins: reads that are open are asked again in its configuration (R9). */
+  /** Open reads must be confirmed by the new configuration, so they are submitted again. */
   *replay(): Iterable<Input> {
     if (this.#isFull) yield { kind: 'storage', isDiskFull: true };
     for (const read of this.#reads) yield { kind: 'read', read };

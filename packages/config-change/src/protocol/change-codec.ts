@@ -1,3 +1,4 @@
+/** Encodes and decodes `ConfigMessage` frames. Incoming frames are untrusted. */
 import { FrameError } from '@rsl/core';
 import {
   decodeMembership,
@@ -6,9 +7,10 @@ import {
   type FrameWriter,
   type LayerCodec,
 } from '@rsl/core/protocol';
-import type { LaggingMember, ConfigMessage } from '../messages.ts';
+import type { LaggingMember } from '../api.ts';
+import type { ConfigMessage } from '../messages.ts';
 
-/** Never renumbered. */
+/** Part of the wire format: never renumber. */
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   status: 1,
   announce: 2,
@@ -20,57 +22,56 @@ export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   'change-status': 8,
 };
 
-const wordOfKind = new Map(
+const kindsByCode = new Map(
   Object.entries(messageCodes).map(([kind, code]) => [code, kind as ConfigMessage['kind']]),
 );
 
-/** In a refusal, of UTF-8. */
+/** The limit for each UTF-8 string in a `refused` message. */
 const textBytesMax = 1_024;
-/** Nobody is behind by so much: it stands for "not heard of". */
-const unheard = Number.MAX_SAFE_INTEGER;
+/** Encodes an undefined `behindSlots`. No real lag is this large. */
+const unknownLag = Number.MAX_SAFE_INTEGER;
 
-/** What layers of configurations say to each other, as frames. Nothing that comes in is trusted. */
 export const createChangeCodec = (membersMax: number): LayerCodec => ({
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
   laneOf: () => 'votes',
   write: (message, out) => write(message as ConfigMessage, out),
   read(frame) {
-    const kind = wordOfKind.get(frame.kind);
+    const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
-    const word = read(kind, frame, membersMax);
+    const message = read(kind, frame, membersMax);
     frame.fields.end();
     frame.values.end();
-    return word;
+    return message;
   },
 });
 
-function write(word: ConfigMessage, out: FrameWriter): void {
+function write(message: ConfigMessage, out: FrameWriter): void {
   const { fields } = out;
-  switch (word.kind) {
+  switch (message.kind) {
     case 'announce':
-      return out.bytes(encodeMembership(word.membership));
+      return out.bytes(encodeMembership(message.membership));
     case 'status':
     case 'follow':
-      fields.u32(word.number);
-      fields.raw(Buffer.from(word.store, 'hex'));
-      return fields.u64(word.through);
+      fields.u32(message.number);
+      fields.raw(Buffer.from(message.store, 'hex'));
+      return fields.u64(message.through);
     case 'leader-info':
-      fields.ballot(word.ballot);
-      return fields.u64(word.through);
+      fields.ballot(message.ballot);
+      return fields.u64(message.through);
     case 'change':
-      fields.u64(word.requestId);
-      fields.u8(word.isForced ? 1 : 0);
-      return out.bytes(encodeMembership(word.target));
+      fields.u64(message.requestId);
+      fields.u8(message.isForced ? 1 : 0);
+      return out.bytes(encodeMembership(message.target));
     case 'progress':
-      fields.u64(word.requestId);
-      return writeAwaited(word.lagging, out);
+      fields.u64(message.requestId);
+      return writeLagging(message.lagging, out);
     case 'change-status':
-      out.bytes(encodeMembership(word.target));
-      return writeAwaited(word.lagging, out);
+      out.bytes(encodeMembership(message.target));
+      return writeLagging(message.lagging, out);
     case 'refused':
-      fields.u64(word.requestId);
-      out.bytes(Buffer.from(word.rule));
-      return out.bytes(Buffer.from(word.reason).subarray(0, textBytesMax));
+      fields.u64(message.requestId);
+      out.bytes(Buffer.from(message.rule));
+      return out.bytes(Buffer.from(message.reason).subarray(0, textBytesMax));
   }
 }
 
@@ -90,15 +91,15 @@ function read(kind: ConfigMessage['kind'], frame: Frame, membersMax: number): Co
     case 'change': {
       const requestId = fields.u64();
       const isForced = fields.u8();
-      if (isForced > 1) throw new FrameError('neither forced nor not');
+      if (isForced > 1) throw new FrameError(`invalid isForced flag ${isForced}`);
       const target = decodeMembership(values.nextBytes(fields), membersMax);
       return { kind, requestId, target, isForced: isForced === 1 };
     }
     case 'progress':
-      return { kind, requestId: fields.u64(), lagging: readAwaited(frame, membersMax) };
+      return { kind, requestId: fields.u64(), lagging: readLagging(frame, membersMax) };
     case 'change-status': {
-      const wanted = decodeMembership(values.nextBytes(fields), membersMax);
-      return { kind, target: wanted, lagging: readAwaited(frame, membersMax) };
+      const target = decodeMembership(values.nextBytes(fields), membersMax);
+      return { kind, target, lagging: readLagging(frame, membersMax) };
     }
     case 'refused': {
       const requestId = fields.u64();
@@ -107,26 +108,26 @@ function read(kind: ConfigMessage['kind'], frame: Frame, membersMax: number): Co
   }
 }
 
-function writeAwaited(of: readonly LaggingMember[], { fields }: FrameWriter): void {
-  fields.u16(of.length);
-  for (const { behindSlots, id } of of) {
+function writeLagging(lagging: readonly LaggingMember[], { fields }: FrameWriter): void {
+  fields.u16(lagging.length);
+  for (const { behindSlots, id } of lagging) {
     fields.u16(id);
-    fields.u64(behindSlots ?? unheard);
+    fields.u64(behindSlots ?? unknownLag);
   }
 }
 
-function readAwaited({ fields }: Frame, membersMax: number): LaggingMember[] {
+function readLagging({ fields }: Frame, membersMax: number): LaggingMember[] {
   const count = fields.u16();
-  if (count > membersMax) throw new FrameError(`${count} members that are waited for`);
+  if (count > membersMax) throw new FrameError(`too many lagging members (${count})`);
   return Array.from({ length: count }, () => {
     const id = fields.u16();
     const behindSlots = fields.u64();
-    return { id, behindSlots: behindSlots === unheard ? undefined : behindSlots };
+    return { id, behindSlots: behindSlots === unknownLag ? undefined : behindSlots };
   });
 }
 
 function readText({ fields, values }: Frame): string {
   const bytes = values.nextBytes(fields);
-  if (bytes.length > textBytesMax) throw new FrameError('a text too long');
+  if (bytes.length > textBytesMax) throw new FrameError(`string too long (${bytes.length} bytes)`);
   return Buffer.from(bytes).toString();
 }

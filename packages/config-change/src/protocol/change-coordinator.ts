@@ -1,3 +1,4 @@
+/** The leader's side of reconfiguration: validates and drives one change at a time. */
 import {
   type Member,
   type Membership,
@@ -8,7 +9,8 @@ import {
   type Slot,
   type Value,
 } from '@rsl/core/protocol';
-import type { LaggingMember, ActiveChange, ConfigMessage } from '../messages.ts';
+import type { LaggingMember } from '../api.ts';
+import type { ActiveChange, ChangeMessage, ConfigMessage } from '../messages.ts';
 import { MembershipChange, type ChangeContext } from './membership-change.ts';
 import {
   applyEdit,
@@ -26,195 +28,182 @@ export interface ChangeCoordinatorContext {
   readonly membersMax: number;
   readonly peers: PeerTracker;
   readonly renewsLostStores: boolean;
-  send(to: ReplicaId, word: ConfigMessage, nowMs: number): void;
-  /** It is behind, and asks for what has happened. */
+  send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
+  /** Sends the current configuration to a replica that is behind. */
   announce(to: ReplicaId): void;
-  /** Keep connections with these, who are no members. */
+  /** Sets the non-members to stay connected to. */
   setExtraPeers(peers: readonly PeerAddress[]): void;
   propose(value: Value, nowMs: number): void;
 }
 
-/** When whoever is up must have been heard, and so much later, a leader knows who is. */
-const settleMs = 500;
-const waitsMs = 250;
+/** Added to `silentMsMax` before the leader concludes that a silent peer is down. */
+const livenessMarginMs = 500;
+const progressIntervalMs = 250;
 
-/** What a leader does for the next configuration, one at a time. */
 export class ChangeCoordinator {
-  readonly #parts: ChangeCoordinatorContext;
-  readonly #pace = new LagTracker();
+  readonly #context: ChangeCoordinatorContext;
+  readonly #lagTracker = new LagTracker();
   readonly #refusals = new RefusalCache();
   #change: MembershipChange | undefined;
-  #waits: readonly LaggingMember[] = [];
-  #ledSinceMs = Infinity;
-  #toldMs = -Infinity;
-  #pushed: Slot = 0;
-  /** Members of configurations before, until they are not needed (R5) and have ended. */
-  #old: readonly PeerAddress[] = [];
-  /** Those to come. */
-  #new: readonly PeerAddress[] = [];
+  #lagging: readonly LaggingMember[] = [];
+  #leaderSinceMs = Infinity;
+  #lastProgressMs = -Infinity;
+  #notifiedThrough: Slot = 0;
+  /** Removed members. They stay connected until they are not needed and have shut down. */
+  #removedPeers: readonly PeerAddress[] = [];
+  /** Members that the current change adds. */
+  #addedPeers: readonly PeerAddress[] = [];
 
-  constructor(parts: ChangeCoordinatorContext) {
-    this.#parts = parts;
+  constructor(context: ChangeCoordinatorContext) {
+    this.#context = context;
   }
 
   get isIdle(): boolean {
     return this.#change === undefined;
   }
 
-  /** It keeps connections with some that are no members. */
   get hasNonMemberPeers(): boolean {
-    return this.#old.length + this.#new.length > 0;
+    return this.#removedPeers.length + this.#addedPeers.length > 0;
   }
 
   get current(): ActiveChange | undefined {
-    return this.#change && { target: this.#change.target, lagging: this.#waits };
+    return this.#change && { target: this.#change.target, lagging: this.#lagging };
   }
 
-  /** True once for every slot that was decided since, and when it has begun to lead. */
+  /** Returns true if more was decided since the last call, or on the first call as leader. */
   advanceDecided(decidedThrough: Slot): boolean {
-    const isMore = decidedThrough > this.#pushed;
-    this.#pushed = decidedThrough;
-    return isMore;
+    const hasAdvanced = decidedThrough > this.#notifiedThrough;
+    this.#notifiedThrough = decidedThrough;
+    return hasAdvanced;
   }
 
   onConfigurationStarted({ members, previous }: Membership): void {
     const ids = new Set(members.map(({ id }) => id));
     this.#change = undefined;
-    this.#ledSinceMs = Infinity;
-    const before = [...this.#old, ...previous];
-    this.#meet(
-      before.filter(({ id }) => !ids.has(id)),
-      [],
-    );
+    this.#leaderSinceMs = Infinity;
+    const removed = [...this.#removedPeers, ...previous].filter(({ id }) => !ids.has(id));
+    this.#setPeers(removed, []);
   }
 
-  /** Nobody needs those of the configuration before any more, but their clients do. */
+  /** Drops removed members that have shut down. Running ones still serve their clients. */
   releaseRemovedPeers(nowMs: number): void {
-    if (this.#old.length === 0) return;
-    const left = this.#old.filter(({ id }) => this.#parts.peers.isConnectedOrUp(id, nowMs));
-    if (left.length < this.#old.length) this.#meet(left, this.#new);
+    if (this.#removedPeers.length === 0) return;
+    const { peers } = this.#context;
+    const running = this.#removedPeers.filter(({ id }) => peers.isConnectedOrUp(id, nowMs));
+    if (running.length < this.#removedPeers.length) this.#setPeers(running, this.#addedPeers);
   }
 
-  #meet(old: readonly PeerAddress[], others: readonly PeerAddress[]): void {
-    if (old.length + others.length + this.#old.length + this.#new.length === 0) return;
-    this.#old = old;
-    this.#new = others;
-    this.#parts.setExtraPeers([...old, ...others]);
+  #setPeers(removed: readonly PeerAddress[], added: readonly PeerAddress[]): void {
+    if (removed.length + added.length === 0 && !this.hasNonMemberPeers) return;
+    this.#removedPeers = removed;
+    this.#addedPeers = added;
+    this.#context.setExtraPeers([...removed, ...added]);
   }
 
-  onChangeRequest(
-    from: ReplicaId,
-    word: ConfigMessage & { readonly kind: 'change' },
-    view: ReplicaView,
-    nowMs: number,
-  ): void {
+  onChangeRequest(from: ReplicaId, request: ChangeMessage, view: ReplicaView, nowMs: number): void {
     if (view.role !== 'phase2') return;
-    const { requestId, target } = word;
-    // Whoever asks for it has not seen yet what has come of it.
-    if (target.number <= view.membership.number) return this.#parts.announce(from);
-    const why = this.#refusals.get(from, word, nowMs) ?? this.#refusal(word, view);
-    if (why !== undefined) return this.#sayRefused(from, { requestId, target }, why, nowMs);
-    if (this.#change === undefined) this.#begin(new MembershipChange(word), view.membership);
-    if (isEquivalentMembership(this.#change?.target ?? target, target))
-      this.#change?.addRequester(from, requestId, nowMs);
+    const { requestId, target } = request;
+    // The requester has not learned the outcome yet.
+    if (target.number <= view.membership.number) return this.#context.announce(from);
+    const refusal = this.#refusals.get(from, request, nowMs) ?? this.#validate(request, view);
+    if (refusal !== undefined) return this.#sendRefusal(from, request, refusal, nowMs);
+    if (this.#change === undefined) this.#begin(new MembershipChange(request), view.membership);
+    if (!isEquivalentMembership(this.#change?.target ?? target, target)) return;
+    this.#change?.addRequester(from, requestId, nowMs);
   }
 
-  #refusal(
-    { target }: ConfigMessage & { kind: 'change' },
-    { membership }: ReplicaView,
-  ): Refusal | undefined {
+  #validate({ target }: ChangeMessage, { membership }: ReplicaView): Refusal | undefined {
     const { number } = membership;
     if (target.number !== number + 1) {
-      const rule = 'follows-the-newest';
-      return { rule, reason: `this is configuration ${number}, and ${target.number} is wanted` };
+      const reason = `cannot go from configuration ${number} to ${target.number}`;
+      return { rule: 'follows-the-newest', reason };
     }
-    if (this.#change?.isAutomatic === true) this.#forget();
+    if (this.#change?.isAutomatic === true) this.#abandon();
     if (this.#change !== undefined && !isEquivalentMembership(this.#change.target, target)) {
-      return { rule: 'one-at-a-time', reason: 'another change is being made; ask again after it' };
+      return { rule: 'one-at-a-time', reason: 'another change is in progress; retry after it' };
     }
-    return validateMembership(target, this.#parts.membersMax);
+    return validateMembership(target, this.#context.membersMax);
   }
 
-  onTick(view: ReplicaView, isHeld: boolean, nowMs: number): void {
+  onTick(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
     if (view.role !== 'phase2') {
-      this.#ledSinceMs = Infinity;
-      this.#pushed = 0;
-      return this.#forget();
+      this.#leaderSinceMs = Infinity;
+      this.#notifiedThrough = 0;
+      return this.#abandon();
     }
-    if (this.#ledSinceMs === Infinity) this.#ledSinceMs = nowMs;
-    this.#pace.record(view.dispatchedThrough, nowMs);
-    const scene = this.#scene(view, nowMs);
-    if (this.#change === undefined) return this.#renewOne(scene);
-    if (this.#change.isExpired(nowMs)) return this.#forget();
-    this.#work(this.#change, scene, isHeld);
+    if (this.#leaderSinceMs === Infinity) this.#leaderSinceMs = nowMs;
+    this.#lagTracker.record(view.dispatchedThrough, nowMs);
+    const context = this.#changeContext(view, nowMs);
+    if (this.#change === undefined) return this.#renewLostStore(context);
+    if (this.#change.isExpired(nowMs)) return this.#abandon();
+    this.#advance(this.#change, context, isQuorumCaughtUp);
   }
 
-  #work(change: MembershipChange, scene: ChangeContext, isHeld: boolean): void {
-    const { nowMs } = scene;
-    this.#waits = change.laggingMembers(scene);
-    const why = change.checkQuorum(scene);
-    // Who slept has heard nobody for long; and a stop that is under way may still be decided.
-    const settledMs = scene.peers.silentMsMax + settleMs;
+  #advance(change: MembershipChange, context: ChangeContext, isQuorumCaughtUp: boolean): void {
+    const { nowMs } = context;
+    this.#lagging = change.laggingMembers(context);
+    const refusal = change.checkQuorum(context);
+    // Wait before refusing, because contact times are stale after quiescence. Never refuse while
+    // a stop is in flight, because it may still be decided.
+    const graceMs = context.peers.silentMsMax + livenessMarginMs;
     const canRefuse =
-      scene.freeSlots > 0 &&
-      nowMs - Math.max(this.#ledSinceMs, change.firstRequestedMs) >= settledMs;
-    if (why !== undefined && canRefuse) return this.#refuse(change, why, nowMs);
-    if (this.#waits.length === 0 && why === undefined && isHeld && scene.freeSlots > 0) {
-      return this.#parts.propose(change.createStopValue(scene), nowMs);
+      context.freeSlots > 0 &&
+      nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;
+    if (refusal !== undefined && canRefuse) return this.#refuse(change, refusal, nowMs);
+    const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
+    if (isReady && context.freeSlots > 0) {
+      return this.#context.propose(change.createStopValue(context), nowMs);
     }
-    if (nowMs - this.#toldMs < waitsMs) return;
-    this.#toldMs = nowMs;
+    if (nowMs - this.#lastProgressMs < progressIntervalMs) return;
+    this.#lastProgressMs = nowMs;
     for (const [to, requestId] of change.requesters) {
-      this.#parts.send(to, { kind: 'progress', requestId, lagging: this.#waits }, nowMs);
+      this.#context.send(to, { kind: 'progress', requestId, lagging: this.#lagging }, nowMs);
     }
   }
 
-  #refuse(change: MembershipChange, why: Refusal, nowMs: number): void {
-    this.#forget();
-    const { requesters, target } = change;
-    for (const [to, requestId] of requesters)
-      this.#sayRefused(to, { requestId, target }, why, nowMs);
+  #refuse(change: MembershipChange, refusal: Refusal, nowMs: number): void {
+    this.#abandon();
+    for (const [to, requestId] of change.requesters) {
+      this.#sendRefusal(to, { requestId, target: change.target }, refusal, nowMs);
+    }
   }
 
-  #sayRefused(to: ReplicaId, ask: ChangeRequestKey, why: Refusal, nowMs: number): void {
-    this.#refusals.record(to, ask, why, nowMs);
-    this.#parts.send(to, { kind: 'refused', requestId: ask.requestId, ...why }, nowMs);
+  #sendRefusal(to: ReplicaId, key: ChangeRequestKey, refusal: Refusal, nowMs: number): void {
+    this.#refusals.record(to, key, refusal, nowMs);
+    this.#context.send(to, { kind: 'refused', requestId: key.requestId, ...refusal }, nowMs);
   }
 
   #begin(change: MembershipChange, current: Membership): void {
     this.#change = change;
     const isNew = ({ id, store }: Member): boolean => memberOf(current, id, store) === undefined;
-    this.#meet(this.#old, change.target.members.filter(isNew));
+    this.#setPeers(this.#removedPeers, change.target.members.filter(isNew));
   }
 
-  #forget(): void {
+  #abandon(): void {
     if (this.#change === undefined) return;
     this.#change = undefined;
-    this.#waits = [];
-    this.#meet(this.#old, []);
+    this.#lagging = [];
+    this.#setPeers(this.#removedPeers, []);
   }
 
-  /** A member has come back with another store, and follows: it takes its own place (S2). */
-  #renewOne({ current, nowMs, peers, self }: ChangeContext): void {
-    if (!this.#parts.renewsLostStores) return;
+  /** Starts an automatic change for a member that has come back with a different store. */
+  #renewLostStore({ current, nowMs, peers, self }: ChangeContext): void {
+    if (!this.#context.renewsLostStores) return;
     const lost = current.members.find(({ id }) => {
       const store = peers.get(id)?.store;
-      const isAnother = store !== undefined && memberOf(current, id, store) === undefined;
-      return isAnother && peers.isUp(id, nowMs);
+      const hasNewStore = store !== undefined && memberOf(current, id, store) === undefined;
+      return hasNewStore && peers.isUp(id, nowMs);
     });
     if (lost === undefined) return;
-    const target = applyEdit(current, { renew: [lost.id] }, this.#parts.membersMax);
+    const target = applyEdit(current, { renew: [lost.id] }, this.#context.membersMax);
     if (isRefusal(target)) return;
     this.#begin(new MembershipChange({ target, isForced: false, isAutomatic: true }), current);
     this.#change?.addRequester(self, 0, nowMs);
   }
 
-  #scene(
-    { membership: current, dispatchedThrough, freeSlots }: ReplicaView,
-    nowMs: number,
-  ): ChangeContext {
-    const { peers, self } = this.#parts;
-    const decidedThrough = dispatchedThrough;
-    return { self, current, decidedThrough, peers, lagTracker: this.#pace, nowMs, freeSlots };
+  #changeContext(view: ReplicaView, nowMs: number): ChangeContext {
+    const { membership: current, dispatchedThrough: decidedThrough, freeSlots } = view;
+    const { peers, self } = this.#context;
+    return { self, current, decidedThrough, peers, lagTracker: this.#lagTracker, nowMs, freeSlots };
   }
 }

@@ -1,3 +1,4 @@
+/** Applies an edit to a membership, and checks the rules that make a change legal. */
 import {
   type Addresses,
   type Member,
@@ -9,79 +10,52 @@ import {
   type StoreId,
   votersOf,
 } from '@rsl/core/protocol';
+import type { MembersEdit, NewMember } from '../api.ts';
 
-/** Of a member that is to come, whose store is the one that it has when it comes. */
+/** A placeholder for a new member's store ID, which the leader fills in when it proposes. */
 export const anyStore: StoreId = '0000000000000000';
 
-/** A member that is to come. */
-export interface NewMember {
-  readonly id: ReplicaId;
-  readonly addresses: Addresses;
-  /** `voter` unless given. An `observer` replicates and answers reads, and never counts. */
-  readonly role?: Member['role'];
-}
-
-/**
- * What is to be another in the next configuration. Taken in this order: who is removed may come
- * again in the same change, as somebody new.
- */
-export interface MembersEdit {
-  readonly remove?: readonly ReplicaId[];
-  readonly add?: readonly NewMember[];
-  /** Observers that are to vote. */
-  readonly promote?: readonly ReplicaId[];
-  /** Voters that are to be observers. */
-  readonly demote?: readonly ReplicaId[];
-  /** Members that can be reached elsewhere from now on. */
-  readonly move?: readonly Pick<NewMember, 'addresses' | 'id'>[];
-  /** Members that have lost their store, or had an older copy put back, and have a new one (S2). */
-  readonly renew?: readonly ReplicaId[];
-  /** In place of the one that the configuration has: at most 8 KiB of UTF-8. */
-  readonly cookie?: string;
-}
-
-/** Why a change is refused: docs/guide/reconfiguration.md says what to do. */
+/** The rules that a change must satisfy. docs/guide/reconfiguration.md lists the remedies. */
 export const changeRules = {
   'known-member': 'only members can be removed, promoted, demoted, moved or renewed',
-  'new-id': 'who is added is no member yet',
-  'has-address': 'who is added or moved has an address',
-  'has-voter': 'somebody votes in every configuration',
+  'new-id': 'an added ID must not be a member already',
+  'has-address': 'an added or moved member must have an address',
+  'has-voter': 'a configuration must have at least one voter',
   'members-max': 'a configuration has at most membersMax members',
   'cookie-size': 'a cookie has at most 8 KiB of UTF-8',
-  'is-change': 'something is another than before',
-  'follows-the-newest': 'a change is of the newest configuration',
-  'one-at-a-time': 'one change is made after the other',
-  'quorum-is-up': 'a quorum of the next configuration is up and has everything, unless forced',
+  'is-change': 'the new configuration must differ from the current one',
+  'follows-the-newest': 'a change must be based on the latest configuration',
+  'one-at-a-time': 'only one change can be in progress at a time',
+  'quorum-is-up': 'a quorum of the next configuration must be up and caught up, unless forced',
 } as const;
 
-/** The name of each rule, which an error carries. */
+/** The name of a rule, as reported in the `rule` field of an RSL_ILLEGAL_CHANGE error. */
 export type ChangeRule = keyof typeof changeRules;
 
-/** Nothing changes. */
 export interface Refusal {
   readonly rule: ChangeRule;
   readonly reason: string;
 }
 
-export const isRefusal = (of: Membership | Refusal): of is Refusal => 'rule' in of;
+export const isRefusal = (result: Membership | Refusal): result is Refusal => 'rule' in result;
 
-/** The configuration that is wanted after `current`; its first slot and new stores are open. */
+/** Returns the target configuration. Its group, first slot and new store IDs are placeholders. */
 export function applyEdit(
   current: Membership,
   edit: MembersEdit,
   membersMax: number,
 ): Membership | Refusal {
   const members = new Map(current.members.map((member) => [member.id, member]));
-  const why =
-    removed(members, edit.remove ?? []) ??
-    added(members, edit.add ?? []) ??
-    changed(members, edit.promote ?? [], () => ({ role: 'voter' })) ??
-    changed(members, edit.demote ?? [], () => ({ role: 'observer' })) ??
-    moved(members, edit.move ?? []) ??
-    changed(members, edit.renew ?? [], () => ({ store: anyStore }));
-  if (why !== undefined) return why;
+  const refusal =
+    removeMembers(members, edit.remove ?? []) ??
+    addMembers(members, edit.add ?? []) ??
+    updateMembers(members, edit.promote ?? [], () => ({ role: 'voter' })) ??
+    updateMembers(members, edit.demote ?? [], () => ({ role: 'observer' })) ??
+    moveMembers(members, edit.move ?? []) ??
+    updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }));
+  if (refusal !== undefined) return refusal;
   const cookie = edit.cookie ?? current.cookie;
-  const wanted: Membership = {
+  const target: Membership = {
     group: noGroup,
     number: current.number + 1,
     firstSlot: 1,
@@ -89,86 +63,84 @@ export function applyEdit(
     previous: [],
     ...(cookie === undefined ? {} : { cookie }),
   };
-  const isNew = wanted.members.some(({ store }) => store === anyStore);
-  const isOther = isNew || !isEquivalentMembership(current, wanted);
-  return validateMembership(wanted, membersMax) ?? (isOther ? wanted : unchanged);
+  const hasNewStore = target.members.some(({ store }) => store === anyStore);
+  const isChanged = hasNewStore || !isEquivalentMembership(current, target);
+  return validateMembership(target, membersMax) ?? (isChanged ? target : unchanged);
 }
 
-/** What is wrong with a configuration by itself, whoever wants it. */
-export function validateMembership(wanted: Membership, membersMax: number): Refusal | undefined {
-  const { cookie = '', members } = wanted;
-  if (votersOf(wanted).length === 0) return no('has-voter', 'nobody would vote');
+/** Checks the rules that do not depend on the current configuration. */
+export function validateMembership(target: Membership, membersMax: number): Refusal | undefined {
+  const { cookie = '', members } = target;
+  if (votersOf(target).length === 0) return refuse('has-voter', 'no voter would remain');
   if (members.length > membersMax) {
-    return no('members-max', `${members.length} members are more than ${membersMax}`);
+    return refuse('members-max', `${members.length} members exceed the limit of ${membersMax}`);
   }
-  const bare = members.find(({ addresses }) => Object.keys(addresses).length === 0);
-  if (bare !== undefined) return no('has-address', `member ${bare.id} has no address`);
+  const invalid = members.find(({ addresses }) => Object.keys(addresses).length === 0);
+  if (invalid !== undefined) return refuse('has-address', `member ${invalid.id} has no address`);
   const cookieBytes = Buffer.byteLength(cookie);
   if (cookieBytes <= membershipCookieBytesMax) return undefined;
-  return no('cookie-size', `a cookie of ${cookieBytes} bytes`);
+  return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
 }
 
-/**
- * `made` is what was wanted in place of `current`: whoever was to come has come, with a store that
- * was no member before.
- */
-export function matchesTarget(made: Membership, wanted: Membership, current: Membership): boolean {
-  const members = wanted.members.map((member) => {
+/** Whether `next` equals `target`, where `anyStore` matches any store that is not in `current`. */
+export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
+  const members = target.members.map((member) => {
     const { id, store } = member;
-    const own = made.members.find((one) => one.id === id)?.store ?? anyStore;
-    const hasCome = store === anyStore && memberOf(current, id, own) === undefined;
-    return hasCome ? { ...member, store: own } : member;
+    const nextStore = next.members.find((other) => other.id === id)?.store ?? anyStore;
+    const isResolved = store === anyStore && memberOf(current, id, nextStore) === undefined;
+    return isResolved ? { ...member, store: nextStore } : member;
   });
-  return isEquivalentMembership(made, { ...wanted, members });
+  return isEquivalentMembership(next, { ...target, members });
 }
 
-/** The same members, in the same roles and places. */
-export const isEquivalentMembership = (of: Membership, wanted: Membership): boolean =>
-  of.cookie === wanted.cookie &&
-  of.members.length === wanted.members.length &&
-  wanted.members.every((member) => of.members.some((other) => isLike(other, member)));
+/** Compares the cookie and each member's ID, role, store and addresses. */
+export const isEquivalentMembership = (a: Membership, b: Membership): boolean =>
+  a.cookie === b.cookie &&
+  a.members.length === b.members.length &&
+  b.members.every((member) => a.members.some((other) => isSameMember(other, member)));
 
-function isLike(one: Member, wanted: Member): boolean {
-  const places = (addresses: Addresses): string =>
-    JSON.stringify(Object.entries(addresses).sort(([a], [b]) => (a < b ? -1 : 1)));
-  const { id, role, store } = wanted;
-  if (one.id !== id || one.role !== role) return false;
-  return one.store === store && places(one.addresses) === places(wanted.addresses);
+function isSameMember(a: Member, b: Member): boolean {
+  const serialize = (addresses: Addresses): string =>
+    JSON.stringify(Object.entries(addresses).sort(([x], [y]) => (x < y ? -1 : 1)));
+  if (a.id !== b.id || a.role !== b.role) return false;
+  return a.store === b.store && serialize(a.addresses) === serialize(b.addresses);
 }
 
 type Members = Map<ReplicaId, Member>;
 
-const no = (rule: ChangeRule, reason: string): Refusal => ({ rule, reason });
-const unchanged = no('is-change', 'the members are like that already');
-const stranger = (id: ReplicaId): Refusal => no('known-member', `${id} is no member`);
+const refuse = (rule: ChangeRule, reason: string): Refusal => ({ rule, reason });
+const unchanged = refuse('is-change', 'the edit changes nothing');
+const notAMember = (id: ReplicaId): Refusal => refuse('known-member', `${id} is not a member`);
 
-function removed(members: Members, ids: readonly ReplicaId[]): Refusal | undefined {
-  for (const id of ids) if (!members.delete(id)) return stranger(id);
+function removeMembers(members: Members, ids: readonly ReplicaId[]): Refusal | undefined {
+  for (const id of ids) if (!members.delete(id)) return notAMember(id);
   return undefined;
 }
 
-function added(members: Members, news: readonly NewMember[]): Refusal | undefined {
-  for (const { addresses, id, role = 'voter' } of news) {
-    if (members.has(id)) return no('new-id', `${id} is a member already`);
+function addMembers(members: Members, additions: readonly NewMember[]): Refusal | undefined {
+  for (const { addresses, id, role = 'voter' } of additions) {
+    if (members.has(id)) return refuse('new-id', `${id} is already a member`);
     members.set(id, { id, store: anyStore, role, addresses });
   }
   return undefined;
 }
 
-function moved(members: Members, to: readonly Pick<NewMember, 'addresses' | 'id'>[]) {
-  const places = new Map(to.map(({ addresses, id }) => [id, addresses]));
-  return changed(members, [...places.keys()], (id) => ({ addresses: places.get(id) ?? {} }));
+function moveMembers(members: Members, moves: readonly Pick<NewMember, 'addresses' | 'id'>[]) {
+  const addressesById = new Map(moves.map(({ addresses, id }) => [id, addresses]));
+  return updateMembers(members, [...addressesById.keys()], (id) => ({
+    addresses: addressesById.get(id) ?? {},
+  }));
 }
 
-function changed(
+function updateMembers(
   members: Members,
   ids: readonly ReplicaId[],
-  how: (id: ReplicaId) => Partial<Member>,
+  update: (id: ReplicaId) => Partial<Member>,
 ): Refusal | undefined {
   for (const id of ids) {
     const member = members.get(id);
-    if (member === undefined) return stranger(id);
-    members.set(id, { ...member, ...how(id) });
+    if (member === undefined) return notAMember(id);
+    members.set(id, { ...member, ...update(id) });
   }
   return undefined;
 }

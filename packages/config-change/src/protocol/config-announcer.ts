@@ -1,35 +1,24 @@
+/**
+ * Announces a configuration until each member confirms that it has all earlier slots on disk; until
+ * then the previous members are needed. Also runs after a restart, in case no other replica does.
+ */
 import { ensures } from '@rsl/contracts';
-import {
-  type Membership,
-  memberOf,
-  Quorum,
-  type ReplicaId,
-  type Slot,
-  type StoreId,
-} from '@rsl/core/protocol';
+import { type Membership, memberOf, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
+import type { ReplicaPosition } from '../messages.ts';
 
-/** What a replica says of itself; see `Word`. */
-export interface StatusReport {
+export interface StatusReport extends ReplicaPosition {
   readonly from: ReplicaId;
-  readonly number: number;
-  readonly store: StoreId;
-  readonly through: Slot;
 }
 
 const announceMsMin = 150;
 const announceMsMax = 2_000;
 
-/**
- * A configuration is announced to its members until each has said that it holds everything from
- * before it, durably: until then those of the one before are needed (R4, R5). Also after a restart,
- * for nobody knows who else is left to do it.
- */
 export class ConfigAnnouncer {
   readonly #membership: Membership;
   readonly #quorum: Quorum;
   readonly #self: ReplicaId;
-  readonly #open: Set<ReplicaId>;
-  #hasSaid = false;
+  readonly #unconfirmed: Set<ReplicaId>;
+  #hasAckedSelf = false;
   #announcedMs = -Infinity;
   #waitMs = announceMsMin;
 
@@ -37,47 +26,45 @@ export class ConfigAnnouncer {
     this.#membership = membership;
     this.#quorum = new Quorum(membership);
     this.#self = self;
-    // Before the first one there is nothing.
-    this.#open = new Set(membership.number === 1 ? [] : membership.members.map(({ id }) => id));
+    // The first configuration has no earlier slots.
+    const members = membership.number === 1 ? [] : membership.members;
+    this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /**
-   * It is in this configuration, or a later one, with everything up to `through`. Not with another
-   * store than the one that is named: that is somebody else, who may have it as well (S2).
-   */
+  /** A status from this configuration counts only if it comes from the member's named store. */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: current } = this.#membership;
     const isMember = memberOf(this.#membership, from, store) !== undefined || number > current;
-    const isHolding = isMember && number >= current && through >= firstSlot - 1;
-    if (isHolding) this.#open.delete(from);
+    const isCaughtUp = isMember && number >= current && through >= firstSlot - 1;
+    if (isCaughtUp) this.#unconfirmed.delete(from);
     ensures(
-      () => !this.#open.has(from),
-      'config-announcer-1 whoever holds everything is not waited for (R5)',
-      () => isHolding,
+      () => !this.#unconfirmed.has(from),
+      'config-announcer-1 a member that has all earlier slots is not waited for (R5)',
+      () => isCaughtUp,
     );
   }
 
-  /** Members that may still need those of the configuration before. */
+  /** Members that may still need the previous configuration's members. */
   get waitingFor(): readonly ReplicaId[] {
-    return this.#open.size === 0 ? [] : [...this.#open];
+    return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];
   }
 
-  /** Once: this replica has it all, and is to say so to itself as well, when it is durable. */
+  /** True once, when this replica has all earlier slots. It confirms to itself after the fsync. */
   shouldAckSelf(through: Slot): boolean {
     const hasAll = through >= this.#membership.firstSlot - 1;
-    if (this.#hasSaid || !hasAll || !this.#open.has(this.#self)) return false;
-    this.#hasSaid = true;
+    if (this.#hasAckedSelf || !hasAll || !this.#unconfirmed.has(this.#self)) return false;
+    this.#hasAckedSelf = true;
     return true;
   }
 
-  /** A quorum holds it: the next configuration may come. */
+  /** A quorum has all earlier slots, so the next change may be proposed. */
   get isQuorumCaughtUp(): boolean {
     const quorum = this.#quorum;
-    if (this.#open.size === 0) return quorum.voters.length > 0;
-    return quorum.isMetBy(new Set(quorum.voters.filter((id) => !this.#open.has(id))));
+    if (this.#unconfirmed.size === 0) return quorum.voters.length > 0;
+    return quorum.isMetBy(new Set(quorum.voters.filter((id) => !this.#unconfirmed.has(id))));
   }
 
-  /** Whom to announce it to now. */
+  /** The members to announce to now. Backs off exponentially. */
   takeDueRecipients(nowMs: number): readonly ReplicaId[] {
     const others = this.waitingFor.filter((id) => id !== this.#self);
     if (others.length === 0 || nowMs - this.#announcedMs < this.#waitMs) return [];

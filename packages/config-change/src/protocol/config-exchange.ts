@@ -1,3 +1,4 @@
+/** Exchanges configuration messages with peers, and reports group state to the application. */
 import {
   type Input,
   isVoter,
@@ -26,69 +27,69 @@ import { PendingChanges } from './pending-changes.ts';
 export interface ConfigExchangeContext {
   readonly layerContext: LayerContext;
   readonly outbox: LayerOutbox<ConfigMessage, ChangeNotification>;
-  /** The one that it begins with. */
+  /** The initial configuration. */
   readonly membership: Membership;
   readonly renewsLostStores: boolean;
-  /** Of the protocol of the newest configuration. */
+  /** The view of the current configuration's protocol. */
   view(): ReplicaView;
-  /** To that protocol. */
   stepProtocol(input: Input, nowMs: number): void;
-  /** Without a vote: goes on to this configuration at once. */
+  /** Switches to `next` without waiting for the stop. Safe only for a non-voter. */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
-/** How often others are told how far this replica is, and callers how far all are. */
-const statusMs = 1_000;
-/** A change of which its leader has said nothing for so long is over. */
-const changingMs = 2.5 * statusMs;
+/** How often status is sent to peers, and the group view to the application side. */
+const statusIntervalMs = 1_000;
+/** A change is assumed to have ended if its leader sends no `change-status` for this long. */
+const changeStatusTtlMs = 2.5 * statusIntervalMs;
 
-/** What replicas say to each other about configurations: where the group is, and where it goes. */
 export class ConfigExchange {
-  readonly #parts: ConfigExchangeContext;
+  readonly #context: ConfigExchangeContext;
   readonly #peers: PeerTracker;
-  readonly #following = new FollowTimer();
-  readonly #changes: ChangeCoordinator;
-  readonly #wishes: PendingChanges;
+  readonly #followTimer = new FollowTimer();
+  readonly #coordinator: ChangeCoordinator;
+  readonly #pending: PendingChanges;
   #membership: Membership;
-  #handOver: ConfigAnnouncer;
+  #announcer: ConfigAnnouncer;
   #isMember: boolean;
-  /** It was a member, and is none any more. */
-  #retires = false;
-  /** It ends soon, and can be a member again only when it has started again. */
+  /** This replica was removed, but members may still need its log. */
+  #isRetiring = false;
+  /** This replica was removed and is about to stop. It must restart before it can be added. */
   #isRetired = false;
-  #toldMs = -Infinity;
-  #toldThrough = 0;
-  /** Callers were told of a change, and not yet of its end. */
-  #isChangeTold = false;
-  #heardOf: { readonly change: ActiveChange; readonly atMs: number } | undefined;
-  /** Nobody needs the members of the configuration before. */
+  #reportedMs = -Infinity;
+  #reportedThrough = 0;
+  /** The last group view showed a change in progress, so another view must follow. */
+  #isChangeReported = false;
+  #leaderChange: { readonly change: ActiveChange; readonly atMs: number } | undefined;
+  /** No member needs the previous configuration's members any more. */
   #isSettled = false;
 
-  constructor(parts: ConfigExchangeContext) {
-    const { layerContext, membership, outbox, renewsLostStores } = parts;
+  constructor(context: ConfigExchangeContext) {
+    const { layerContext, membership, outbox, renewsLostStores } = context;
     const { limits, self, store, timings } = layerContext;
-    this.#parts = parts;
+    this.#context = context;
     this.#peers = new PeerTracker(timings);
     this.#membership = membership;
-    this.#handOver = new ConfigAnnouncer(membership, self);
+    this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
-    this.#wishes = new PendingChanges((order) => outbox.request(order));
-    this.#changes = new ChangeCoordinator({
+    this.#pending = new PendingChanges((event) => outbox.request(event));
+    this.#coordinator = new ChangeCoordinator({
       self,
       membersMax: limits.membersMax,
       peers: this.#peers,
       renewsLostStores,
-      send: (to, word, nowMs) => this.#say(to, word, nowMs),
+      send: (to, message, nowMs) => this.#send(to, message, nowMs),
       announce: (to) => this.#announce(to),
       setExtraPeers: (peers) => outbox.add({ kind: 'add-peers', peers }),
-      propose: (value, nowMs) => parts.stepProtocol({ kind: 'propose', value }, nowMs),
+      propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
     });
   }
 
-  /** Who is no member has to ask for what is decided. */
+  /** A non-member is never idle, because it must poll for decided slots. */
   get isIdle(): boolean {
-    const isSettled = this.#handOver.waitingFor.length === 0 && !this.#changes.hasNonMemberPeers;
-    const isChanging = !this.#wishes.isEmpty || !this.#changes.isIdle || this.#isChangeTold;
+    const isSettled =
+      this.#announcer.waitingFor.length === 0 && !this.#coordinator.hasNonMemberPeers;
+    const isChanging =
+      !this.#pending.isEmpty || !this.#coordinator.isIdle || this.#isChangeReported;
     return this.#isMember && isSettled && !isChanging;
   }
 
@@ -96,92 +97,90 @@ export class ConfigExchange {
     this.#peers.recordContact(from, nowMs);
   }
 
-  onSubmission(answer: ChangeSubmission, nowMs: number): void {
-    const { limits } = this.#parts.layerContext;
-    this.#wishes.submit(answer, this.#membership, limits.membersMax, nowMs);
+  onSubmission(call: ChangeSubmission, nowMs: number): void {
+    const { limits } = this.#context.layerContext;
+    this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
-  /** Either may have missed a configuration, and nobody else may tell it (L7). */
+  /** Either side may have missed a configuration, and may have no other peer to learn it from. */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
-    this.#sayStatus(peer);
+    this.#sendStatus(peer);
   }
 
-  /** A frame of another configuration, earlier or later (R6). */
+  /** Handles a frame from an earlier or later configuration. */
   onConfigurationMismatch(from: ReplicaId, configuration: number, nowMs: number): void {
-    if (this.#peers.shouldInform(from, nowMs)) this.#compare(from, configuration);
+    if (this.#peers.shouldInform(from, nowMs)) this.#reconcile(from, configuration);
   }
 
-  /** The replica is in this configuration from now on. */
   onConfigurationStarted(next: Membership, nowMs: number): void {
-    const { self, store } = this.#parts.layerContext;
+    const { self, store } = this.#context.layerContext;
     const isMember = memberOf(next, self, store) !== undefined;
-    if (isMember && !this.#isMember) this.#parts.outbox.request({ kind: 'rejoined' });
-    this.#retires = !isMember && (this.#retires || this.#isMember);
+    if (isMember && !this.#isMember) this.#context.outbox.request({ kind: 'rejoined' });
+    this.#isRetiring = !isMember && (this.#isRetiring || this.#isMember);
     this.#isMember = isMember;
     this.#isRetired = this.#isRetired && !isMember;
     this.#membership = next;
-    this.#handOver = new ConfigAnnouncer(next, self);
+    this.#announcer = new ConfigAnnouncer(next, self);
     this.#peers.onConfigurationStarted(next);
-    this.#changes.onConfigurationStarted(next);
-    this.#wishes.onConfigurationStarted(next);
+    this.#coordinator.onConfigurationStarted(next);
+    this.#pending.onConfigurationStarted(next);
     this.#isSettled = false;
-    this.#toldMs = -Infinity;
+    this.#reportedMs = -Infinity;
     this.onTick(nowMs);
   }
 
-  // ---- words
-
-  onMessage(from: ReplicaId, word: ConfigMessage, nowMs: number): void {
+  onMessage(from: ReplicaId, message: ConfigMessage, nowMs: number): void {
     this.#peers.recordContact(from, nowMs);
-    switch (word.kind) {
+    switch (message.kind) {
       case 'status':
-        this.#handOver.onStatus({ from, ...word });
-        if (from === this.#parts.layerContext.self) return;
-        this.#peers.recordStatus(from, word.store, word.through, nowMs);
-        return this.#compare(from, word.number);
+        this.#announcer.onStatus({ from, ...message });
+        if (from === this.#context.layerContext.self) return;
+        this.#peers.recordStatus(from, message.store, message.through, nowMs);
+        return this.#reconcile(from, message.number);
       case 'announce':
-        return this.#onAnnounced(from, word.membership, nowMs);
+        return this.#onAnnounced(from, message.membership, nowMs);
       case 'follow':
-        this.#peers.recordStatus(from, word.store, word.through, nowMs);
-        if (memberOf(this.#membership, from, word.store) === undefined)
-          this.#peers.addNonMember(from);
-        this.#compare(from, word.number);
-        return this.#lead(from);
+        this.#peers.recordStatus(from, message.store, message.through, nowMs);
+        if (!memberOf(this.#membership, from, message.store)) this.#peers.addNonMember(from);
+        this.#reconcile(from, message.number);
+        return this.#sendLeaderInfo(from);
       case 'leader-info':
-        return this.#onLed(from, word, nowMs);
+        return this.#onLeaderInfo(from, message, nowMs);
       case 'change':
-        return this.#changes.onChangeRequest(from, word, this.#parts.view(), nowMs);
+        return this.#coordinator.onChangeRequest(from, message, this.#context.view(), nowMs);
       case 'progress':
-        return this.#wishes.onProgress(word.requestId, word.lagging);
-      case 'change-status':
-        this.#heardOf = { change: { target: word.target, lagging: word.lagging }, atMs: nowMs };
+        return this.#pending.onProgress(message.requestId, message.lagging);
+      case 'change-status': {
+        const { lagging, target } = message;
+        this.#leaderChange = { change: { target, lagging }, atMs: nowMs };
         return;
+      }
       case 'refused':
-        return this.#wishes.onRefused(word);
+        return this.#pending.onRefused(message);
     }
   }
 
-  /** Whoever is behind is told; whoever is ahead tells once it hears that this one is not. */
-  #compare(from: ReplicaId, number: number): void {
+  /** Announces to a peer that is behind. Prompts a peer that is ahead to announce. */
+  #reconcile(from: ReplicaId, number: number): void {
     if (number < this.#membership.number) this.#announce(from);
-    else if (number > this.#membership.number) this.#sayStatus(from);
+    else if (number > this.#membership.number) this.#sendStatus(from);
   }
 
-  /** With a vote it learns its way to the stop; without one there is nothing to protect (R2). */
+  /** A voter must learn slots up to the stop, as peers may need its votes. Others skip ahead. */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
-    const parts = this.#parts;
+    const context = this.#context;
     if (next.number > this.#membership.number) {
-      if (!isVoter(this.#membership, parts.layerContext)) parts.adoptConfiguration(next, nowMs);
+      if (!isVoter(this.#membership, context.layerContext)) context.adoptConfiguration(next, nowMs);
       const through = next.firstSlot - 1;
-      parts.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
+      context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
     }
-    // Whoever is still on its way there says so when it has arrived: now it would hear this again.
-    if (next.number <= this.#membership.number) this.#sayStatus(from);
+    // Do not reply before reaching `next`: that status would only trigger another announcement.
+    if (next.number <= this.#membership.number) this.#sendStatus(from);
   }
 
-  #onLed(
+  #onLeaderInfo(
     from: ReplicaId,
     { ballot, through }: ConfigMessage & { kind: 'leader-info' },
     nowMs: number,
@@ -189,113 +188,115 @@ export class ConfigExchange {
     if (this.#isMember) return;
     const isKnown = ballot.configuration === this.#membership.number && ballot.proposer > 0;
     const leader = isKnown ? { id: ballot.proposer, ballot } : undefined;
-    if (isKnown) this.#following.onLeaderKnown();
-    this.#parts.stepProtocol({ kind: 'decided-hint', from, through, leader }, nowMs);
+    if (isKnown) this.#followTimer.onLeaderKnown();
+    this.#context.stepProtocol({ kind: 'decided-hint', from, through, leader }, nowMs);
   }
 
-  #lead(to: ReplicaId): void {
-    const { ballot, leader, promised, dispatchedThrough, role } = this.#parts.view();
-    const of = role === 'phase2' ? ballot : (leader?.ballot ?? { ...promised, proposer: 0 });
-    this.#parts.outbox.send(to, { kind: 'leader-info', ballot: of, through: dispatchedThrough });
+  #sendLeaderInfo(to: ReplicaId): void {
+    const view = this.#context.view();
+    const { leader, promised, dispatchedThrough: through } = view;
+    const knownBallot = leader?.ballot ?? { ...promised, proposer: 0 };
+    const ballot = view.role === 'phase2' ? view.ballot : knownBallot;
+    this.#context.outbox.send(to, { kind: 'leader-info', ballot, through });
   }
 
   #announce(to: ReplicaId): void {
-    this.#parts.outbox.sendWhenDurable(to, { kind: 'announce', membership: this.#membership });
+    this.#context.outbox.sendWhenDurable(to, { kind: 'announce', membership: this.#membership });
   }
 
-  #sayStatus(to: ReplicaId): void {
+  #sendStatus(to: ReplicaId): void {
     const { number } = this.#membership;
-    const { dispatchedThrough: through } = this.#parts.view();
-    this.#parts.outbox.sendWhenDurable(to, { kind: 'status', number, store: this.#store, through });
+    const { dispatchedThrough: through } = this.#context.view();
+    const store = this.#store;
+    this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
   }
 
-  /** Nobody counts on who is about to end. */
+  /** A retired replica hides its store ID, so that the leader does not add it again. */
   get #store(): StoreId {
-    return this.#isRetired ? anyStore : this.#parts.layerContext.store;
+    return this.#isRetired ? anyStore : this.#context.layerContext.store;
   }
 
-  #say(to: ReplicaId, word: ConfigMessage, nowMs: number): void {
-    if (to === this.#parts.layerContext.self) this.onMessage(to, word, nowMs);
-    else this.#parts.outbox.send(to, word);
+  #send(to: ReplicaId, message: ConfigMessage, nowMs: number): void {
+    if (to === this.#context.layerContext.self) this.onMessage(to, message, nowMs);
+    else this.#context.outbox.send(to, message);
   }
-
-  // ---- time
 
   onTick(nowMs: number): void {
-    const view = this.#parts.view();
-    const { waitingFor, isQuorumCaughtUp } = this.#handOver;
-    if (this.#handOver.shouldAckSelf(view.dispatchedThrough))
-      this.#sayStatus(this.#parts.layerContext.self);
-    for (const to of this.#handOver.takeDueRecipients(nowMs)) this.#announce(to);
+    const view = this.#context.view();
+    const { self } = this.#context.layerContext;
+    const { waitingFor, isQuorumCaughtUp } = this.#announcer;
+    if (this.#announcer.shouldAckSelf(view.dispatchedThrough)) this.#sendStatus(self);
+    for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#follow(view, nowMs);
     const { leader } = view;
-    const wishes = leader === undefined ? [] : this.#wishes.takeDueRequests(leader.ballot, nowMs);
-    for (const wish of wishes) this.#say(leader?.id ?? 0, wish, nowMs);
-    this.#changes.onTick(view, isQuorumCaughtUp, nowMs);
-    this.#wishes.settle(this.#membership, waitingFor, nowMs);
-    if (this.#retires && waitingFor.length === 0) {
-      this.#retires = false;
+    const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
+    for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
+    this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
+    this.#pending.settle(this.#membership, waitingFor, nowMs);
+    if (this.#isRetiring && waitingFor.length === 0) {
+      this.#isRetiring = false;
       this.#isRetired = true;
-      this.#parts.outbox.request({ kind: 'retired', membership: this.#membership });
+      this.#context.outbox.request({ kind: 'retired', membership: this.#membership });
     }
-    if (nowMs - this.#toldMs >= statusMs) this.#tell(view, waitingFor, nowMs);
+    if (nowMs - this.#reportedMs >= statusIntervalMs) this.#report(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
     if (!this.#isSettled) this.#onSettled();
-    this.#changes.releaseRemovedPeers(nowMs);
+    this.#coordinator.releaseRemovedPeers(nowMs);
   }
 
   #onSettled(): void {
     this.#isSettled = true;
-    if (this.#membership.number > 1) this.#parts.outbox.add({ kind: 'settled' });
+    if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'settled' });
   }
 
-  /** Whoever follows without a vote is told at once, as a leader tells its members. */
+  /** The leader notifies non-members of new decisions immediately, as it does its members. */
   onTurnEnd(nowMs: number): void {
-    const { dispatchedThrough, role } = this.#parts.view();
-    if (role !== 'phase2' || !this.#changes.advanceDecided(dispatchedThrough)) return;
-    for (const guest of this.#peers.nonMembers)
-      if (this.#peers.isUp(guest, nowMs)) this.#lead(guest);
+    const { dispatchedThrough, role } = this.#context.view();
+    if (role !== 'phase2' || !this.#coordinator.advanceDecided(dispatchedThrough)) return;
+    for (const id of this.#peers.nonMembers) {
+      if (this.#peers.isUp(id, nowMs)) this.#sendLeaderInfo(id);
+    }
   }
 
   #follow({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
-    if (!this.#following.isDue(through, nowMs)) return;
+    if (!this.#followTimer.isDue(through, nowMs)) return;
+    const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
-    const word: ConfigMessage = { kind: 'follow', number, store: this.#store, through };
-    for (const to of peerIdsOf(members, this.#parts.layerContext.self))
-      this.#parts.outbox.send(to, word);
+    const message: ConfigMessage = { kind: 'follow', number, store: this.#store, through };
+    for (const to of peerIdsOf(members, layerContext.self)) outbox.send(to, message);
   }
 
-  #tell(view: ReplicaView, awaits: readonly ReplicaId[], nowMs: number): void {
-    const { layerContext, outbox } = this.#parts;
-    const isNews = this.#toldMs === -Infinity;
-    const seen = this.#peers.statuses(nowMs);
-    const change = this.#sayChange() ?? this.#heardChange(nowMs);
-    this.#isChangeTold = change !== undefined;
-    this.#toldMs = nowMs;
-    if (view.dispatchedThrough !== this.#toldThrough || isNews) {
-      this.#toldThrough = view.dispatchedThrough;
-      for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sayStatus(to);
+  #report(view: ReplicaView, waitingFor: readonly ReplicaId[], nowMs: number): void {
+    const { layerContext, outbox } = this.#context;
+    const isFirstReport = this.#reportedMs === -Infinity;
+    const peers = this.#peers.statuses(nowMs);
+    const change = this.#broadcastChange() ?? this.#recentLeaderChange(nowMs);
+    this.#isChangeReported = change !== undefined;
+    this.#reportedMs = nowMs;
+    if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
+      this.#reportedThrough = view.dispatchedThrough;
+      for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sendStatus(to);
     }
-    const known = { membership: this.#membership, peers: seen, waitingFor: awaits, change };
-    outbox.request({ kind: 'group-view', view: known });
+    const groupView = { membership: this.#membership, peers, waitingFor, change };
+    outbox.request({ kind: 'group-view', view: groupView });
   }
 
-  /** The one that this leader works on: everybody hears of it. */
-  #sayChange(): ActiveChange | undefined {
-    const change = this.#changes.current;
+  /** Broadcasts and returns the change that this replica is driving as leader, if any. */
+  #broadcastChange(): ActiveChange | undefined {
+    const change = this.#coordinator.current;
     if (change === undefined) return undefined;
-    const { layerContext, outbox } = this.#parts;
-    const others = new Set([
+    const { layerContext, outbox } = this.#context;
+    const recipients = new Set([
       ...peerIdsOf(this.#membership.members, layerContext.self),
       ...this.#peers.nonMembers,
     ]);
-    for (const to of others) outbox.send(to, { kind: 'change-status', ...change });
+    for (const to of recipients) outbox.send(to, { kind: 'change-status', ...change });
     return change;
   }
 
-  #heardChange(nowMs: number): ActiveChange | undefined {
-    if (this.#heardOf === undefined || nowMs - this.#heardOf.atMs >= changingMs) return undefined;
-    const { change } = this.#heardOf;
-    return change.target.number > this.#membership.number ? change : undefined;
+  #recentLeaderChange(nowMs: number): ActiveChange | undefined {
+    const last = this.#leaderChange;
+    if (last === undefined || nowMs - last.atMs >= changeStatusTtlMs) return undefined;
+    return last.change.target.number > this.#membership.number ? last.change : undefined;
   }
 }

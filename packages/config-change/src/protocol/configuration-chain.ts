@@ -1,3 +1,11 @@
+/**
+ * Runs each configuration in a separate protocol instance, and presents them as one `Protocol`:
+ *
+ *   configuration 1 … stop │ configuration 2, from the slot after the stop … stop │ …
+ *
+ * A voter advances only by reaching the stop or loading a snapshot that includes it, because peers
+ * may need its votes to learn what was decided. A non-voter follows an announcement immediately.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import {
   type Effect,
@@ -30,50 +38,41 @@ export interface ConfigurationChainOptions {
   readonly membership: Membership;
   readonly restored: RestoredState;
   readonly layerContext: LayerContext;
-  /** Members that come back with another store are taken in again by themselves (S2). */
+  /** See `ChangeEngineOptions`. */
   readonly renewsLostStores: boolean;
 }
 
-/** The value that ended a configuration, and where. */
-interface Ended {
+/** The stop that ended a configuration. */
+interface DispatchedStop {
   readonly slot: Slot;
   readonly value: Value;
-  readonly wasLed: boolean;
+  readonly wasLeader: boolean;
 }
 
-/**
- * The chain of configurations, each run by a protocol of its own that knows no other:
- *
- *   configuration 1 … stop │ configuration 2, from the slot behind it … stop │ …
- *
- * It has the shape of one protocol. A member with a vote goes on by its stop, or by a state that
- * reflects it, and in no other way: others may need its votes (R2). Whoever has none follows an
- * announcement at once.
- */
 export class ConfigurationChain implements Protocol {
-  readonly #parts: ConfigurationChainOptions;
-  readonly #out = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
-  readonly #early = new EarlyMessageBuffer();
+  readonly #options: ConfigurationChainOptions;
+  readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
+  readonly #earlyMessages = new EarlyMessageBuffer();
   readonly #carried = new CarriedInputs();
-  readonly #conversation: ConfigExchange;
+  readonly #exchange: ConfigExchange;
   #inner: Protocol;
   #membership: Membership;
-  #leads = false;
-  /** A leader was heard in this configuration. */
-  #heardMs = -Infinity;
+  #isLeader = false;
+  /** When the last heartbeat of this configuration arrived. */
+  #lastHeartbeatMs = -Infinity;
 
-  constructor(parts: ConfigurationChainOptions) {
-    const { layerContext, createProtocol, membership, renewsLostStores, restored } = parts;
-    this.#parts = parts;
+  constructor(options: ConfigurationChainOptions) {
+    const { layerContext, createProtocol, membership, renewsLostStores, restored } = options;
+    this.#options = options;
     this.#membership = membership;
     this.#inner = createProtocol(membership, restored);
-    this.#conversation = new ConfigExchange({
+    this.#exchange = new ConfigExchange({
       layerContext,
-      outbox: this.#out,
+      outbox: this.#outbox,
       membership,
       renewsLostStores,
       view: () => this.#inner.view,
-      stepProtocol: (input, nowMs) => this.#give(input, nowMs),
+      stepProtocol: (input, nowMs) => this.#stepInner(input, nowMs),
       adoptConfiguration: (next, nowMs) => this.#start(next, 0, nowMs),
     });
   }
@@ -83,78 +82,78 @@ export class ConfigurationChain implements Protocol {
   }
 
   get isIdle(): boolean {
-    return this.#conversation.isIdle && this.#inner.isIdle;
+    return this.#exchange.isIdle && this.#inner.isIdle;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
     this.#route(input, nowMs);
-    return this.#out.drain();
+    return this.#outbox.drain();
   }
 
   #route(input: Input, nowMs: number): void {
-    const conversation = this.#conversation;
+    const exchange = this.#exchange;
     switch (input.kind) {
       case 'message':
-        conversation.recordContact(input.from, nowMs);
-        if (input.message.kind === 'heartbeat') this.#heardMs = nowMs;
-        return this.#give(input, nowMs);
+        exchange.recordContact(input.from, nowMs);
+        if (input.message.kind === 'heartbeat') this.#lastHeartbeatMs = nowMs;
+        return this.#stepInner(input, nowMs);
       case 'cross-config-message':
-        if (input.configuration > this.#membership.number) this.#early.add(input);
-        return conversation.onConfigurationMismatch(input.from, input.configuration, nowMs);
+        if (input.configuration > this.#membership.number) this.#earlyMessages.add(input);
+        return exchange.onConfigurationMismatch(input.from, input.configuration, nowMs);
       case 'layer-message':
-        if (input.channel !== changeChannel) return this.#give(input, nowMs);
-        return conversation.onMessage(input.from, input.message as ConfigMessage, nowMs);
+        if (input.channel !== changeChannel) return this.#stepInner(input, nowMs);
+        return exchange.onMessage(input.from, input.message as ConfigMessage, nowMs);
       case 'layer-response':
-        if (input.channel !== changeChannel) return this.#give(input, nowMs);
-        return conversation.onSubmission(input.response as ChangeSubmission, nowMs);
+        if (input.channel !== changeChannel) return this.#stepInner(input, nowMs);
+        return exchange.onSubmission(input.response as ChangeSubmission, nowMs);
       case 'connection':
-        this.#give(input, nowMs);
-        return conversation.onConnection(input.peer, input.up);
+        this.#stepInner(input, nowMs);
+        return exchange.onConnection(input.peer, input.up);
       case 'snapshot-installed':
         if (input.membership.number > this.#membership.number) {
           this.#start(input.membership, input.slot, nowMs);
         }
-        return this.#give(input, nowMs);
+        return this.#stepInner(input, nowMs);
       case 'tick':
-        this.#give(input, nowMs);
-        return conversation.onTick(nowMs);
+        this.#stepInner(input, nowMs);
+        return exchange.onTick(nowMs);
       case 'turn-end':
-        this.#give(input, nowMs);
-        return conversation.onTurnEnd(nowMs);
+        this.#stepInner(input, nowMs);
+        return exchange.onTurnEnd(nowMs);
       default:
-        return this.#give(input, nowMs);
+        return this.#stepInner(input, nowMs);
     }
   }
 
-  #give(input: Input, nowMs: number): void {
+  #stepInner(input: Input, nowMs: number): void {
     this.#carried.record(input);
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
-    const ended = this.#look(effects);
-    this.#out.addAll(effects);
-    if (ended !== undefined) this.#goOn(ended, nowMs);
+    const stop = this.#scanEffects(effects);
+    this.#outbox.addAll(effects);
+    if (stop !== undefined) this.#onStop(stop, nowMs);
   }
 
-  #look(effects: readonly Effect[]): Ended | undefined {
-    let ended: Ended | undefined;
-    let stop: Value | undefined;
+  #scanEffects(effects: readonly Effect[]): DispatchedStop | undefined {
+    let stop: DispatchedStop | undefined;
+    let value: Value | undefined;
     for (const effect of effects) {
-      if (effect.kind === 'execute' && valueKindOf(effect.value) === 'stop') stop = effect.value;
-      else if (effect.kind === 'stopped' && stop !== undefined) {
-        ended = { slot: effect.slot, value: stop, wasLed: this.#leads };
-      } else if (effect.kind === 'leading') this.#leads = true;
-      else if (effect.kind === 'following') this.#leads = false;
+      if (effect.kind === 'execute' && valueKindOf(effect.value) === 'stop') value = effect.value;
+      else if (effect.kind === 'stopped' && value !== undefined) {
+        stop = { slot: effect.slot, value, wasLeader: this.#isLeader };
+      } else if (effect.kind === 'leading') this.#isLeader = true;
+      else if (effect.kind === 'following') this.#isLeader = false;
       else if (effect.kind === 'read-ready') this.#carried.onReadReady(effect.read);
     }
-    return ended;
+    return stop;
   }
 
-  /** Its stop was released: what comes next begins in the slot behind it. */
-  #goOn({ slot, value, wasLed }: Ended, nowMs: number): void {
-    const { limits, self, timings } = this.#parts.layerContext;
+  /** Starts the configuration that a dispatched stop describes. */
+  #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
+    const { limits, self, timings } = this.#options.layerContext;
     const { cookie, nextLeader, members } = readStop(value, limits.membersMax);
     const { initialState, group, members: previous, number } = this.#membership;
-    const isFresh = nowMs - this.#heardMs < timings.electionTimeoutMsMin;
+    const hasRecentLeader = nowMs - this.#lastHeartbeatMs < timings.electionTimeoutMsMin;
     const next: Membership = {
       group,
       number: number + 1,
@@ -165,56 +164,51 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#start(next, slot, nowMs);
-    // At once, for nothing is decided before somebody leads; later it would depose who does (R10).
-    if (nextLeader === self && (wasLed || isFresh)) this.#give({ kind: 'campaign' }, nowMs);
+    // Campaign at once, because nothing is decided without a leader. A replica that reaches the
+    // stop late must not, or it would depose the leader elected in the meantime.
+    const isTimely = wasLeader || hasRecentLeader;
+    if (nextLeader === self && isTimely) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
 
-  /** Goes on in a later configuration. `reflected`: the state has, or will have, so much. */
-  #start(next: Membership, reflected: Slot, nowMs: number): void {
-    const { layerContext, createProtocol } = this.#parts;
-    const {
-      executedThrough,
-      firstSlot,
-      promised,
-      dispatchedThrough,
-      isVoter: voter,
-    } = this.#inner.view;
+  /** Switches to `next`. The state machine has applied, or will apply, up to `stateThrough`. */
+  #start(next: Membership, stateThrough: Slot, nowMs: number): void {
+    const { layerContext, createProtocol } = this.#options;
+    const { view } = this.#inner;
+    const { executedThrough, firstSlot, promised, dispatchedThrough, isVoter: wasVoter } = view;
     const before = this.#membership;
+    requires(() => next.number > before.number, 'chain-1 configuration numbers only increase (R6)');
     requires(
-      () => next.number > before.number,
-      'chain-1 configurations follow each other, and none comes again (R6)',
+      () => stateThrough >= next.firstSlot - 1,
+      'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
+      () => wasVoter,
     );
-    requires(
-      () => reflected >= next.firstSlot - 1,
-      'chain-2 who has a vote leaves by its stop, or by a state that reflects it (R2)',
-      () => voter,
-    );
-    // By its stop: then the log has every slot up to it, if only as votes that are void from now
-    // on. Behind a state that was just loaded it may have none.
-    this.#tell(next, reflected === dispatchedThrough ? dispatchedThrough : 0);
-    // Whatever was voted here beyond the stop is void (R9).
+    // After a stop the log holds every slot up to it, but possibly only as votes, which the new
+    // configuration voids; so record them as decided. After a snapshot it may hold none of them.
+    this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
+    // Votes for slots after the stop are void.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
-    const isAwaitingAdmission = !layerContext.isNewStore && !voter && isVoter(next, layerContext);
+    const isAwaitingAdmission =
+      !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
     this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });
     this.#membership = next;
-    this.#heardMs = -Infinity;
-    this.#conversation.onConfigurationStarted(next, nowMs);
-    for (const input of this.#carried.replay()) this.#give(input, nowMs);
-    for (const input of this.#early.drain(next)) this.#give(input, nowMs);
+    this.#lastHeartbeatMs = -Infinity;
+    this.#exchange.onConfigurationStarted(next, nowMs);
+    for (const input of this.#carried.replay()) this.#stepInner(input, nowMs);
+    for (const input of this.#earlyMessages.drain(next)) this.#stepInner(input, nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough >= dispatchedThrough,
-      'chain-3 what was released stays released (P7)',
+      'chain-3 dispatchedThrough never decreases across configurations (P7)',
     );
   }
 
-  /** Durable before anything that is said or voted in it: the log writes in this order (P2, R4). */
-  #tell(next: Membership, released: Slot): void {
-    const known = released === 0 ? [] : [{ kind: 'decided-through', slot: released } as const];
-    const records = [...known, { kind: 'configuration', membership: next } as const];
-    this.#out.add({ kind: 'persist', records, then: [] });
-    if (this.#leads) this.#out.add({ kind: 'following', leader: undefined });
-    this.#leads = false;
-    this.#out.add({ kind: 'configured', membership: next });
+  /** The log writes in order, so `next` is durable before any promise or vote made in it. */
+  #persistConfiguration(next: Membership, through: Slot): void {
+    const decided = through === 0 ? [] : [{ kind: 'decided-through', slot: through } as const];
+    const records = [...decided, { kind: 'configuration', membership: next } as const];
+    this.#outbox.add({ kind: 'persist', records, then: [] });
+    if (this.#isLeader) this.#outbox.add({ kind: 'following', leader: undefined });
+    this.#isLeader = false;
+    this.#outbox.add({ kind: 'configured', membership: next });
   }
 }

@@ -1,36 +1,36 @@
+/**
+ * Buffers a leader's first messages of the next configuration, which may overtake the last ones of
+ * the current configuration. Dropping them would cost an election timeout. Values are not buffered,
+ * because the leader resends them.
+ */
 import { fingerprintOf, type Input, type Membership, memberOf } from '@rsl/core/protocol';
 
-type Elsewhere = Input & { readonly kind: 'cross-config-message' };
+type CrossConfigInput = Input & { readonly kind: 'cross-config-message' };
 
-/** One for each member of the largest configuration, and some more. */
-const keptMax = 64;
+/** Enough for one message per member of a large configuration, plus a margin. */
+const bufferedMax = 64;
 
-/**
- * A leader's first words in the next configuration may overtake its last one in this: they are kept
- * until this one has ended here, or a change would cost an election time-out (R10). Never values:
- * those are sent again.
- */
 export class EarlyMessageBuffer {
-  #kept: Elsewhere[] = [];
+  #buffered: CrossConfigInput[] = [];
 
-  add(input: Elsewhere): void {
+  add(input: CrossConfigInput): void {
     const { kind } = input.message;
     if (kind !== '1a' && kind !== 'heartbeat') return;
-    this.#kept.push(input);
-    if (this.#kept.length > keptMax) this.#kept.shift();
+    this.#buffered.push(input);
+    if (this.#buffered.length > bufferedMax) this.#buffered.shift();
   }
 
-  /** Those of this configuration, from members that it names. */
+  /** Returns the messages of this configuration that came from its members. */
   drain(membership: Membership): readonly Input[] {
-    const kept = this.#kept;
-    if (kept.length === 0) return [];
-    this.#kept = kept.filter(({ configuration }) => configuration > membership.number);
+    const buffered = this.#buffered;
+    if (buffered.length === 0) return [];
+    this.#buffered = buffered.filter(({ configuration }) => configuration > membership.number);
     const fingerprint = fingerprintOf(membership);
-    return kept
+    return buffered
       .filter((input) => {
-        const isOfIt = input.configuration === membership.number;
-        const isNamed = memberOf(membership, input.from, input.store) !== undefined;
-        return isOfIt && isNamed && input.fingerprint === fingerprint;
+        const isCurrent = input.configuration === membership.number;
+        const isMember = memberOf(membership, input.from, input.store) !== undefined;
+        return isCurrent && isMember && input.fingerprint === fingerprint;
       })
       .map(({ from, message }) => ({ kind: 'message', from, message }));
   }

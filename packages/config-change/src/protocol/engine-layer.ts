@@ -1,29 +1,21 @@
+/** The engine side of the layer, which wraps the protocol in a `ConfigurationChain`. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import { createChangeCodec } from './change-codec.ts';
 import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * A member whose store was lost, or put back to an older copy, takes its own place with the new
-   * one as soon as it has caught up (S2). Otherwise somebody has to say so: `change({ renew })`.
+   * Automatically renews a member whose store was lost or rolled back, once its new store has
+   * caught up. Defaults to false, which requires an explicit `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
 }
 
-/** Of a configuration; what others send of larger ones is refused. */
+/** The codec rejects configurations with more members. */
 const membersMax = 255;
 
-/** The half of the layer of configurations that decides. */
-export const createChangeEngineLayer = ({
-  renewsLostStores,
-}: ChangeEngineOptions): EngineLayer => ({
+export const createChangeEngineLayer = (options: ChangeEngineOptions): EngineLayer => ({
   codec: createChangeCodec(membersMax),
   wrap: (createProtocol, layerContext) => (membership, restored) =>
-    new ConfigurationChain({
-      createProtocol,
-      membership,
-      restored,
-      layerContext,
-      renewsLostStores,
-    }),
+    new ConfigurationChain({ ...options, createProtocol, membership, restored, layerContext }),
 });

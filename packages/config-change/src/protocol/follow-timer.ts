@@ -1,35 +1,34 @@
+/**
+ * Schedules the `follow` messages of a non-member, which gets no heartbeats and has to poll. They
+ * go to every member, so that the next leader already knows which replicas follow.
+ */
 import type { Slot } from '@rsl/core/protocol';
 
-/** It says so often that it is there, and that it moves. */
-const followMs = 1_000;
-const movingMs = 100;
+/** The poll intervals while idle, and while learning slots. */
+const idleIntervalMs = 1_000;
+const activeIntervalMs = 100;
 
-/**
- * How a replica keeps up that is no member: no leader speaks to it, so it asks (R3). It asks every
- * member, for whoever leads next is to know who follows.
- */
 export class FollowTimer {
-  #askedMs = -Infinity;
-  #askedThrough: Slot = 0;
-  #isLed = false;
-  /** Until it asks again while nobody knows who leads: twice as long each time (L6). */
-  #searchMs = movingMs;
+  #sentMs = -Infinity;
+  #sentThrough: Slot = 0;
+  #isLeaderKnown = false;
+  /** The poll interval while no leader is known. Doubles with each poll. */
+  #backoffMs = activeIntervalMs;
 
-  /** Somebody has said who leads. */
   onLeaderKnown(): void {
-    this.#isLed = true;
-    this.#searchMs = movingMs;
+    this.#isLeaderKnown = true;
+    this.#backoffMs = activeIntervalMs;
   }
 
-  /** True once when it is time to ask. */
+  /** If this returns true, the caller must send `follow`: the timer restarts. */
   isDue(through: Slot, nowMs: number): boolean {
-    const isMoving = through > this.#askedThrough;
-    const quietMs = this.#isLed ? followMs : this.#searchMs;
-    if (nowMs - this.#askedMs < (isMoving ? movingMs : quietMs)) return false;
-    if (!this.#isLed) this.#searchMs = Math.min(followMs, 2 * this.#searchMs);
-    this.#askedMs = nowMs;
-    this.#askedThrough = through;
-    this.#isLed = false;
+    const hasAdvanced = through > this.#sentThrough;
+    const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;
+    if (nowMs - this.#sentMs < (hasAdvanced ? activeIntervalMs : waitMs)) return false;
+    if (!this.#isLeaderKnown) this.#backoffMs = Math.min(idleIntervalMs, 2 * this.#backoffMs);
+    this.#sentMs = nowMs;
+    this.#sentThrough = through;
+    this.#isLeaderKnown = false;
     return true;
   }
 }

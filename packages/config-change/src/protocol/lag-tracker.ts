@@ -1,3 +1,4 @@
+/** Samples the leader's decided slot, to measure lag in time, which is independent of load. */
 import type { Slot } from '@rsl/core/protocol';
 
 interface Sample {
@@ -5,26 +6,25 @@ interface Sample {
   readonly through: Slot;
 }
 
-const sampleMs = 50;
-/** Whoever has what was decided this long ago is caught up. */
+const sampleIntervalMs = 50;
+/** A replica is caught up if it has everything that was decided this long ago. */
 export const lagMsMax = 500;
-const samplesMax = 4 * (lagMsMax / sampleMs);
+const samplesMax = 4 * (lagMsMax / sampleIntervalMs);
 
-/** When a leader had decided how much: the lag of others in time, which no load can change. */
 export class LagTracker {
   #samples: Sample[] = [];
 
   record(through: Slot, nowMs: number): void {
     const last = this.#samples.at(-1);
-    if (last !== undefined && nowMs - last.atMs < sampleMs) return;
+    if (last !== undefined && nowMs - last.atMs < sampleIntervalMs) return;
     this.#samples.push({ atMs: nowMs, through });
     if (this.#samples.length > samplesMax) this.#samples.shift();
   }
 
-  /** Whoever had `through` at that time had everything that was decided shortly before. */
+  /** Whether a replica that reported `through` at `atMs` lagged by at most `lagMsMax`. */
   isCaughtUp(through: Slot, atMs: number, decidedThrough: Slot): boolean {
     if (through >= decidedThrough) return true;
-    const then = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);
-    return then !== undefined && through >= then.through;
+    const baseline = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);
+    return baseline !== undefined && through >= baseline.through;
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * A change that the leader has accepted but not yet proposed. New voters must catch up first, so
+ * that the next configuration does not stall while they learn earlier slots.
+ */
 import { requires } from '@rsl/contracts';
 import {
   type Member,
@@ -10,22 +14,23 @@ import {
   type StoreId,
   type Value,
 } from '@rsl/core/protocol';
-import type { LaggingMember, ChangeRequestId } from '../messages.ts';
+import type { LaggingMember } from '../api.ts';
+import type { ChangeRequestId } from '../messages.ts';
 import { anyStore, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
-/** Nobody asks for it any more: it is forgotten, and the group is as it was. */
-const forgottenMs = 2_000;
+/** A change that is not requested again within this time is abandoned. */
+const requestTtlMs = 2_000;
 
 export interface MembershipChangeOptions {
   readonly target: Membership;
   readonly isForced: boolean;
-  /** Nobody has asked for it: whoever asks for another one goes first. */
+  /** The leader started the change itself. A requested change preempts it. */
   readonly isAutomatic?: boolean;
 }
 
-/** What a leader knows when it looks at a change. */
+/** The leader's state when it evaluates a change. */
 export interface ChangeContext {
   readonly self: ReplicaId;
   readonly current: Membership;
@@ -33,22 +38,17 @@ export interface ChangeContext {
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
   readonly nowMs: number;
-  /** How much it may propose: nothing while a stop is under way. */
+  /** How many slots the leader may propose: 0 while a stop is in flight. */
   readonly freeSlots: number;
 }
 
-/**
- * The next configuration, while its leader waits for those who are to be in it (R3): newcomers
- * catch up before they count, so that a vote is never missing because somebody has to learn first.
- */
 export class MembershipChange {
   readonly target: Membership;
   readonly isForced: boolean;
   readonly isAutomatic: boolean;
-  readonly #askers = new Map<ReplicaId, ChangeRequestId>();
-  /** It was asked for first. */
+  readonly #requesters = new Map<ReplicaId, ChangeRequestId>();
   firstRequestedMs = Infinity;
-  #askedMs = 0;
+  #lastRequestedMs = 0;
 
   constructor({ isAutomatic = false, isForced, target }: MembershipChangeOptions) {
     this.target = target;
@@ -57,39 +57,39 @@ export class MembershipChange {
   }
 
   get requesters(): ReadonlyMap<ReplicaId, ChangeRequestId> {
-    return this.#askers;
+    return this.#requesters;
   }
 
   addRequester(id: ReplicaId, requestId: ChangeRequestId, nowMs: number): void {
-    this.#askers.set(id, requestId);
-    this.#askedMs = nowMs;
+    this.#requesters.set(id, requestId);
+    this.#lastRequestedMs = nowMs;
     this.firstRequestedMs = Math.min(this.firstRequestedMs, nowMs);
   }
 
   isExpired(nowMs: number): boolean {
-    return nowMs - this.#askedMs > forgottenMs;
+    return nowMs - this.#lastRequestedMs > requestTtlMs;
   }
 
-  /** Without those who are not up there is no quorum, whoever else catches up. */
-  checkQuorum(scene: ChangeContext): Refusal | undefined {
+  /** Refuses the change if too many existing voters are down, even if all new ones catch up. */
+  checkQuorum(context: ChangeContext): Refusal | undefined {
     if (this.isForced) return undefined;
     const { size, voters } = new Quorum(this.target);
-    const down = voters.filter((id) => !this.#isNew(id, scene) && !this.#isUp(id, scene));
+    const down = voters.filter((id) => !this.#isNewVoter(id, context) && !this.#isUp(id, context));
     if (voters.length - down.length >= size) return undefined;
-    const who = `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} not up`;
-    const reason = `${who}, so that nothing could be decided in the next configuration`;
+    const subject = `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} not up`;
+    const reason = `${subject}, so the next configuration would have no quorum`;
     return { rule: 'quorum-is-up', reason };
   }
 
-  /** Nobody is left to wait for when this is empty. */
-  laggingMembers(scene: ChangeContext): readonly LaggingMember[] {
-    const { decidedThrough, peers } = scene;
-    // Who votes already may be behind, but not so many that nothing could be decided for a while.
+  /** The members that the change is waiting for. */
+  laggingMembers(context: ChangeContext): readonly LaggingMember[] {
+    const { decidedThrough, peers } = context;
+    // Existing voters may lag, as long as a quorum of the next configuration is caught up.
     const { size, voters } = new Quorum(this.target);
-    const behind = voters.filter((id) => !this.#isCaughtUp(id, scene));
-    const isHeld = this.isForced || voters.length - behind.length >= size;
+    const behind = voters.filter((id) => !this.#isCaughtUp(id, context));
+    const blocking = this.isForced || voters.length - behind.length >= size ? [] : behind;
     return this.target.members
-      .filter((member) => !this.#isReady(member, scene) || (!isHeld && behind.includes(member.id)))
+      .filter((member) => !this.#isReady(member, context) || blocking.includes(member.id))
       .map(({ id }) => {
         const through = peers.get(id)?.through;
         const behindSlots = through === undefined ? undefined : decidedThrough - through;
@@ -97,77 +97,77 @@ export class MembershipChange {
       });
   }
 
-  /** The value that ends the current configuration. */
-  createStopValue(scene: ChangeContext): Value {
+  /** Creates the log value that ends the current configuration. */
+  createStopValue(context: ChangeContext): Value {
     requires(
-      () => this.laggingMembers(scene).length === 0,
-      'change-1 nobody counts before its time (R3)',
+      () => this.laggingMembers(context).length === 0,
+      'change-1 a stop is created only when no member is lagging (R3)',
     );
     const members = this.target.members.map((member) => {
-      const store = member.store === anyStore ? storeOf(member.id, scene) : member.store;
+      const store = member.store === anyStore ? resolveStore(member.id, context) : member.store;
       return { ...member, store: store ?? anyStore };
     });
     const { cookie } = this.target;
-    return sealStop({ members, cookie, nextLeader: heirOf(members, scene) });
+    return sealStop({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
-  /** It has no vote now that would count in the next configuration. */
-  #isNew(id: ReplicaId, { current }: ChangeContext): boolean {
-    return memberOf(current, id, this.#wantedStore(id) ?? anyStore)?.role !== 'voter';
+  /** Whether this member of the target, with its target store, is not currently a voter. */
+  #isNewVoter(id: ReplicaId, { current }: ChangeContext): boolean {
+    return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
   }
 
-  #isReady(member: Member, scene: ChangeContext): boolean {
+  #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
-    const isKnown = store !== anyStore || storeOf(id, scene) !== undefined;
-    if (!this.#isNew(id, scene) || !isKnown) return isKnown;
+    const isKnown = store !== anyStore || resolveStore(id, context) !== undefined;
+    if (!this.#isNewVoter(id, context) || !isKnown) return isKnown;
     if (role === 'observer' || this.isForced) return true;
-    return this.#isCaughtUp(id, scene);
+    return this.#isCaughtUp(id, context);
   }
 
-  /** With the store that the next configuration names; another one counts for nothing (S2). */
-  #isUp(id: ReplicaId, scene: ChangeContext): boolean {
-    const store = this.#wantedStore(id);
-    return id === scene.self || scene.peers.isUp(id, scene.nowMs, store);
+  /** Only the store named in the target counts: a different store is a different member. */
+  #isUp(id: ReplicaId, context: ChangeContext): boolean {
+    const store = this.#targetStore(id);
+    return id === context.self || context.peers.isUp(id, context.nowMs, store);
   }
 
-  #isCaughtUp(id: ReplicaId, scene: ChangeContext): boolean {
-    const { decidedThrough, lagTracker, peers, self } = scene;
+  #isCaughtUp(id: ReplicaId, context: ChangeContext): boolean {
+    const { decidedThrough, lagTracker, peers, self } = context;
     const peer = peers.get(id);
     if (id === self) return true;
-    if (peer === undefined || !this.#isUp(id, scene)) return false;
+    if (peer === undefined || !this.#isUp(id, context)) return false;
     return lagTracker.isCaughtUp(peer.through, peer.reportedAtMs, decidedThrough);
   }
 
-  /** Undefined: whichever it has now. */
-  #wantedStore(id: ReplicaId): StoreId | undefined {
+  /** Undefined if the target has `anyStore` for this member. */
+  #targetStore(id: ReplicaId): StoreId | undefined {
     const store = this.target.members.find((member) => member.id === id)?.store;
     return store === anyStore ? undefined : store;
   }
 }
 
 /**
- * The one that it has now, if the current configuration does not name it. Whoever is not up may
- * come with another one: then the member that was named would never come. Whoever is about to end
- * has none that counts.
+ * The store ID to fill in for `anyStore`. Undefined if the peer's store is already a member, if the
+ * peer is retired, or if it is down: it could return with a different store, and the member named
+ * in the stop would then never appear.
  */
-function storeOf(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
+function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);
-  const isNone = store === undefined || store === anyStore;
-  return isNone || memberOf(current, id, store) !== undefined ? undefined : store;
+  const isUnknown = store === undefined || store === anyStore;
+  return isUnknown || memberOf(current, id, store) !== undefined ? undefined : store;
 }
 
 /**
- * The leader itself, if it stays (R10); or, of those who hear it now, whoever has most. Newcomers
- * do not know when the stop is decided, and come last.
+ * Prefers the current leader, and then the most advanced current voter that is up. New voters come
+ * last, because they do not learn promptly that the stop is decided.
  */
-function heirOf(members: readonly Member[], scene: ChangeContext): ReplicaId {
+function chooseNextLeader(members: readonly Member[], context: ChangeContext): ReplicaId {
   const voters = members.filter(({ role }) => role === 'voter');
-  if (voters.some(({ id }) => id === scene.self)) return scene.self;
-  const { current, nowMs, peers } = scene;
+  if (voters.some(({ id }) => id === context.self)) return context.self;
+  const { current, nowMs, peers } = context;
   const up = voters.filter(({ id }) => peers.isUp(id, nowMs));
-  const hearing = up.filter(({ id, store }) => memberOf(current, id, store)?.role === 'voter');
-  const has = ({ id }: Member): number => peers.get(id)?.through ?? 0;
-  const best = (some: readonly Member[]): Member | undefined =>
-    some.toSorted((a, b) => has(b) - has(a))[0];
-  return (best(hearing) ?? best(up) ?? voters[0])?.id ?? 0;
+  const incumbents = up.filter(({ id, store }) => memberOf(current, id, store)?.role === 'voter');
+  const throughOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
+  const mostAdvanced = (candidates: readonly Member[]): Member | undefined =>
+    candidates.toSorted((a, b) => throughOf(b) - throughOf(a))[0];
+  return (mostAdvanced(incumbents) ?? mostAdvanced(up) ?? voters[0])?.id ?? 0;
 }

@@ -1,139 +1,137 @@
+/**
+ * The `change` calls made on this replica. Each is resent to the current leader until this replica
+ * sees the configuration change, so a lost reply is harmless.
+ */
 import { ensures } from '@rsl/contracts';
 import { type Ballot, type Membership, type ReplicaId, sameBallot } from '@rsl/core/protocol';
+import type { LaggingMember } from '../api.ts';
 import type {
   ChangeSubmission,
-  LaggingMember,
+  ChangeMessage,
   ChangeNotification,
   ChangeRequestId,
   ConfigMessage,
 } from '../messages.ts';
 import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
 
-/** The leader forgets what is not asked again. */
-const askMs = 500;
-/** Calls that wait on one replica. */
+/** The leader abandons a change that is not requested regularly. */
+const resendIntervalMs = 500;
+/** The limit per replica. */
 export const pendingChangesMax = 64;
 
-interface Wish {
+interface PendingChange {
   readonly requestId: ChangeRequestId;
-  /** Where the caller was. */
-  readonly current: Membership;
-  readonly wanted: Membership;
+  /** The configuration that the edit was applied to. */
+  readonly base: Membership;
+  readonly target: Membership;
   readonly isForced: boolean;
-  readonly untilMs: number;
-  askedMs: number;
-  waits: readonly LaggingMember[];
-  isInForce: boolean;
-  /** The leader that was asked last. */
-  asked: Ballot | undefined;
-  /** An earlier one was asked, too. */
-  mayCome: boolean;
+  readonly deadlineMs: number;
+  sentMs: number;
+  lagging: readonly LaggingMember[];
+  isApplied: boolean;
+  /** The ballot of the leader that the request was last sent to. */
+  sentTo?: Ballot;
+  /** The request was also sent to an earlier leader. */
+  hasLeaderChanged?: boolean;
 }
 
-type Tell = (order: ChangeNotification) => void;
-
-/** The configuration with the number of the one that was wanted; undefined if it cannot be seen. */
-function whatCame(membership: Membership, { current, wanted }: Wish): Membership | undefined {
-  if (membership.number === wanted.number) return membership;
-  if (membership.number !== wanted.number + 1) return undefined;
-  const came = { ...membership, members: membership.previous };
-  // Of the one before only the members are known, not the cookie.
-  const { cookie: _, ...rest } = wanted;
-  const { cookie } = membership;
-  const likely = cookie === undefined ? rest : { ...rest, cookie };
-  return cookie !== wanted.cookie && matchesTarget(came, likely, current) ? undefined : came;
+/** The configuration that took the target's number, or undefined if it cannot be determined. */
+function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
+  if (latest.number === target.number) return latest;
+  if (latest.number !== target.number + 1) return undefined;
+  const previous = { ...latest, members: latest.previous };
+  // The previous cookie is unknown, so the outcome is ambiguous if only the cookie differs.
+  const { cookie: _, ...rest } = target;
+  const { cookie } = latest;
+  const candidate = cookie === undefined ? rest : { ...rest, cookie };
+  const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, candidate, base);
+  return isAmbiguous ? undefined : previous;
 }
 
-/**
- * What callers of this replica want the members to be. The leader is asked again and again, whoever
- * that is; that the configuration has changed is seen here, so no answer can be lost that matters.
- */
 export class PendingChanges {
-  readonly #wishes = new Map<ChangeRequestId, Wish>();
-  readonly #tell: Tell;
+  readonly #changes = new Map<ChangeRequestId, PendingChange>();
+  readonly #notify: (notification: ChangeNotification) => void;
 
-  constructor(tell: Tell) {
-    this.#tell = tell;
+  constructor(notify: (notification: ChangeNotification) => void) {
+    this.#notify = notify;
   }
 
   get isEmpty(): boolean {
-    return this.#wishes.size === 0;
+    return this.#changes.size === 0;
   }
 
-  /** Refused at once, or asked for from now on. */
-  submit(answer: ChangeSubmission, current: Membership, membersMax: number, nowMs: number): void {
-    const { edit, timeoutMs, isForced, requestId } = answer;
-    const wanted = applyEdit(current, edit, membersMax);
-    if (isRefusal(wanted)) return this.#tell({ kind: 'refused', requestId, ...wanted });
-    if (this.#wishes.size >= pendingChangesMax) {
-      const reason = `${pendingChangesMax} changes wait on this replica already`;
-      return this.#tell({ kind: 'refused', requestId, rule: 'one-at-a-time', reason });
+  submit(call: ChangeSubmission, base: Membership, membersMax: number, nowMs: number): void {
+    const { edit, timeoutMs, isForced, requestId } = call;
+    const target = applyEdit(base, edit, membersMax);
+    if (isRefusal(target)) return this.#notify({ kind: 'refused', requestId, ...target });
+    if (this.#changes.size >= pendingChangesMax) {
+      const reason = `${pendingChangesMax} changes are already pending on this replica`;
+      return this.#notify({ kind: 'refused', requestId, rule: 'one-at-a-time', reason });
     }
-    const untilMs = nowMs + timeoutMs;
-    const open = { askedMs: -Infinity, asked: undefined, waits: [] };
-    const rest = { ...open, isInForce: false, mayCome: false };
-    this.#wishes.set(requestId, { requestId, current, wanted, isForced, untilMs, ...rest });
+    const request = { requestId, base, target, isForced, deadlineMs: nowMs + timeoutMs };
+    this.#changes.set(requestId, { ...request, sentMs: -Infinity, lagging: [], isApplied: false });
   }
 
-  /** What to say now to the leader of this ballot. */
-  takeDueRequests(ballot: Ballot, nowMs: number): readonly (ConfigMessage & { kind: 'change' })[] {
-    if (this.#wishes.size === 0) return [];
-    const due = [...this.#wishes.values()].filter((wish) => {
-      return !wish.isInForce && nowMs - wish.askedMs >= askMs;
+  /** The requests to send now to the leader of `ballot`. */
+  takeDueRequests(ballot: Ballot, nowMs: number): readonly ChangeMessage[] {
+    if (this.#changes.size === 0) return [];
+    const due = [...this.#changes.values()].filter((change) => {
+      return !change.isApplied && nowMs - change.sentMs >= resendIntervalMs;
     });
-    return due.map((wish) => {
-      wish.mayCome ||= wish.asked !== undefined && !sameBallot(wish.asked, ballot);
-      wish.asked = ballot;
-      wish.askedMs = nowMs;
-      const { isForced, requestId, wanted } = wish;
-      return { kind: 'change', requestId, target: wanted, isForced };
+    return due.map((change) => {
+      change.hasLeaderChanged ||= change.sentTo !== undefined && !sameBallot(change.sentTo, ballot);
+      change.sentTo = ballot;
+      change.sentMs = nowMs;
+      const { isForced, requestId, target } = change;
+      return { kind: 'change', requestId, target, isForced };
     });
   }
 
   onProgress(requestId: ChangeRequestId, lagging: readonly LaggingMember[]): void {
-    const wish = this.#wishes.get(requestId);
-    if (wish === undefined) return;
-    wish.waits = lagging;
-    this.#tell({ kind: 'progress', requestId, lagging });
+    const change = this.#changes.get(requestId);
+    if (change === undefined) return;
+    change.lagging = lagging;
+    this.#notify({ kind: 'progress', requestId, lagging });
   }
 
   onRefused({ rule, requestId, reason }: ConfigMessage & { kind: 'refused' }): void {
-    const wish = this.#wishes.get(requestId);
-    if (wish === undefined || wish.isInForce) return;
-    this.#wishes.delete(requestId);
-    // An earlier leader may have proposed the stop, and a later one may find it and finish it.
-    if (wish.mayCome) this.#tell({ kind: 'unfinished', requestId, lagging: wish.waits });
-    else this.#tell({ kind: 'refused', requestId, rule, reason });
+    const change = this.#changes.get(requestId);
+    if (change === undefined || change.isApplied) return;
+    this.#changes.delete(requestId);
+    const { hasLeaderChanged, lagging } = change;
+    // An earlier leader may have proposed the stop, and a later one may still adopt it.
+    if (hasLeaderChanged) this.#notify({ kind: 'unfinished', requestId, lagging });
+    else this.#notify({ kind: 'refused', requestId, rule, reason });
   }
 
-  /** The replica is in this configuration now: the one that was wanted, or another came first. */
+  /** Determines whether each change took effect or lost to a competing change. */
   onConfigurationStarted(membership: Membership): void {
-    for (const wish of this.#wishes.values()) {
-      const { current, requestId, wanted } = wish;
-      if (wish.isInForce || membership.number < wanted.number) continue;
-      const came = whatCame(membership, wish);
-      wish.isInForce = came !== undefined && matchesTarget(came, wanted, current);
-      if (wish.isInForce) continue;
-      this.#wishes.delete(requestId);
-      // Configurations have passed unseen: it may have been one of them.
-      if (came === undefined) {
-        this.#tell({ kind: 'unfinished', requestId, lagging: [] });
+    for (const change of this.#changes.values()) {
+      const { base, requestId, target } = change;
+      if (change.isApplied || membership.number < target.number) continue;
+      const outcome = findOutcome(membership, change);
+      change.isApplied = outcome !== undefined && matchesTarget(outcome, target, base);
+      if (change.isApplied) continue;
+      this.#changes.delete(requestId);
+      // This replica skipped configurations, and the target may have been one of them.
+      if (outcome === undefined) {
+        this.#notify({ kind: 'unfinished', requestId, lagging: [] });
         continue;
       }
-      const reason = `another change came first: this is configuration ${membership.number}`;
-      this.#tell({ kind: 'refused', requestId, rule: 'follows-the-newest', reason });
+      const reason = `another change came first; the configuration is now ${membership.number}`;
+      this.#notify({ kind: 'refused', requestId, rule: 'follows-the-newest', reason });
     }
   }
 
-  /** Ends those that are done, and those whose time is over. */
+  /** Ends the calls that have completed or timed out. */
   settle(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
-    for (const { isInForce, requestId, untilMs, waits: lagging } of this.#wishes.values()) {
-      const isLate = nowMs >= untilMs;
-      if (!isLate && !(isInForce && waitingFor.length === 0)) continue;
-      this.#wishes.delete(requestId);
-      if (isInForce) this.#tell({ kind: 'changed', requestId, membership, waitingFor });
-      else this.#tell({ kind: 'unfinished', requestId, lagging });
-      ensures(() => !this.#wishes.has(requestId), 'pending-changes-1 each call is answered once');
+    for (const { deadlineMs, isApplied, lagging, requestId } of this.#changes.values()) {
+      const isTimedOut = nowMs >= deadlineMs;
+      if (!isTimedOut && !(isApplied && waitingFor.length === 0)) continue;
+      this.#changes.delete(requestId);
+      if (isApplied) this.#notify({ kind: 'changed', requestId, membership, waitingFor });
+      else this.#notify({ kind: 'unfinished', requestId, lagging });
+      ensures(() => !this.#changes.has(requestId), 'pending-changes-1 each call is answered once');
     }
   }
 }

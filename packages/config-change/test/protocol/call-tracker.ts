@@ -1,11 +1,8 @@
+/** Tracks the `change` calls in a `TestCluster`, and checks their outcomes. */
 import { defaultLimits } from '@rsl/core';
 import type { Membership, ReplicaId } from '@rsl/core/protocol';
-import {
-  applyEdit,
-  matchesTarget,
-  isRefusal,
-  type MembersEdit,
-} from '../../src/protocol/change-rules.ts';
+import type { MembersEdit } from '../../src/api.ts';
+import { applyEdit, matchesTarget, isRefusal } from '../../src/protocol/change-rules.ts';
 import type { ChangeSubmission, ChangeNotification, ChangeRequestId } from '../../src/messages.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import type { ChainNode } from './chain-node.ts';
@@ -15,69 +12,75 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
-/** Whoever wants the members to be others, and what they are told. */
 export class CallTracker {
-  /** What each of them would have. */
-  readonly targets = new Map<ChangeRequestId, Record<'current' | 'wanted', Membership>>();
-  readonly #ended = new Map<ChangeRequestId, ChangeNotification>();
-  #tickets = 0;
+  /** For each call with a legal edit, the configuration that it was based on and its target. */
+  readonly targets = new Map<ChangeRequestId, Record<'current' | 'target', Membership>>();
+  readonly #outcomes = new Map<ChangeRequestId, ChangeNotification>();
+  #lastRequestId = 0;
 
   begin(current: Membership, edit: MembersEdit, options: CallOptions): ChangeSubmission {
     const { timeoutMs = 60_000, isForced = false } = options;
-    this.#tickets += 1;
-    const requestId = this.#tickets;
-    const wanted = applyEdit(current, edit, defaultLimits.membersMax);
-    if (!isRefusal(wanted)) this.targets.set(requestId, { current, wanted });
+    this.#lastRequestId += 1;
+    const requestId = this.#lastRequestId;
+    const target = applyEdit(current, edit, defaultLimits.membersMax);
+    if (!isRefusal(target)) this.targets.set(requestId, { current, target });
     return { kind: 'change', requestId, edit, isForced, timeoutMs };
   }
 
-  /** How it ended, if it has. */
+  /** Undefined while the call is pending. */
   outcome(requestId: ChangeRequestId): ChangeNotification | undefined {
-    return this.#ended.get(requestId);
+    return this.#outcomes.get(requestId);
   }
 
   onNotification(
     id: ReplicaId,
-    order: ChangeNotification,
+    notification: ChangeNotification,
     nodes: ReadonlyMap<ReplicaId, ChainNode>,
-    by: SafetyChecker,
+    checker: SafetyChecker,
   ): void {
-    if ('requestId' in order && order.kind !== 'progress') {
-      check(!this.#ended.has(order.requestId), () => `call ${order.requestId} ends twice`);
-      this.#ended.set(order.requestId, order);
+    if ('requestId' in notification && notification.kind !== 'progress') {
+      check(
+        !this.#outcomes.has(notification.requestId),
+        () => `call ${notification.requestId} ended twice`,
+      );
+      this.#outcomes.set(notification.requestId, notification);
     }
-    const isOver =
-      order.kind === 'retired' || (order.kind === 'changed' && order.waitingFor.length === 0);
-    if (isOver) checkHandedOver(id, order.membership, nodes, by);
+    const isHandedOver =
+      notification.kind === 'retired' ||
+      (notification.kind === 'changed' && notification.waitingFor.length === 0);
+    if (isHandedOver) checkHandedOver(id, notification.membership, nodes, checker);
   }
 
-  /** Who was told that nothing has changed was told the truth: it was so, and stays so. */
+  /** A refused change must never take effect. */
   checkRefusals({ configurations }: SafetyChecker): void {
-    for (const [requestId, { current, wanted }] of this.targets) {
-      const made = configurations.get(wanted.number);
-      const isThere = made !== undefined && matchesTarget(made, wanted, current);
-      const isLie = isThere && this.outcome(requestId)?.kind === 'refused';
+    for (const [requestId, { current, target }] of this.targets) {
+      const actual = configurations.get(target.number);
+      const isApplied = actual !== undefined && matchesTarget(actual, target, current);
+      const isFalseRefusal = isApplied && this.outcome(requestId)?.kind === 'refused';
       check(
-        !isLie,
-        () => `call ${requestId} was refused, and configuration ${wanted.number} is it`,
+        !isFalseRefusal,
+        () => `call ${requestId} was refused, but took effect as configuration ${target.number}`,
       );
     }
   }
 }
 
-/** Nobody needs the old members any more: the new ones hold everything, whatever happens (R5). */
+/** Once removed members may be deleted, every new member must have all earlier slots (R5). */
 function checkHandedOver(
   id: ReplicaId,
   { firstSlot, members, number }: Membership,
   nodes: ReadonlyMap<ReplicaId, ChainNode>,
-  judge: SafetyChecker,
+  checker: SafetyChecker,
 ): void {
-  // A later configuration has gone on without some of them.
-  if (judge.newestConfiguration.number > number) return;
+  // A later configuration may have removed some of these members.
+  if (checker.newestConfiguration.number > number) return;
   for (const member of members) {
     const node = nodes.get(member.id);
-    const has = (node?.disk.through ?? 0) >= firstSlot - 1;
-    const isThere = has || node?.store !== member.store;
-    check(isThere, () => `R5: ${id} says that ${member.id} has all before ${firstSlot}`);
+    const hasAllSlots = (node?.disk.through ?? 0) >= firstSlot - 1;
+    const wasWiped = node?.store !== member.store;
+    check(
+      hasAllSlots || wasWiped,
+      () => `R5: ${id} ended the handover while ${member.id} lacks slots before ${firstSlot}`,
+    );
   }
 }

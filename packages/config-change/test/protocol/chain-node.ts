@@ -1,3 +1,4 @@
+/** One replica of a `TestCluster`, which performs effects in place of the engine. */
 import { defaultLimits, type Timings } from '@rsl/core';
 import {
   type Effect,
@@ -23,7 +24,7 @@ import { storeOf, textOf } from './fixture.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import { FakeDisk, type Snapshot } from './fake-disk.ts';
 
-/** What is said, by whom, and in which configuration it was when it said so. */
+/** A message, with the sender's store and configuration at the time of sending. */
 export interface Packet {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
@@ -39,35 +40,36 @@ export interface NodeOptions {
   readonly checker: SafetyChecker;
   readonly renewsLostStores: boolean;
   readonly timings: Timings;
-  readonly send: (letter: Packet) => void;
-  readonly onNotification: (order: ChangeNotification) => void;
-  /** It keeps connections with others from now on. */
+  readonly send: (packet: Packet) => void;
+  readonly onNotification: (notification: ChangeNotification) => void;
+  /** Called when the set of peers that the replica connects to may have changed. */
   readonly onPeersChanged: () => void;
 }
 
-/** One replica: the chain around real ones, its disk, and a state machine that remembers. */
+/** A `ConfigurationChain` of real Paxos instances, a fake disk, and a recording state machine. */
 export class ChainNode {
   readonly id: ReplicaId;
   disk = new FakeDisk();
   incarnation = 1;
   chain: ConfigurationChain | undefined;
-  /** What is sent says so. */
+  /** The configuration that outgoing packets are labeled with. */
   membership: Membership = emptyMembership;
   extraPeers: readonly ReplicaId[] = [];
   readonly connected = new Set<ReplicaId>();
-  /** The text of every slot that the state machine has executed, and who governed it. */
+  /** The text of every executed slot. */
   executed: string[] = [];
+  /** The membership of the next slot to execute, if known. */
   appliedMembership: Membership | undefined;
   notifications: ChangeNotification[] = [];
   events: Effect[] = [];
-  /** What must be in a read's answer, by its number. */
+  /** For each pending read, the slot that it must observe. */
   readonly reads = new Map<ReadId, Slot>();
   readonly completedReads = new Set<ReadId>();
-  /** It was given a vote, and asks whether others remember a later life of its store (S2a). */
+  /** The replica became a voter, and must confirm that its store was not rolled back (S2a). */
   isAwaitingAdmission = false;
-  /** This life's store was made at this start. */
+  /** The store was created by the current run. */
   #isNewStore = true;
-  /** Turns whose writes are not done until the test says so. */
+  /** While set, `TestCluster.settle` does not complete this replica's writes. */
   isStalled = false;
   readonly #options: NodeOptions;
   #nowMs = 0;
@@ -82,20 +84,20 @@ export class ChainNode {
   }
 
   get view(): ReplicaView {
-    if (this.chain === undefined) throw new Error(`${this.id} does not run`);
+    if (this.chain === undefined) throw new Error(`replica ${this.id} is not running`);
     return this.chain.view;
   }
 
   get snapshot(): Snapshot {
     const { executed, appliedMembership } = this;
     if (appliedMembership === undefined)
-      throw new Error('nobody knows yet who governs the next slot');
+      throw new Error('the membership of the next slot is not known yet');
     return { slot: executed.length, membership: appliedMembership, texts: [...executed] };
   }
 
   start(nowMs: number): void {
     const { membership, snapshot } = this.disk;
-    if (membership === undefined) throw new Error(`${this.id} is in no group`);
+    if (membership === undefined) throw new Error(`replica ${this.id} has no group`);
     this.membership = membership;
     const restored = this.disk.recover();
     this.executed = [...(snapshot?.texts ?? [])];
@@ -113,8 +115,8 @@ export class ChainNode {
     const randomInt: LayerContext['randomInt'] = (limit) => random.nextInt(limit);
     this.#nowMs = nowMs;
     this.chain = new ConfigurationChain({
-      createProtocol: (of, from) =>
-        new MultiPaxos(of, from, { self, store, limits, timings, random }, this.#nowMs),
+      createProtocol: (configuration, state) =>
+        new MultiPaxos(configuration, state, { self, store, limits, timings, random }, this.#nowMs),
       membership,
       restored,
       layerContext: { self, store, isNewStore: this.#isNewStore, limits, timings, randomInt },
@@ -122,9 +124,9 @@ export class ChainNode {
     });
   }
 
-  /** Of what is on its way to the disk, the first `kept` turns get there. */
-  crash(kept = 0): void {
-    this.disk.persistAppends(kept);
+  /** The first `durableAppends` pending appends reach the disk, and the rest are lost. */
+  crash(durableAppends = 0): void {
+    this.disk.persistAppends(durableAppends);
     this.disk.pendingWrites.length = 0;
     this.chain = undefined;
     this.connected.clear();
@@ -134,14 +136,14 @@ export class ChainNode {
     this.extraPeers = [];
   }
 
-  /** One turn of a host: what happened, what was executed, the end of it; one append. */
+  /** One engine turn: the input, any `executed` report, and `turn-end`, with a single append. */
   runTurn(input: Input, nowMs: number): void {
     const { chain } = this;
     if (chain === undefined) return;
     this.#nowMs = nowMs;
     const turn: Turn = { records: [], then: [], isDirty: false };
-    const step = (one: Input): void => {
-      for (const effect of chain.step(one, nowMs)) this.#perform(effect, turn);
+    const step = (next: Input): void => {
+      for (const effect of chain.step(next, nowMs)) this.#perform(effect, turn);
     };
     const before = this.executed.length;
     step(input);
@@ -150,7 +152,7 @@ export class ChainNode {
     if (turn.isDirty) this.disk.pendingWrites.push(turn);
   }
 
-  /** The oldest turn that was given to the log is durable. */
+  /** Makes the oldest pending append durable, and runs its callbacks. */
   syncOne(): void {
     const [first] = this.disk.pendingWrites;
     this.disk.persistAppends(1);
@@ -182,7 +184,10 @@ export class ChainNode {
         turn.then.push(() => void (this.disk.firstSlot = effect.before));
         return;
       case 'execute':
-        check(effect.slot === this.executed.length + 1, () => `P7: ${this.id} at ${effect.slot}`);
+        check(
+          effect.slot === this.executed.length + 1,
+          () => `P7: ${this.id} executed slot ${effect.slot} out of order`,
+        );
         checker.onExecuted(this.id, effect.slot, effect.value, effect.membership);
         this.executed.push(textOf(effect.value));
         this.appliedMembership = textOf(effect.value) === '(stop)' ? undefined : effect.membership;
@@ -197,9 +202,9 @@ export class ChainNode {
           effect.membership,
           this.executed.length,
         );
-        const about = { self: this.id, store };
-        const isGiven = !isVoter(membership, about) && isVoter(effect.membership, about);
-        if (isGiven && !this.#isNewStore) this.isAwaitingAdmission = true;
+        const identity = { self: this.id, store };
+        const becameVoter = !isVoter(membership, identity) && isVoter(effect.membership, identity);
+        if (becameVoter && !this.#isNewStore) this.isAwaitingAdmission = true;
         this.membership = effect.membership;
         this.appliedMembership = effect.membership;
         return this.#options.onPeersChanged();
@@ -213,55 +218,65 @@ export class ChainNode {
       case 'read-ready':
         return this.#onReadReady(effect.read);
       case 'alarm':
-        throw new Error(`${this.id} alarms: ${effect.reason}`);
+        throw new Error(`replica ${this.id} raised an alarm: ${effect.reason}`);
       default:
         this.events.push(effect);
     }
   }
 
-  /** Q1: whatever anybody had executed when it was asked. */
+  /** A read must observe every slot that any replica had executed when it was issued (Q1). */
   #onReadReady(read: ReadId): void {
-    const floor = this.reads.get(read);
-    check(floor !== undefined, () => `${this.id} answers read ${read}, which nobody waits for`);
-    const at = this.executed.length;
-    check(at >= (floor ?? 0), () => `Q1: ${this.id} reads at ${at}, and ${floor} was executed`);
+    const minSlot = this.reads.get(read);
+    check(minSlot !== undefined, () => `${this.id} completed read ${read}, which is not pending`);
+    const slot = this.executed.length;
+    check(
+      slot >= (minSlot ?? 0),
+      () => `Q1: ${this.id} read at slot ${slot}, before slot ${minSlot}`,
+    );
     this.reads.delete(read);
     this.completedReads.add(read);
   }
 
-  /** What a word reveals is durable (R4, R5). */
-  #reveal(word: ConfigMessage): void {
+  /** A message may reveal only state that is durable (R4, R5). */
+  #checkDurable(message: ConfigMessage): void {
     const { disk, id } = this;
-    const known = disk.membership?.number ?? 0;
-    if (word.kind === 'announce') {
-      const { number } = word.membership;
-      check(known >= number, () => `R4: ${id} announces ${number}, and may forget it`);
-    } else if (word.kind === 'status') {
-      const { number, through } = word;
-      check(known >= number, () => `R5: ${id} says it is in ${number}, and may forget it`);
-      check(disk.through >= through, () => `R5: ${id} says it has ${through}, and may lose it`);
+    const durableNumber = disk.membership?.number ?? 0;
+    if (message.kind === 'announce') {
+      const { number } = message.membership;
+      check(
+        durableNumber >= number,
+        () => `R4: ${id} announced configuration ${number} before its fsync`,
+      );
+    } else if (message.kind === 'status') {
+      const { number, through } = message;
+      check(
+        durableNumber >= number,
+        () => `R5: ${id} reported configuration ${number} before its fsync`,
+      );
+      check(disk.through >= through, () => `R5: ${id} reported slot ${through} before its fsync`);
     }
   }
 
   #send(to: ReplicaId, message: Message | ConfigMessage, isLayerMessage = false): void {
     const { checker, send } = this.#options;
-    if (isLayerMessage) this.#reveal(message as ConfigMessage);
+    if (isLayerMessage) this.#checkDurable(message as ConfigMessage);
     if (!isLayerMessage && message.kind === '2a')
       checker.onProposed(message.ballot, message.slot, message.value);
     const { group, number: configuration } = this.membership;
-    if (group === emptyMembership.group) throw new Error(`${this.id} speaks and is in no group`);
+    if (group === emptyMembership.group)
+      throw new Error(`${this.id} sent a message without a group`);
     const fingerprint = fingerprintOf(this.membership);
     const { id: from, store } = this;
     send({ from, to, store, configuration, fingerprint, message, isLayerMessage });
   }
 
-  #serve({ to, ...ask }: Extract<Effect, { kind: 'serve' }>): void {
-    const { bytesMax, decidedThrough, firstSlot, fromSlot, through } = ask;
+  #serve({ to, ...request }: Extract<Effect, { kind: 'serve' }>): void {
+    const { bytesMax, decidedThrough, firstSlot, fromSlot, through } = request;
     const values = [];
     let bytes = 0;
     for (let slot = fromSlot; slot <= through; slot += 1) {
       const value = this.disk.valueOf(slot);
-      if (value === undefined) throw new Error(`${this.id} serves ${slot}, and does not have it`);
+      if (value === undefined) throw new Error(`${this.id} cannot serve missing slot ${slot}`);
       bytes += value.bytes.length;
       if (values.length > 0 && bytes > bytesMax) break;
       values.push(value);

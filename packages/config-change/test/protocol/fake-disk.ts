@@ -1,3 +1,4 @@
+/** A simulated disk for `ChainNode`: log records, pending writes, and one snapshot. */
 import {
   type Ballot,
   compareBallots,
@@ -11,43 +12,44 @@ import {
   zeroBallot,
 } from '@rsl/core/protocol';
 
-/** The state after a slot, as another replica gives it away (R8). */
+/** The state after `slot`, with the membership of the next slot (R8). */
 export interface Snapshot {
   readonly slot: Slot;
   readonly membership: Membership;
   readonly texts: readonly string[];
 }
 
-/** What one turn gives to the log: all of it is durable at once, or nothing. */
+/** The records of one turn, which become durable atomically. */
 export interface Append {
   readonly records: readonly LogRecord[];
-  /** What waits for it. */
+  /** Callbacks to run once the records are durable. */
   readonly then: readonly (() => void)[];
 }
 
-/** What a replica has on its disk, and what is on its way there. */
 export class FakeDisk {
   readonly records: LogRecord[] = [];
   readonly pendingWrites: Append[] = [];
   firstSlot: Slot = 1;
   snapshot: Snapshot | undefined;
 
-  /** The newest configuration that it knows. */
+  /** The newest durable configuration. */
   get membership(): Membership | undefined {
-    const known = this.records.flatMap((r) => (r.kind === 'configuration' ? [r.membership] : []));
-    if (this.snapshot !== undefined) known.push(this.snapshot.membership);
-    return known.reduce<Membership | undefined>(
+    const memberships = this.records.flatMap((r) =>
+      r.kind === 'configuration' ? [r.membership] : [],
+    );
+    if (this.snapshot !== undefined) memberships.push(this.snapshot.membership);
+    return memberships.reduce<Membership | undefined>(
       (a, b) => (a === undefined || b.number > a.number ? b : a),
       undefined,
     );
   }
 
-  /** The first of what is on its way gets there; nobody is told. */
-  persistAppends(appends: number): void {
-    for (const { records } of this.pendingWrites.splice(0, appends)) this.records.push(...records);
+  /** Makes the oldest pending appends durable, without running their callbacks. */
+  persistAppends(count: number): void {
+    for (const { records } of this.pendingWrites.splice(0, count)) this.records.push(...records);
   }
 
-  /** The newest stored value; a decided one wins (P11). */
+  /** The slot's decided value if there is one, and otherwise its latest vote (P11). */
   valueOf(slot: Slot, records: readonly LogRecord[] = this.records): Value | undefined {
     const decided = records.findLast((r) => r.kind === 'decided' && r.slot === slot);
     if (decided?.kind === 'decided') return decided.value;
@@ -55,7 +57,7 @@ export class FakeDisk {
     return vote?.kind === 'vote' ? vote.vote.value : undefined;
   }
 
-  /** Every slot up to here has a value that is durable, or is in the snapshot. */
+  /** Every slot up to this one has a durable value, or is covered by the snapshot. */
   get through(): Slot {
     const from = Math.max(this.firstSlot, (this.snapshot?.slot ?? 0) + 1);
     let slot = from;
@@ -63,26 +65,26 @@ export class FakeDisk {
     return slot - 1;
   }
 
-  /** By the letter of P11. */
+  /** A direct implementation of the recovery rule (P11). */
   recover(): RestoredState {
     const votes = new Map<Slot, Vote>();
     const decided = new Map<Slot, Value>();
     let promised = zeroBallot;
-    const raise = (ballot: Ballot): void => {
+    const raisePromised = (ballot: Ballot): void => {
       if (compareBallots(ballot, promised) > 0) promised = ballot;
     };
     let decidedThrough = this.firstSlot - 1;
     for (const record of this.records) {
-      if (record.kind === 'promise') raise(record.ballot);
+      if (record.kind === 'promise') raisePromised(record.ballot);
       if (record.kind === 'decided') decided.set(record.slot, record.value);
       if (record.kind === 'decided-through') decidedThrough = Math.max(decidedThrough, record.slot);
       if (record.kind !== 'vote') continue;
-      raise(record.vote.ballot);
+      raisePromised(record.vote.ballot);
       votes.set(record.slot, record.vote);
     }
     for (const slot of decided.keys()) votes.delete(slot);
-    for (const known of [votes, decided])
-      for (const slot of known.keys()) if (slot <= decidedThrough) known.delete(slot);
+    for (const bySlot of [votes, decided])
+      for (const slot of bySlot.keys()) if (slot <= decidedThrough) bySlot.delete(slot);
     const { firstSlot } = this;
     const lost = new Map<Slot, Ballot>();
     const restored = { promised, votes, decided, lost, firstSlot, decidedThrough, leaseMs: 0 };

@@ -1,4 +1,4 @@
-/** Small words for tests of configurations: `batch('x')`, `membershipOf([1, 2, 3])`. */
+/** Builders for the values, members and memberships used in reconfiguration tests. */
 import { crc32 } from 'node:zlib';
 import {
   batchByte,
@@ -15,15 +15,15 @@ export const batch = (text: string): Value => {
   return { bytes, checksum: crc32(bytes) };
 };
 
-/** A batch's text; `(stop)` and `(no-op)` for the other two. */
+/** Returns the text of a batch, or `(stop)` or `(no-op)` for other values. */
 export function textOf(value: Value): string {
   const kind = valueKindOf(value);
   return kind === 'batch' ? new TextDecoder().decode(value.bytes.subarray(1)) : `(${kind})`;
 }
 
-/** The store of a replica in its first life, its second, … */
-export const storeOf = (id: ReplicaId, life = 1): StoreId =>
-  (life * 0x1_0000 + id).toString(16).padStart(16, '0');
+/** A replica's store ID. The incarnation increases each time its store is wiped. */
+export const storeOf = (id: ReplicaId, incarnation = 1): StoreId =>
+  (incarnation * 0x1_0000 + id).toString(16).padStart(16, '0');
 
 export const memberAddressOf = (id: ReplicaId) => ({ id, addresses: { memory: `replica-${id}` } });
 

@@ -1,11 +1,11 @@
+/** Tracks which replicas of a `TestCluster` are connected. */
 import type { ReplicaId } from '@rsl/core/protocol';
 import type { ChainNode } from './chain-node.ts';
 
-/** Which replicas keep a connection, and whether anything gets through. */
 export class Links {
   readonly #nodes: ReadonlyMap<ReplicaId, ChainNode>;
-  readonly #apart = new Set<ReplicaId>();
-  /** Somebody keeps other connections than before. */
+  readonly #isolated = new Set<ReplicaId>();
+  /** Connections may have changed since the last `settle`. */
   isDirty = false;
 
   constructor(nodes: ReadonlyMap<ReplicaId, ChainNode>) {
@@ -13,24 +13,24 @@ export class Links {
   }
 
   isolate(id: ReplicaId): void {
-    this.#apart.add(id);
+    this.#isolated.add(id);
     this.isDirty = true;
   }
 
   rejoin(id: ReplicaId): void {
-    this.#apart.delete(id);
+    this.#isolated.delete(id);
     this.isDirty = true;
   }
 
-  /** One of them keeps the connection, and both use it. */
+  /** It is enough for one side to open the connection, which both then use. */
   isConnected(a: ReplicaId, b: ReplicaId): boolean {
-    if (this.#apart.has(a) || this.#apart.has(b)) return false;
-    const [one, other] = [this.#nodes.get(a), this.#nodes.get(b)];
-    if (one?.chain === undefined || other?.chain === undefined) return false;
-    return keeps(one, b) || keeps(other, a);
+    if (this.#isolated.has(a) || this.#isolated.has(b)) return false;
+    const [nodeA, nodeB] = [this.#nodes.get(a), this.#nodes.get(b)];
+    if (nodeA?.chain === undefined || nodeB?.chain === undefined) return false;
+    return connectsTo(nodeA, b) || connectsTo(nodeB, a);
   }
 
-  /** Both sides hear of connections that stand now, or have ended. */
+  /** Notifies both sides of each connection that has opened or closed. */
   settle(nowMs: number): void {
     if (!this.isDirty) return;
     this.isDirty = false;
@@ -47,5 +47,5 @@ export class Links {
   }
 }
 
-const keeps = ({ membership, extraPeers }: ChainNode, id: ReplicaId): boolean =>
-  extraPeers.includes(id) || membership.members.some((m) => m.id === id);
+const connectsTo = ({ membership, extraPeers }: ChainNode, id: ReplicaId): boolean =>
+  extraPeers.includes(id) || membership.members.some((member) => member.id === id);

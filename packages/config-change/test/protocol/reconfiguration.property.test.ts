@@ -1,3 +1,4 @@
+/** Property test of reconfiguration under crashes, partitions, packet loss and lost stores. */
 import fc from 'fast-check';
 import { test } from 'vitest';
 import { Scenario, type ScenarioAction } from './scenario.ts';
@@ -17,11 +18,11 @@ const run = fc.record({
   lossPercent: fc.nat(20),
   seed: fc.integer({ min: 1, max: 1_000_000 }),
 });
-const happening = fc.oneof(
+const actionArbitrary = fc.oneof(
   { weight: 8, arbitrary: run },
   { weight: 3, arbitrary: change },
   { weight: 3, arbitrary: fc.record({ kind: fc.constantFrom('propose', 'read'), id }) },
-  fc.record({ kind: fc.constantFrom('campaign', 'save', 'wipe', 'cut', 'heal'), id }),
+  fc.record({ kind: fc.constantFrom('campaign', 'save', 'wipe', 'isolate', 'rejoin'), id }),
   {
     weight: 2,
     arbitrary: fc.record({ kind: fc.constant('crash'), id, durableAppends: fc.nat(4) }),
@@ -29,31 +30,31 @@ const happening = fc.oneof(
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('restart'), id }) },
 ) as fc.Arbitrary<ScenarioAction>;
 
-/** The same stories every time, and RSL_PROPERTY_RUNS times as many if asked. */
-const times = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
+/** RSL_PROPERTY_RUNS multiplies the number of runs. The seed is fixed. */
+const multiplier = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 
 test(
-  'whatever happens, all execute the same, and in the end the last members decide',
+  'under any faults, all replicas execute the same values, and the final members make progress',
   () => {
-    // The judge of the world looks at every step: one value in a slot, one configuration for a
-    // number, nothing past a stop, nobody who votes gone before its stop, nothing said too early.
-    const play = (story: readonly ScenarioAction[]): void => {
-      const drama = new Scenario();
-      for (const what of story) drama.apply(what);
-      drama.heal();
-      const { cluster } = drama;
-      drama.recover(15_000);
+    // Checked at every step: one value per slot, one configuration per number, no proposal past a
+    // stop, no voter advancing before its stop, and no message revealing state that is not durable.
+    const runScenario = (actions: readonly ScenarioAction[]): void => {
+      const scenario = new Scenario();
+      for (const action of actions) scenario.apply(action);
+      scenario.heal();
+      const { cluster } = scenario;
+      scenario.recover(15_000);
       const { highestSlot } = cluster.checker;
-      drama.propose();
-      // Whoever has no vote hears of its leader now and then.
+      scenario.propose();
+      // A non-member learns of its leader only by polling, so allow time for its reads.
       cluster.wait(3_000);
-      check(cluster.checker.highestSlot > highestSlot, () => 'nothing is decided any more');
-      const open = cluster.running.filter(({ reads }) => reads.size > 0).map((node) => node.id);
-      check(open.length === 0, () => `reads of ${open.join()} are not answered`);
+      check(cluster.checker.highestSlot > highestSlot, () => 'the group makes no progress');
+      const blocked = cluster.running.filter(({ reads }) => reads.size > 0).map((node) => node.id);
+      check(blocked.length === 0, () => `reads on replicas ${blocked.join()} never completed`);
       cluster.calls.checkRefusals(cluster.checker);
     };
-    const stories = fc.array(happening, { minLength: 5, maxLength: 30 });
-    fc.assert(fc.property(stories, play), { seed: 15, numRuns: 40 * times });
+    const actionLists = fc.array(actionArbitrary, { minLength: 5, maxLength: 30 });
+    fc.assert(fc.property(actionLists, runScenario), { seed: 15, numRuns: 40 * multiplier });
   },
-  120_000 * times,
+  120_000 * multiplier,
 );

@@ -1,57 +1,64 @@
-// Power is lost between any two writes of a change.
+/** Tests recovery from a power loss between any two writes of a change. */
 import { expect, test } from 'vitest';
 import { idsOf, memberAddressOf } from './fixture.ts';
 import { TestCluster } from './test-cluster.ts';
 
-/** Everything happens one write at a time; after so many of its own, `id` loses power. */
-function play(id: number, writes: number, kept: number): TestCluster {
-  const w = new TestCluster([1, 2, 3]);
-  w.elect(1);
-  w.propose(1, 'a');
-  w.join(4, 1);
-  w.wait(700);
-  w.change(id === 1 ? 2 : 1, { remove: [3], add: [memberAddressOf(4)] });
-  let done = 0;
-  for (const endMs = w.nowMs + 400; w.nowMs < endMs && done < writes; w.tick()) {
-    for (let isBusy = true; isBusy && done < writes; ) {
-      isBusy = w.inFlight.length > 0;
-      for (const node of w.running) {
-        if (node.disk.pendingWrites.length === 0 || done >= writes) continue;
+/** Runs a change one write at a time, and restarts replica `id` after `writes` of its writes. */
+function crashDuringChange(id: number, writes: number, durableAppends: number): TestCluster {
+  const cluster = new TestCluster([1, 2, 3]);
+  cluster.elect(1);
+  cluster.propose(1, 'a');
+  cluster.join(4, 1);
+  cluster.wait(700);
+  cluster.change(id === 1 ? 2 : 1, { remove: [3], add: [memberAddressOf(4)] });
+  let writesDone = 0;
+  for (
+    const endMs = cluster.nowMs + 400;
+    cluster.nowMs < endMs && writesDone < writes;
+    cluster.tick()
+  ) {
+    for (let isBusy = true; isBusy && writesDone < writes; ) {
+      isBusy = cluster.inFlight.length > 0;
+      for (const node of cluster.running) {
+        if (node.disk.pendingWrites.length === 0 || writesDone >= writes) continue;
         isBusy = true;
-        w.sync(node.id, 1);
-        if (node.id === id) done += 1;
+        cluster.sync(node.id, 1);
+        if (node.id === id) writesDone += 1;
       }
-      const letter = w.inFlight.shift();
-      if (letter !== undefined) w.deliverPacket(letter);
+      const packet = cluster.inFlight.shift();
+      if (packet !== undefined) cluster.deliverPacket(packet);
     }
   }
-  w.crash(id, kept);
-  w.wait(50);
-  w.restart(id);
-  return w;
+  cluster.crash(id, durableAppends);
+  cluster.wait(50);
+  cluster.restart(id);
+  return cluster;
 }
 
 test.each([
   ['the leader', 1],
-  ['a member that stays', 2],
-  ['a member that goes', 3],
-  ['a member that comes', 4],
+  ['a remaining member', 2],
+  ['a removed member', 3],
+  ['an added member', 4],
 ])(
-  '%s goes on where its log ends',
+  '%s recovers from a power loss at any point of a change',
   (_, id) => {
-    // Of what is under way nothing, or a first part, gets to the disk.
+    // The crash loses either all pending writes, or all but the first.
     for (let writes = 0; writes < 12; writes += 1) {
-      for (const kept of [0, 1]) {
-        const w = play(id, writes, kept);
-        const wasMade = (): boolean => w.checker.newestConfiguration.number === 2;
-        w.until(`${writes} ${kept}: it is made`, wasMade);
-        w.until('somebody leads', () => w.leader !== undefined);
-        w.propose(w.leader ?? 0, 'b');
-        w.wait(1_500);
-        expect(idsOf(w.checker.newestConfiguration)).toEqual([1, 2, 4]);
-        for (const one of [1, 2, 3, 4]) {
-          expect(w.node(one).membership.number).toBe(2);
-          expect(w.node(one).executed.filter((text) => text !== '(no-op)')).toEqual([
+      for (const durableAppends of [0, 1]) {
+        const cluster = crashDuringChange(id, writes, durableAppends);
+        const isApplied = (): boolean => cluster.checker.newestConfiguration.number === 2;
+        cluster.until(
+          `the change is applied (${writes} writes, ${durableAppends} more durable)`,
+          isApplied,
+        );
+        cluster.until('a leader is elected', () => cluster.leader !== undefined);
+        cluster.propose(cluster.leader ?? 0, 'b');
+        cluster.wait(1_500);
+        expect(idsOf(cluster.checker.newestConfiguration)).toEqual([1, 2, 4]);
+        for (const replica of [1, 2, 3, 4]) {
+          expect(cluster.node(replica).membership.number).toBe(2);
+          expect(cluster.node(replica).executed.filter((text) => text !== '(no-op)')).toEqual([
             'a',
             '(stop)',
             'b',

@@ -1,6 +1,8 @@
+/** Applies randomly generated faults and membership changes to a `TestCluster`. */
 import { memberOf, type ReplicaId, votersOf } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/core/testing';
-import { applyEdit, isRefusal, type MembersEdit } from '../../src/protocol/change-rules.ts';
+import type { MembersEdit } from '../../src/api.ts';
+import { applyEdit, isRefusal } from '../../src/protocol/change-rules.ts';
 import { memberAddressOf } from './fixture.ts';
 import { check } from './safety-checker.ts';
 import type { ChainNode } from './chain-node.ts';
@@ -15,7 +17,7 @@ export type ScenarioAction =
     }
   | { readonly kind: 'propose' | 'campaign' | 'read' | 'save' | 'wipe'; readonly id: ReplicaId }
   | { readonly kind: 'crash'; readonly id: ReplicaId; readonly durableAppends: number }
-  | { readonly kind: 'restart' | 'cut' | 'heal'; readonly id: ReplicaId }
+  | { readonly kind: 'restart' | 'isolate' | 'rejoin'; readonly id: ReplicaId }
   | {
       readonly kind: 'change';
       readonly id: ReplicaId;
@@ -26,28 +28,28 @@ export type ScenarioAction =
 
 const lingerMs = 1_000;
 
-/** Seven replicas, three of them members at first, to whom anything happens that may happen. */
+/** Seven replicas, of which three are initially members. */
 export class Scenario {
   readonly cluster: TestCluster;
-  readonly #leavesMs = new Map<ReplicaId, number>();
-  readonly #ended = new Set<ReplicaId>();
-  #wiped = false;
-  #commands = 0;
+  readonly #retiredAtMs = new Map<ReplicaId, number>();
+  readonly #deleted = new Set<ReplicaId>();
+  #hasWiped = false;
+  #commandCount = 0;
 
   constructor() {
     this.cluster = new TestCluster([1, 2, 3], { renewsLostStores: true });
     for (const id of [4, 5, 6, 7]) this.cluster.join(id, 1);
   }
 
-  apply(what: ScenarioAction): void {
+  apply(action: ScenarioAction): void {
     const { cluster } = this;
-    if (what.kind === 'run')
-      return this.#run(what.ms, what.lossPercent, new SeededRandom(what.seed));
-    const { id } = what;
-    if (this.#ended.has(id)) return;
+    if (action.kind === 'run')
+      return this.#run(action.ms, action.lossPercent, new SeededRandom(action.seed));
+    const { id } = action;
+    if (this.#deleted.has(id)) return;
     if (cluster.node(id).chain === undefined)
-      return what.kind === 'restart' ? cluster.restart(id) : undefined;
-    switch (what.kind) {
+      return action.kind === 'restart' ? cluster.restart(id) : undefined;
+    switch (action.kind) {
       case 'propose':
         return this.propose();
       case 'campaign':
@@ -59,96 +61,96 @@ export class Scenario {
       case 'wipe':
         return this.#wipe(id);
       case 'crash':
-        return cluster.crash(id, what.durableAppends);
-      case 'cut':
+        return cluster.crash(id, action.durableAppends);
+      case 'isolate':
         return cluster.isolate(id);
-      case 'heal':
+      case 'rejoin':
         return cluster.rejoin(id);
       case 'change':
-        return this.#change(what);
+        return this.#change(action);
       case 'restart':
     }
   }
 
-  /** Whoever leads is given a command. */
+  /** Proposes a command on the leader, if there is one. */
   propose(): void {
     const { leader } = this.cluster;
-    this.#commands += 1;
-    if (leader !== undefined) this.cluster.propose(leader, `${this.#commands}`);
+    this.#commandCount += 1;
+    if (leader !== undefined) this.cluster.propose(leader, `${this.#commandCount}`);
   }
 
-  /** Faults are over: whoever was not removed for good is up and reached. */
+  /** Ends all faults: reconnects and restarts every replica that has not retired. */
   heal(): void {
     const { cluster } = this;
     for (const { chain, id } of cluster.nodes.values()) {
-      if (this.#ended.has(id)) continue;
+      if (this.#deleted.has(id)) continue;
       cluster.rejoin(id);
       if (chain === undefined) cluster.restart(id);
     }
   }
 
-  /** All is quick and arrives, until somebody leads and all who vote have what anybody has. */
-  recover(msMax: number): void {
+  /** Runs without faults until there is a leader and every voter has executed every slot. */
+  recover(timeoutMs: number): void {
     const { cluster } = this;
-    for (const endMs = cluster.nowMs + msMax; !this.#isWhole; this.#bury()) {
-      check(cluster.nowMs < endMs, () => `not whole again: ${this.#described}`);
+    for (const endMs = cluster.nowMs + timeoutMs; !this.#isRecovered; this.#stopRetired()) {
+      check(cluster.nowMs < endMs, () => `the cluster did not recover: ${this.#summary}`);
       cluster.wait(10);
-      this.#help();
+      this.#installSnapshots();
     }
   }
 
-  get #isWhole(): boolean {
+  get #isRecovered(): boolean {
     const { checker, leader } = this.cluster;
     const voters = votersOf(checker.newestConfiguration).map(({ id }) => this.cluster.node(id));
-    const isEqual = ({ chain, executed }: ChainNode): boolean =>
+    const isCaughtUp = ({ chain, executed }: ChainNode): boolean =>
       chain !== undefined && executed.length === checker.highestSlot;
-    return leader !== undefined && voters.every(isEqual);
+    return leader !== undefined && voters.every(isCaughtUp);
   }
 
-  get #described(): string {
+  get #summary(): string {
     const { checker, nodes } = this.cluster;
-    const of = ({ chain, executed, id, membership }: ChainNode): string =>
+    const describeNode = ({ chain, executed, id, membership }: ChainNode): string =>
       chain === undefined
         ? `${id} is down`
         : `${id} ${chain.view.role} in ${membership.number}, ${executed.length} slots`;
     const voters = votersOf(checker.newestConfiguration).map(({ id }) => id);
-    return `${voters.join()} vote; ${[...nodes.values()].map(of).join('; ')}`;
+    return `voters ${voters.join()}; ${[...nodes.values()].map(describeNode).join('; ')}`;
   }
 
-  #run(ms: number, lost: number, random: SeededRandom): void {
+  #run(ms: number, lossPercent: number, random: SeededRandom): void {
     const { cluster } = this;
-    for (const endMs = cluster.nowMs + ms; cluster.nowMs < endMs; this.#bury()) {
+    for (const endMs = cluster.nowMs + ms; cluster.nowMs < endMs; this.#stopRetired()) {
       cluster.tick();
-      this.#help();
+      this.#installSnapshots();
       for (let steps = 0; steps < 60; steps += 1) {
         const node = random.pick(cluster.running);
         if (node !== undefined && random.chance(30)) cluster.sync(node.id, 1);
         const { inFlight } = cluster;
         if (inFlight.length === 0) continue;
-        const [letter] = inFlight.splice(
+        const [packet] = inFlight.splice(
           random.chance(70) ? 0 : random.nextInt(inFlight.length),
           1,
         );
-        if (letter === undefined) continue;
-        if (letter.from !== letter.to && random.chance(lost)) continue;
-        if (letter.from !== letter.to && random.chance(5)) inFlight.push(letter);
-        cluster.deliverPacket(letter);
+        if (packet === undefined) continue;
+        if (packet.from !== packet.to && random.chance(lossPercent)) continue;
+        if (packet.from !== packet.to && random.chance(5)) inFlight.push(packet);
+        cluster.deliverPacket(packet);
       }
     }
   }
 
-  /** What the layer of snapshots would do for who is behind. */
-  #help(): void {
+  /** Stands in for the snapshot layer: installs a peer's state on each replica that is behind. */
+  #installSnapshots(): void {
     const { cluster } = this;
     for (const node of cluster.running) {
       const isBehind = node.events.some(({ kind }) => kind === 'behind');
       node.events = [];
       if (!isBehind) continue;
-      const giver = cluster.running.find(
+      const source = cluster.running.find(
         ({ executed, appliedMembership }) =>
           appliedMembership !== undefined && executed.length > node.executed.length,
       );
-      if (giver !== undefined) cluster.install(node.id, giver.id);
+      if (source !== undefined) cluster.install(node.id, source.id);
     }
   }
 
@@ -158,54 +160,55 @@ export class Scenario {
     this.cluster.step(node.id, { kind: 'truncate', before: node.executed.length });
   }
 
-  /** One store, of at least three that vote now and voted before. */
+  /** Wipes at most one store per scenario, and only if no configuration has under three voters. */
   #wipe(id: ReplicaId): void {
     const { checker, nodes, running } = this.cluster;
-    const wanted = [...this.cluster.calls.targets.values()].map((call) => call.wanted);
-    const known = [...checker.configurations.values(), ...wanted];
-    const few = known.some((m) => votersOf(m).length < 3);
+    const targets = [...this.cluster.calls.targets.values()].map((call) => call.target);
+    const memberships = [...checker.configurations.values(), ...targets];
+    const hasFewVoters = memberships.some((membership) => votersOf(membership).length < 3);
     const other = running.find((node) => node.id !== id);
-    if (this.#wiped || few || nodes.get(id) === undefined || other === undefined) return;
-    this.#wiped = true;
+    if (this.#hasWiped || hasFewVoters || nodes.get(id) === undefined || other === undefined)
+      return;
+    this.#hasWiped = true;
     this.cluster.wipe(id, other.id);
   }
 
-  #change({ operation, id, isForced, members: of }: ScenarioAction & { kind: 'change' }): void {
+  #change({ operation, id, isForced, members: chosen }: ScenarioAction & { kind: 'change' }): void {
     const { cluster } = this;
     const { members } = cluster.node(id).membership;
-    const ids = members.map((one) => one.id);
-    const known = of.filter((one) => ids.includes(one));
-    const others = of.filter((one) => !ids.includes(one));
-    for (const one of others) {
-      if (this.#ended.delete(one)) cluster.wipe(one, id);
-      // Nobody deletes what is to be a member again.
-      const node = cluster.node(one);
-      node.notifications = node.notifications.filter((order) => order.kind !== 'retired');
+    const ids = members.map((member) => member.id);
+    const existing = chosen.filter((chosenId) => ids.includes(chosenId));
+    const others = chosen.filter((chosenId) => !ids.includes(chosenId));
+    for (const otherId of others) {
+      if (this.#deleted.delete(otherId)) cluster.wipe(otherId, id);
+      // An operator would not delete a replica that is about to be added again.
+      const node = cluster.node(otherId);
+      node.notifications = node.notifications.filter(({ kind }) => kind !== 'retired');
     }
     const edits: Record<typeof operation, MembersEdit> = {
-      swap: { remove: known, add: others.map(memberAddressOf) },
-      promote: { promote: known },
-      demote: { demote: known },
-      renew: { renew: known },
+      swap: { remove: existing, add: others.map(memberAddressOf) },
+      promote: { promote: existing },
+      demote: { demote: existing },
+      renew: { renew: existing },
     };
     const next = applyEdit(cluster.node(id).membership, edits[operation], 7);
-    if (this.#wiped && !isRefusal(next) && votersOf(next).length < 3) return;
+    if (this.#hasWiped && !isRefusal(next) && votersOf(next).length < 3) return;
     cluster.change(id, edits[operation], { isForced, timeoutMs: 5_000 });
   }
 
-  /** Who was removed and is told that nobody needs it ends, and its data is deleted (R5). */
-  #bury(): void {
+  /** Stops each retired replica after `lingerMs`. Its data then counts as deleted (R5). */
+  #stopRetired(): void {
     const { checker, nowMs, running } = this.cluster;
     for (const { id, membership, notifications, store } of running) {
-      const isMember = [membership, checker.newestConfiguration].some((m) =>
-        memberOf(m, id, store),
+      const isMember = [membership, checker.newestConfiguration].some((configuration) =>
+        memberOf(configuration, id, store),
       );
       const isRetired = notifications.some(({ kind }) => kind === 'retired') && !isMember;
-      if (!isRetired) this.#leavesMs.delete(id);
-      else if (nowMs - (this.#leavesMs.get(id) ?? nowMs) >= lingerMs) {
-        this.#ended.add(id);
+      if (!isRetired) this.#retiredAtMs.delete(id);
+      else if (nowMs - (this.#retiredAtMs.get(id) ?? nowMs) >= lingerMs) {
+        this.#deleted.add(id);
         this.cluster.crash(id);
-      } else if (!this.#leavesMs.has(id)) this.#leavesMs.set(id, nowMs);
+      } else if (!this.#retiredAtMs.has(id)) this.#retiredAtMs.set(id, nowMs);
     }
   }
 }

@@ -1,3 +1,4 @@
+/** A deterministic cluster of configuration chains, driven step by step from a test. */
 import { defaultTimings, type Timings } from '@rsl/core';
 import {
   compareBallots,
@@ -12,7 +13,7 @@ import {
 } from '@rsl/core/protocol';
 import { FrameWriter, readFrame } from '@rsl/core/testing';
 import { createChangeCodec } from '../../src/protocol/change-codec.ts';
-import type { MembersEdit } from '../../src/protocol/change-rules.ts';
+import type { MembersEdit } from '../../src/api.ts';
 import {
   changeChannel,
   type ChangeNotification,
@@ -34,18 +35,18 @@ export interface PacketFilter {
 
 const codec = createChangeCodec(255);
 
-/** As it comes out of the codec: every word that is said in a test is a frame on its way. */
-function overTheWire(word: ConfigMessage): ConfigMessage {
+/** Encodes and decodes a message, so that every layer message in a test exercises the codec. */
+function roundTrip(message: ConfigMessage): ConfigMessage {
   const out = new FrameWriter();
   const envelope = { group: '0123456789abcdef', configuration: 1, fingerprint: 7 };
-  out.begin(changeChannel, codec.kindOf(word), envelope);
-  codec.write(word, out);
+  out.begin(changeChannel, codec.kindOf(message), envelope);
+  codec.write(message, out);
   return codec.read(readFrame(new Uint8Array(Buffer.concat(out.end())))) as ConfigMessage;
 }
 
 /**
- * Chains of configurations on a table: every message lies in one bag and every write waits in its
- * replica until the test says what happens next. A judge looks at whatever they do.
+ * Messages stay in flight and writes stay pending until the test delivers or syncs them. A
+ * `SafetyChecker` observes every step.
  */
 export class TestCluster {
   readonly nodes = new Map<ReplicaId, ChainNode>();
@@ -54,12 +55,12 @@ export class TestCluster {
   inFlight: Packet[] = [];
   nowMs = 10_000;
   readonly calls = new CallTracker();
-  /** Sees each letter before it is sent; false: it is lost. */
-  shouldDeliver: (letter: Packet) => boolean = () => true;
+  /** Called for each packet to a connected peer. Return false to drop it. */
+  shouldDeliver: (packet: Packet) => boolean = () => true;
   readonly #renewsLostStores: boolean;
   readonly #timings: Timings;
   readonly #links = new Links(this.nodes);
-  #reads = 0;
+  #lastReadId = 0;
 
   constructor(
     ids: readonly ReplicaId[],
@@ -69,13 +70,14 @@ export class TestCluster {
     this.#timings = timings;
     const membership = membershipOf(ids);
     this.checker.onConfiguration(0, membership);
-    for (const id of ids) this.#begin(id).disk.records.push({ kind: 'configuration', membership });
+    for (const id of ids)
+      this.#createNode(id).disk.records.push({ kind: 'configuration', membership });
     for (const id of ids) this.restart(id);
   }
 
   node(id: ReplicaId): ChainNode {
     const node = this.nodes.get(id);
-    if (node === undefined) throw new Error(`there is no replica ${id}`);
+    if (node === undefined) throw new Error(`unknown replica ${id}`);
     return node;
   }
 
@@ -83,47 +85,47 @@ export class TestCluster {
     return [...this.nodes.values()].filter(({ chain }) => chain !== undefined);
   }
 
-  /** Who leads the newest configuration; who was deposed may not know it yet. */
+  /** The newest configuration's leader. A deposed leader may not know it, so ballots decide. */
   get leader(): ReplicaId | undefined {
     const { number } = this.checker.newestConfiguration;
-    const leads = ({ view }: ChainNode): boolean =>
+    const isLeader = ({ view }: ChainNode): boolean =>
       view.role === 'phase2' && view.membership.number === number;
-    const leaders = this.running.filter(leads);
+    const leaders = this.running.filter(isLeader);
     return leaders.sort((a, b) => compareBallots(b.view.ballot, a.view.ballot))[0]?.id;
   }
 
-  // ---- what happens to a replica
+  // ---- replica events
 
   step(id: ReplicaId, input: Input): void {
     this.node(id).runTurn(input, this.nowMs);
     this.#links.settle(this.nowMs);
   }
 
-  /** With an empty store; whoever it meets says where the group is (S10). */
+  /** Starts a replica with an empty store and the configuration of replica `from` (S10). */
   join(id: ReplicaId, from: ReplicaId): void {
     const { membership } = this.node(from);
-    this.#begin(id).disk.records.push({ kind: 'configuration', membership });
+    this.#createNode(id).disk.records.push({ kind: 'configuration', membership });
     this.restart(id);
   }
 
-  /** Its store is lost: it comes back with another one, which knows nothing (S2). */
+  /** Restarts a replica with a new, empty store, as if its disk had been lost (S2). */
   wipe(id: ReplicaId, from: ReplicaId): void {
     const { incarnation } = this.node(id);
     this.crash(id);
-    this.#begin(id).incarnation = incarnation + 1;
+    this.#createNode(id).incarnation = incarnation + 1;
     const { membership } = this.node(from);
     this.node(id).disk.records.push({ kind: 'configuration', membership });
     this.restart(id);
   }
 
-  #begin(id: ReplicaId): ChainNode {
-    const send = (letter: Packet): void => this.#post(letter);
+  #createNode(id: ReplicaId): ChainNode {
+    const send = (packet: Packet): void => this.#send(packet);
     const { checker } = this;
     const onPeersChanged = (): void => void (this.#links.isDirty = true);
     const renewsLostStores = this.#renewsLostStores;
     const { calls, nodes } = this;
-    const onNotification = (order: ChangeNotification): void =>
-      calls.onNotification(id, order, nodes, checker);
+    const onNotification = (notification: ChangeNotification): void =>
+      calls.onNotification(id, notification, nodes, checker);
     const timings = this.#timings;
     const node = new ChainNode({
       id,
@@ -138,8 +140,8 @@ export class TestCluster {
     return node;
   }
 
-  crash(id: ReplicaId, kept = 0): void {
-    this.node(id).crash(kept);
+  crash(id: ReplicaId, durableAppends = 0): void {
+    this.node(id).crash(durableAppends);
     this.#links.isDirty = true;
     this.#links.settle(this.nowMs);
   }
@@ -155,10 +157,10 @@ export class TestCluster {
   }
 
   read(id: ReplicaId): ReadId {
-    this.#reads += 1;
-    this.node(id).reads.set(this.#reads, this.checker.highestSlot);
-    this.step(id, { kind: 'read', read: this.#reads });
-    return this.#reads;
+    this.#lastReadId += 1;
+    this.node(id).reads.set(this.#lastReadId, this.checker.highestSlot);
+    this.step(id, { kind: 'read', read: this.#lastReadId });
+    return this.#lastReadId;
   }
 
   change(id: ReplicaId, edit: MembersEdit, options: CallOptions = {}): ChangeRequestId {
@@ -167,7 +169,7 @@ export class TestCluster {
     return response.requestId;
   }
 
-  /** How a call ended, if it has. */
+  /** Undefined while the call is pending. */
   outcome(requestId: ChangeRequestId): ChangeNotification | undefined {
     return this.calls.outcome(requestId);
   }
@@ -182,7 +184,7 @@ export class TestCluster {
     return slot;
   }
 
-  // ---- mail and disks
+  // ---- network and disks
 
   sync(id: ReplicaId, turns = Infinity): void {
     const { disk } = this.node(id);
@@ -202,58 +204,63 @@ export class TestCluster {
     const node = this.nodes.get(to);
     if (node?.chain === undefined) return;
     if (isLayerMessage) {
-      const word = overTheWire(message as ConfigMessage);
       return this.step(to, {
         kind: 'layer-message',
         channel: changeChannel,
         from,
-        message: word,
+        message: roundTrip(message as ConfigMessage),
       });
     }
-    const said = message as Message;
-    const input: Input = { kind: 'message', from, message: said };
-    if (from === to || isForAnybody.has(said.kind)) return this.step(to, input);
+    const paxosMessage = message as Message;
+    const input: Input = { kind: 'message', from, message: paxosMessage };
+    if (from === to || configIndependentKinds.has(paxosMessage.kind)) return this.step(to, input);
     const { membership } = node;
-    const of = { configuration, fingerprint };
+    const envelope = { configuration, fingerprint };
     const isSame = configuration === membership.number && fingerprint === fingerprintOf(membership);
     if (!isSame)
-      return this.step(to, { kind: 'cross-config-message', from, store, ...of, message: said });
+      return this.step(to, {
+        kind: 'cross-config-message',
+        from,
+        store,
+        ...envelope,
+        message: paxosMessage,
+      });
     if (memberOf(membership, from, store) !== undefined) this.step(to, input);
   }
 
   findPackets(kind?: MessageKind, { from, to }: PacketFilter = {}): readonly Packet[] {
-    return this.inFlight.filter((letter) => {
-      if (kind !== undefined && letter.message.kind !== kind) return false;
-      return (from ?? letter.from) === letter.from && (to ?? letter.to) === letter.to;
+    return this.inFlight.filter((packet) => {
+      if (kind !== undefined && packet.message.kind !== kind) return false;
+      return (from ?? packet.from) === packet.from && (to ?? packet.to) === packet.to;
     });
   }
 
-  /** The oldest of these, out of the bag. */
-  takePacket(kind: MessageKind, between: PacketFilter = {}): Packet {
-    const [letter] = this.findPackets(kind, between);
-    if (letter === undefined) throw new Error(`no ${kind} ${JSON.stringify(between)} in the bag`);
-    this.inFlight.splice(this.inFlight.indexOf(letter), 1);
-    return letter;
+  /** Removes and returns the oldest matching packet in flight. */
+  takePacket(kind: MessageKind, filter: PacketFilter = {}): Packet {
+    const [packet] = this.findPackets(kind, filter);
+    if (packet === undefined) throw new Error(`no ${kind} ${JSON.stringify(filter)} in flight`);
+    this.inFlight.splice(this.inFlight.indexOf(packet), 1);
+    return packet;
   }
 
-  deliver(kind: MessageKind, between: PacketFilter = {}): void {
-    this.deliverPacket(this.takePacket(kind, between));
+  deliver(kind: MessageKind, filter: PacketFilter = {}): void {
+    this.deliverPacket(this.takePacket(kind, filter));
   }
 
-  drop(kind?: MessageKind, between: PacketFilter = {}): number {
-    const lost = this.findPackets(kind, between);
-    this.inFlight = this.inFlight.filter((letter) => !lost.includes(letter));
+  drop(kind?: MessageKind, filter: PacketFilter = {}): number {
+    const lost = this.findPackets(kind, filter);
+    this.inFlight = this.inFlight.filter((packet) => !lost.includes(packet));
     return lost.length;
   }
 
-  /** Everything becomes durable, every message arrives, until nothing is left. */
+  /** Syncs every disk that is not stalled and delivers every packet, until none is left. */
   settle(): void {
     for (let steps = 0; ; steps += 1) {
-      if (steps > 20_000) throw new Error('does not settle');
+      if (steps > 20_000) throw new Error('the cluster did not settle within 20,000 steps');
       for (const node of this.running) if (!node.isStalled) this.sync(node.id);
-      const letter = this.inFlight.shift();
-      if (letter === undefined) return;
-      this.deliverPacket(letter);
+      const packet = this.inFlight.shift();
+      if (packet === undefined) return;
+      this.deliverPacket(packet);
     }
   }
 
@@ -279,10 +286,10 @@ export class TestCluster {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.settle()) this.tick();
   }
 
-  /** Time passes until it is so. */
-  until(what: string, holds: () => boolean, msMax = 10_000): void {
-    for (const endMs = this.nowMs + msMax; !holds(); this.wait(10))
-      if (this.nowMs >= endMs) throw new Error(`not within ${msMax} ms: ${what}`);
+  /** Advances time until the condition holds. */
+  until(description: string, condition: () => boolean, timeoutMs = 10_000): void {
+    for (const endMs = this.nowMs + timeoutMs; !condition(); this.wait(10))
+      if (this.nowMs >= endMs) throw new Error(`waited ${timeoutMs} ms for: ${description}`);
   }
 
   elect(id: ReplicaId): void {
@@ -305,14 +312,15 @@ export class TestCluster {
     this.#links.settle(this.nowMs);
   }
 
-  #post(letter: Packet): void {
-    const { from, to } = letter;
+  #send(packet: Packet): void {
+    const { from, to } = packet;
     if (from !== to && !this.#links.isConnected(from, to)) return;
-    if (from === to || this.shouldDeliver(letter)) this.inFlight.push(letter);
+    if (from === to || this.shouldDeliver(packet)) this.inFlight.push(packet);
   }
 }
 
-const isForAnybody = new Set<string>([
+/** These messages are delivered regardless of the sender's configuration. */
+const configIndependentKinds = new Set<string>([
   'learn-request',
   'learn-reply',
   'read-request',

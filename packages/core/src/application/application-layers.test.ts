@@ -1,27 +1,28 @@
+/** Tests the cleanup of application layers. */
 import { expect, test } from 'vitest';
 import type { Layer } from '../ports/layer.ts';
 import { silentLogger } from '../ports/logger.ts';
 import type { PortContext } from '../ports/port.ts';
 import { ApplicationLayers, type ApplicationLayersOptions } from './application-layers.ts';
 
-test('a layer that does not close well keeps nobody else from being closed', async () => {
+test('closes the remaining layers if one fails to close', async () => {
   const closed: string[] = [];
   const lines: string[] = [];
   const layer = (name: string, channel: number, close: () => Promise<void>): Layer => {
-    const beside = { start: async () => undefined, onRequest() {}, onExecuted() {}, close };
-    const unused = { open: () => Promise.reject(new Error('it has no engine')) };
-    return { name, channel, engine: unused, application: { open: async () => beside } };
+    const instance = { start: async () => undefined, onRequest() {}, onExecuted() {}, close };
+    const unused = { open: () => Promise.reject(new Error('the engine side is not used')) };
+    return { name, channel, engine: unused, application: { open: async () => instance } };
   };
   const layers = [
     layer('broken', 16, () => Promise.reject(new Error('EIO'))),
-    layer('sound', 17, async () => void closed.push('sound')),
+    layer('healthy', 17, async () => void closed.push('healthy')),
   ];
   const logger = { ...silentLogger, warn: (_: object, line: string) => void lines.push(line) };
-  const besides = await ApplicationLayers.open(
+  const opened = await ApplicationLayers.open(
     layers,
     { logger } as PortContext,
     {} as ApplicationLayersOptions,
   );
-  await besides.close();
-  expect([closed, lines]).toEqual([['sound'], ['a layer did not close well']]);
+  await opened.close();
+  expect([closed, lines]).toEqual([['healthy'], ['failed to close a layer']]);
 });

@@ -1,4 +1,4 @@
-import type { InitialState, Membership } from '../paxos/membership.ts';
+/** Manages the application side of each layer, keyed by channel. */
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -10,36 +10,35 @@ import type {
 } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { PortContext } from '../ports/port.ts';
-import type { SnapshotSource } from '../engine/recovery.ts';
+import type { SnapshotSource } from './restore.ts';
 
 export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 'respond'> {
-  respond(channel: number, answer: LayerResponse): void;
+  respond(channel: number, response: LayerResponse): void;
 }
 
-/** The halves of layers beside the state machine, by their channels. */
 export class ApplicationLayers implements SnapshotSource {
-  readonly #host: ApplicationLayersOptions;
+  readonly #options: ApplicationLayersOptions;
   readonly #logger: Logger;
   readonly #layers = new Map<number, ApplicationLayer>();
 
-  private constructor(host: ApplicationLayersOptions, logger: Logger) {
-    this.#host = host;
+  private constructor(options: ApplicationLayersOptions, logger: Logger) {
+    this.#options = options;
     this.#logger = logger;
   }
 
-  /** Opens all of them, or leaves none open. */
+  /** Opens all layers. If one fails, closes those that were already opened. */
   static async open(
     layers: readonly Layer[],
     context: PortContext,
-    host: ApplicationLayersOptions,
+    options: ApplicationLayersOptions,
   ): Promise<ApplicationLayers> {
-    const besides = new ApplicationLayers(host, context.logger);
+    const opened = new ApplicationLayers(options, context.logger);
     try {
       for (const { application, channel } of layers)
-        besides.#layers.set(channel, await application.open(context));
-      return besides;
+        opened.#layers.set(channel, await application.open(context));
+      return opened;
     } catch (error) {
-      await besides.close();
+      await opened.close();
       throw error;
     }
   }
@@ -49,44 +48,38 @@ export class ApplicationLayers implements SnapshotSource {
   }
 
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
-    const host = this.#host;
-    let begun: 'awaiting-snapshot' | undefined;
+    const options = this.#options;
+    let result: 'awaiting-snapshot' | undefined;
     for (const [channel, layer] of this.#layers) {
-      const answer = (what: LayerResponse): void => host.respond(channel, what);
-      const fail = (error: Error): void => host.fail(error);
-      const founded = (on: InitialState): void => host.setInitialState(on);
-      const governed = (by: Membership): void => host.setMembership(by);
-      const { initialState, group, state } = host;
-      const given = {
-        state,
-        group,
-        initialState,
-        setInitialState: founded,
-        setMembership: governed,
-        respond: answer,
-        fail,
+      const context: ApplicationLayerContext = {
+        state: options.state,
+        group: options.group,
+        initialState: options.initialState,
+        setInitialState: (initialState) => options.setInitialState(initialState),
+        setMembership: (membership) => options.setMembership(membership),
+        respond: (response) => options.respond(channel, response),
+        fail: (error) => options.fail(error),
       };
-      const own = await layer.start(given, firstSlot);
-      if (own !== undefined) begun = own;
+      result = (await layer.start(context, firstSlot)) ?? result;
     }
-    return begun;
+    return result;
   }
 
   onExecuted(slot: Slot, value: Value): void {
     for (const layer of this.#layers.values()) layer.onExecuted(slot, value);
   }
 
-  handleRequest(channel: number, order: LayerRequest): void {
-    this.#layers.get(channel)?.onRequest(order);
+  handleRequest(channel: number, request: LayerRequest): void {
+    this.#layers.get(channel)?.onRequest(request);
   }
 
-  /** All of them, whatever one says: log and transport are still to be closed after them. */
+  /** Closes every layer and never throws, because the log and transport must be closed next. */
   async close(): Promise<void> {
     for (const layer of this.#layers.values()) {
       try {
         await layer.close();
       } catch (error) {
-        this.#logger.warn({ err: error }, 'a layer did not close well');
+        this.#logger.warn({ err: error }, 'failed to close a layer');
       }
     }
   }

@@ -1,3 +1,4 @@
+/** Tests the retention of executed slots and the streams that wait for them. */
 import { expect, test } from 'vitest';
 import { noOp, type Value } from '../paxos/value.ts';
 import { ExecutedSlots } from './executed-slots.ts';
@@ -6,82 +7,84 @@ import { systemClock } from '../ports/system-clock.ts';
 
 const MiB = 1024 * 1024;
 
-function slots({ streamBytesMax = MiB, streamsMax = 4 } = {}): ExecutedSlots {
+function createSlots({ streamBytesMax = MiB, streamsMax = 4 } = {}): ExecutedSlots {
   return new ExecutedSlots({ streamBytesMax, streamsMax });
 }
 
-const ofBytes = (length: number): Value => ({ bytes: new Uint8Array(length), checksum: 0 });
+const valueOfSize = (length: number): Value => ({ bytes: new Uint8Array(length), checksum: 0 });
 
-const add = (kept: ExecutedSlots, slot: number, value: Value | undefined = noOp): void =>
-  kept.add({ slot, timeMs: slot, value, positions: undefined });
+const add = (retained: ExecutedSlots, slot: number, value: Value | undefined = noOp): void =>
+  retained.add({ slot, timeMs: slot, value, positions: undefined });
 
-test('the newest slots are kept, as many as there is room for', () => {
-  const kept = slots({ streamBytesMax: 3_000 });
-  for (let slot = 1; slot <= 10; slot += 1) add(kept, slot, ofBytes(744));
-  expect([kept.firstSlot, kept.bytes]).toEqual([8, 3_000]);
-  expect(() => kept.at(7)).toThrowError(
+test('retains the newest slots up to the byte limit', () => {
+  const retained = createSlots({ streamBytesMax: 3_000 });
+  for (let slot = 1; slot <= 10; slot += 1) add(retained, slot, valueOfSize(744));
+  expect([retained.firstSlot, retained.bytes]).toEqual([8, 3_000]);
+  expect(() => retained.at(7)).toThrowError(
     expect.objectContaining({ code: 'RSL_STREAM_BEHIND', slot: 7, firstSlot: 8 }) as Error,
   );
-  expect([8, 9, 10, 11].map((slot) => kept.at(slot)?.slot)).toEqual([8, 9, 10, undefined]);
+  expect([8, 9, 10, 11].map((slot) => retained.at(slot)?.slot)).toEqual([8, 9, 10, undefined]);
 });
 
-test('the newest slot is there, however large', () => {
-  const kept = slots({ streamBytesMax: 1 });
-  add(kept, 1, ofBytes(MiB));
-  add(kept, 2, ofBytes(MiB));
-  expect([kept.firstSlot, kept.at(2)?.value?.bytes.length]).toEqual([2, MiB]);
+test('retains the newest slot even if it exceeds the limit', () => {
+  const retained = createSlots({ streamBytesMax: 1 });
+  add(retained, 1, valueOfSize(MiB));
+  add(retained, 2, valueOfSize(MiB));
+  expect([retained.firstSlot, retained.at(2)?.value?.bytes.length]).toEqual([2, MiB]);
 });
 
-test('slots without commands take room too', () => {
-  const kept = slots({ streamBytesMax: 1_024 });
+test('counts slots without commands against the limit', () => {
+  const retained = createSlots({ streamBytesMax: 1_024 });
   for (let slot = 1; slot <= 100; slot += 1) {
-    kept.add({ slot, timeMs: 0, value: undefined, positions: undefined });
+    retained.add({ slot, timeMs: 0, value: undefined, positions: undefined });
   }
-  expect([kept.firstSlot, kept.bytes]).toEqual([97, 1_024]);
+  expect([retained.firstSlot, retained.bytes]).toEqual([97, 1_024]);
 });
 
-test('the next slot, a signal or the end wakes who waits, and nothing of it stays', async () => {
-  const kept = slots();
-  const stop = new AbortController();
-  const woken = [kept.waitForChange(undefined), kept.waitForChange(stop.signal)];
-  add(kept, 1);
+test('wakes and removes a waiter on a new slot, an abort or a close', async () => {
+  const retained = createSlots();
+  const controller = new AbortController();
+  const woken = [retained.waitForChange(undefined), retained.waitForChange(controller.signal)];
+  add(retained, 1);
   await Promise.all(woken);
-  const byEnd = kept.waitForChange(undefined);
-  const bySignal = kept.waitForChange(stop.signal);
-  expect(kept.waiterCount).toBe(2);
-  stop.abort();
-  expect(kept.waiterCount).toBe(1);
-  kept.close(undefined);
-  expect(kept.waiterCount).toBe(0);
-  await Promise.all([bySignal, byEnd]);
+  const byClose = retained.waitForChange(undefined);
+  const bySignal = retained.waitForChange(controller.signal);
+  expect(retained.waiterCount).toBe(2);
+  controller.abort();
+  expect(retained.waiterCount).toBe(1);
+  retained.close(undefined);
+  expect(retained.waiterCount).toBe(0);
+  await Promise.all([bySignal, byClose]);
 });
 
-test('a signal ends a stream, also one that has something to give', async () => {
-  const kept = slots();
-  add(kept, 1);
+test('an abort ends a stream even if slots are available', async () => {
+  const retained = createSlots();
+  add(retained, 1);
   const signal = AbortSignal.abort(new Error('enough'));
   const options = { clock: systemClock, decode: String, from: 1, signal };
-  await expect(streamExecutedSlots(kept, options).next()).rejects.toMatchObject({
+  await expect(streamExecutedSlots(retained, options).next()).rejects.toMatchObject({
     code: 'RSL_ABORTED',
     cause: { message: 'enough' },
   });
 });
 
-test('more streams than the limit do not wait', async () => {
-  const kept = slots({ streamsMax: 1 });
-  const first = kept.waitForChange(undefined);
-  await expect(kept.waitForChange(undefined)).rejects.toMatchObject({
+test('rejects waiters beyond streamsMax', async () => {
+  const retained = createSlots({ streamsMax: 1 });
+  const first = retained.waitForChange(undefined);
+  await expect(retained.waitForChange(undefined)).rejects.toMatchObject({
     code: 'RSL_OVERLOADED',
     limit: 'streamsMax',
   });
-  add(kept, 1);
+  add(retained, 1);
   await first;
 });
 
-test('after the end nothing is kept, and everybody is told', () => {
-  const kept = slots();
-  add(kept, 1);
-  kept.close(undefined);
-  expect(kept.bytes).toBe(0);
-  expect(() => kept.at(1)).toThrowError(expect.objectContaining({ code: 'RSL_CLOSED' }) as Error);
+test('discards all slots on close and then throws RSL_CLOSED', () => {
+  const retained = createSlots();
+  add(retained, 1);
+  retained.close(undefined);
+  expect(retained.bytes).toBe(0);
+  expect(() => retained.at(1)).toThrowError(
+    expect.objectContaining({ code: 'RSL_CLOSED' }) as Error,
+  );
 });

@@ -1,3 +1,7 @@
+/**
+ * Retains the most recently executed slots, up to `streamBytesMax` bytes, as the source for all
+ * streams. Retention is independent of readers, so a slow one cannot block the replica or grow it.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import {
   ClosedError,
@@ -9,29 +13,23 @@ import type { Limits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 
-/** One slot, as it was executed here. */
 export interface RetainedSlot {
   readonly slot: Slot;
-  /** Group time after it. */
+  /** Group time after this slot. */
   readonly timeMs: number;
-  /** The batch; undefined if nothing of it was executed. */
+  /** The batch, or undefined if none of its commands executed. */
   readonly value: Value | undefined;
-  /** Which commands of the batch were executed; undefined: all of them. */
+  /** The positions of the commands that executed, or undefined if all did. */
   readonly positions: Uint32Array | undefined;
 }
 
-/** What a slot takes here beside its value, about. */
-const slotBytes = 256;
+/** The approximate memory used per slot, excluding its value. */
+const slotOverheadBytes = 256;
 
-/**
- * The newest executed slots, consecutive, at most `streamBytesMax` bytes: all that streams are made
- * of. They are kept whether anybody reads them or not, so that no reader holds up the replica or
- * makes it keep more.
- */
 export class ExecutedSlots {
   readonly #limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>;
   readonly #slots = new Map<Slot, RetainedSlot>();
-  readonly #waiting = new Set<() => void>();
+  readonly #waiters = new Set<() => void>();
   #bytes = 0;
   #first: Slot = 1;
   #next: Slot = 1;
@@ -45,17 +43,17 @@ export class ExecutedSlots {
     return this.#bytes;
   }
 
-  /** Streams that wait for the next slot. */
+  /** The number of streams waiting for the next slot. */
   get waiterCount(): number {
-    return this.#waiting.size;
+    return this.#waiters.size;
   }
 
-  /** The oldest slot that is here; the next one to come if there is none. */
+  /** The oldest retained slot, or the next slot to execute if none is retained. */
   get firstSlot(): Slot {
     return this.#first;
   }
 
-  /** What came up to `slot` is not known here. */
+  /** Discards all slots. The next one added must be `slot + 1`. */
   reset(slot: Slot): void {
     this.#slots.clear();
     this.#bytes = 0;
@@ -63,29 +61,29 @@ export class ExecutedSlots {
     this.#next = slot + 1;
   }
 
-  /** Slots up to this one come no more: who waits for one of them hears that. */
+  /** Resets and wakes the waiting streams, which fail if they need a skipped slot. */
   skipThrough(slot: Slot): void {
     this.reset(slot);
     this.#wake();
   }
 
-  add(kept: RetainedSlot): void {
-    requires(() => kept.slot === this.#next, 'kept-1 every executed slot, in order (P7)');
-    this.#slots.set(kept.slot, kept);
-    this.#bytes += retainedBytesOf(kept);
-    this.#next = kept.slot + 1;
-    this.#forget();
+  add(entry: RetainedSlot): void {
+    requires(() => entry.slot === this.#next, 'retained-1 slots are added in order (P7)');
+    this.#slots.set(entry.slot, entry);
+    this.#bytes += retainedBytesOf(entry);
+    this.#next = entry.slot + 1;
+    this.#evict();
     ensures(
-      () => this.#bytes <= this.#limits.streamBytesMax || this.#first === kept.slot,
-      'kept-2 within its bytes, but for the newest slot',
+      () => this.#bytes <= this.#limits.streamBytesMax || this.#first === entry.slot,
+      'retained-2 the byte limit holds unless only the newest slot is retained',
     );
-    ensures(() => this.#slots.size === this.#next - this.#first, 'kept-3 without a gap');
+    ensures(() => this.#slots.size === this.#next - this.#first, 'retained-3 slots have no gaps');
     this.#wake();
   }
 
   /**
-   * Undefined: not executed yet. RSL_STREAM_BEHIND: no longer here; RSL_CLOSED: the replica has
-   * ended, and so have its streams.
+   * Returns undefined if the slot has not executed yet. Throws RSL_STREAM_BEHIND if it was evicted,
+   * and RSL_CLOSED if the replica has stopped.
    */
   at(slot: Slot): RetainedSlot | undefined {
     if (this.#closed !== undefined) throw this.#closed;
@@ -93,37 +91,37 @@ export class ExecutedSlots {
     return this.#slots.get(slot);
   }
 
-  /** Resolves when a slot was executed, the signal fires, or the replica ends. */
+  /** Resolves when a slot executes, the signal aborts, or the replica stops. */
   waitForChange(signal: AbortSignal | undefined): Promise<void> {
     const { streamsMax } = this.#limits;
-    if (this.#waiting.size >= streamsMax) {
-      const why = `${streamsMax} streams wait for the next slot (streamsMax); end some of them`;
-      return Promise.reject(new OverloadedError('streamsMax', why));
+    if (this.#waiters.size >= streamsMax) {
+      const reason = `too many waiting streams (streamsMax = ${streamsMax}); close some of them`;
+      return Promise.reject(new OverloadedError('streamsMax', reason));
     }
     return new Promise((resolve) => {
       const wake = (): void => {
-        this.#waiting.delete(wake);
+        this.#waiters.delete(wake);
         signal?.removeEventListener('abort', wake);
         resolve();
       };
-      this.#waiting.add(wake);
+      this.#waiters.add(wake);
       signal?.addEventListener('abort', wake);
     });
   }
 
   close(cause: RslError | undefined): void {
-    const why = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    this.#closed = new ClosedError(`the replica ${why}; go on at another one`, { cause });
+    const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
+    this.#closed = new ClosedError(`the replica ${reason}; resume on another replica`, { cause });
     this.reset(this.#next - 1);
     this.#wake();
   }
 
   #wake(): void {
-    for (const wake of this.#waiting) wake();
+    for (const wake of this.#waiters) wake();
   }
 
-  /** The newest stays, however large: whoever keeps up misses nothing. */
-  #forget(): void {
+  /** Always retains the newest slot, however large, so a reader that keeps up misses nothing. */
+  #evict(): void {
     while (this.#bytes > this.#limits.streamBytesMax && this.#first < this.#next - 1) {
       this.#bytes -= retainedBytesOf(this.#slots.get(this.#first) as RetainedSlot);
       this.#slots.delete(this.#first);
@@ -133,4 +131,4 @@ export class ExecutedSlots {
 }
 
 export const retainedBytesOf = ({ value, positions }: RetainedSlot): number =>
-  slotBytes + (value?.bytes.length ?? 0) + (positions?.byteLength ?? 0);
+  slotOverheadBytes + (value?.bytes.length ?? 0) + (positions?.byteLength ?? 0);

@@ -1,3 +1,4 @@
+/** Streams executed slots in order, at the pace of the reader. */
 import { requires } from '@rsl/contracts';
 import type { ExecutedSlot } from '../api.ts';
 import { BatchReader } from '../codec/batch.ts';
@@ -13,10 +14,9 @@ export interface StreamOptions<C> {
   readonly clock: Clock;
 }
 
-/** What a stream gives before the replica gets a turn. */
+/** After this many bytes a stream yields to the event loop, so that the replica can run. */
 const turnBytesMax = 256 * 1024;
 
-/** What was executed, slot by slot, as fast as it is asked for. */
 export async function* streamExecutedSlots<C>(
   slots: ExecutedSlots,
   { clock, decode, from, signal }: StreamOptions<C>,
@@ -26,30 +26,30 @@ export async function* streamExecutedSlots<C>(
   let bytes = 0;
   for (;;) {
     if (signal?.aborted) throw new AbortedError(signal.reason);
-    const kept = slots.at(next);
-    if (kept === undefined) {
+    const retained = slots.at(next);
+    if (retained === undefined) {
       await slots.waitForChange(signal);
     } else if (bytes >= turnBytesMax) {
       bytes = 0;
       await new Promise<void>((resolve) => clock.defer(resolve));
     } else {
-      requires(() => kept.slot === next, 'stream-1 each slot once, in order');
-      bytes += retainedBytesOf(kept);
+      requires(() => retained.slot === next, 'stream-1 slots are streamed once, in order');
+      bytes += retainedBytesOf(retained);
       next += 1;
-      yield itemOf(kept, reader, decode);
+      yield decodeSlot(retained, reader, decode);
     }
   }
 }
 
-function itemOf<C>(
+function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,
   decode: (command: Uint8Array) => C,
 ): ExecutedSlot<C> {
   if (value === undefined) return { slot, timeMs, commands: [] };
   reader.open(value);
-  const commandAt = (place: number): C =>
-    decode(reader.bytes.subarray(reader.start(place), reader.end(place)));
+  const commandAt = (position: number): C =>
+    decode(reader.bytes.subarray(reader.start(position), reader.end(position)));
   const count = positions?.length ?? reader.count;
   const commands = Array.from({ length: count }, (_, i) => commandAt(positions?.[i] ?? i));
   return { slot, timeMs, commands };

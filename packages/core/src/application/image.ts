@@ -1,12 +1,12 @@
 /**
- * The bytes of everything replicated, after one slot; the same on every replica after the same slot
- * if the state machine saves the same. Little-endian.
+ * The snapshot image: all replicated state after one slot. Every replica produces the same bytes
+ * for a slot, provided that the state machine saves deterministically. Little-endian.
  *
- *    0  u32  bytes of the header
+ *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
  *    8  header    u8 format, 1; u64 slot; u64 group time in ms; the highest ballot of an executed
  *                 batch: u32 configuration, u32 round, u16 proposer; then the sessions
- *       then what the state machine saved
+ *       then the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { crc32 } from '../codec/checksum.ts';
@@ -16,7 +16,7 @@ import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
-/** What is replicated beside the state machine's own state. */
+/** The replicated state that is outside the state machine. */
 export interface ImageHeader {
   readonly slot: Slot;
   readonly timeMs: number;
@@ -26,15 +26,11 @@ export interface ImageHeader {
 
 const format = 1;
 const prefixBytes = 8;
-/** More than all sessions that there may be, with all results that are kept. */
+/** Exceeds the largest possible session table, including its retained results. */
 const headerBytesMax = 1024 * 1024 * 1024;
 
-export function encodeImageHeader({
-  slot,
-  timeMs,
-  highestBatchBallot,
-  sessions,
-}: ImageHeader): Uint8Array {
+export function encodeImageHeader(image: ImageHeader): Uint8Array {
+  const { slot, timeMs, highestBatchBallot, sessions } = image;
   const out = new ByteWriter();
   out.u32(0);
   out.u32(0);
@@ -46,14 +42,14 @@ export function encodeImageHeader({
   const header = out.peek().subarray(prefixBytes);
   out.patch32(0, header.length);
   out.patch32(4, crc32(header));
-  // Nobody writes on, so what was written stays as it is.
+  // No copy is needed, since the writer is not used again.
   return out.peek();
 }
 
-/** Takes the header off an image; FrameError for anything else, before more of it is read. */
+/** Splits an image into header and body. A bad header throws FrameError before the body is read. */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
-  /** Read, and not yet given. */
+  /** Bytes read from `#chunks` but not yet returned. */
   #parts: Uint8Array[] = [];
   #bytes = 0;
 
@@ -64,26 +60,22 @@ export class ImageReader {
   async readHeader(): Promise<ImageHeader> {
     const prefix = new ByteReader(await this.#take(prefixBytes));
     const length = prefix.u32();
-    if (length > headerBytesMax) throw new FrameError('an image with a header of no length');
+    if (length > headerBytesMax) throw new FrameError(`image header too large: ${length} bytes`);
     const checksum = prefix.u32();
     const header = await this.#take(length);
     if (crc32(header) !== checksum) {
-      throw new FrameError('an image whose header has another checksum');
+      throw new FrameError('image header checksum mismatch');
     }
     const fields = new ByteReader(header);
-    if (fields.u8() !== format) throw new FrameError('an image of another format');
+    if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
-    return {
-      slot,
-      timeMs,
-      highestBatchBallot,
-      sessions: decodeSessions(fields.raw(fields.remaining)),
-    };
+    const sessions = decodeSessions(fields.raw(fields.remaining));
+    return { slot, timeMs, highestBatchBallot, sessions };
   }
 
-  /** What comes behind the header, as it comes. */
+  /** Streams the bytes after the header. */
   async *readBody(): AsyncGenerator<Uint8Array, void, void> {
     for (const part of this.#parts.splice(0)) yield part;
     for (;;) {
@@ -93,7 +85,7 @@ export class ImageReader {
     }
   }
 
-  /** No more of it is wanted. */
+  /** Releases the source, even if it has not been read to the end. */
   async close(): Promise<void> {
     await this.#chunks.return?.();
   }
@@ -101,7 +93,7 @@ export class ImageReader {
   async #take(count: number): Promise<Uint8Array> {
     while (this.#bytes < count) {
       const { done, value } = await this.#chunks.next();
-      if (done === true) throw new FrameError('an image that ends in its header');
+      if (done === true) throw new FrameError('the image ends inside its header');
       if (value.length === 0) continue;
       this.#parts.push(value);
       this.#bytes += value.length;
@@ -115,8 +107,9 @@ export class ImageReader {
 }
 
 /**
- * The same image as the beginning of another group: ballots begin anew there, and whatever else is
- * replicated stays. Equal images give equal ones. FrameError for anything that is no image.
+ * Converts a snapshot image into the initial state of a new group. It resets the ballot, because
+ * ballots restart in a new group, and preserves everything else, so equal images stay equal.
+ * Throws FrameError if the input is not a valid image.
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,3 +1,4 @@
+/** Tests leadership events, signals and fencing tokens. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Leadership } from '../api.ts';
@@ -7,10 +8,10 @@ import { fencingTokenOf, LeadershipTracker } from './leadership-tracker.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
 
-function stage() {
-  const told: (readonly [event: string, leadership: Leadership])[] = [];
-  const emit: EmitEvent = (event, what) => void told.push([event, what as Leadership]);
-  return { leading: new LeadershipTracker(emit), told };
+function setUp() {
+  const events: (readonly [event: string, leadership: Leadership])[] = [];
+  const emit: EmitEvent = (event, payload) => void events.push([event, payload as Leadership]);
+  return { tracker: new LeadershipTracker(emit), events };
 }
 
 const integer = (max: number): fc.Arbitrary<number> =>
@@ -22,35 +23,35 @@ const anyBallot = fc.record({
   proposer: integer(65_535),
 });
 
-test('fences are in the order of their ballots, as strings', () => {
+test('fencing tokens sort in ballot order as strings', () => {
   fc.assert(
     fc.property(anyBallot, anyBallot, (a, b) => {
-      const [one, two] = [fencingTokenOf(a), fencingTokenOf(b)];
-      expect(one).toMatch(/^[0-9a-f]{20}$/);
-      expect(Math.sign(compareBallots(a, b))).toBe(one < two ? -1 : one > two ? 1 : 0);
+      const [tokenA, tokenB] = [fencingTokenOf(a), fencingTokenOf(b)];
+      expect(tokenA).toMatch(/^[0-9a-f]{20}$/);
+      expect(Math.sign(compareBallots(a, b))).toBe(tokenA < tokenB ? -1 : tokenA > tokenB ? 1 : 0);
     }),
     { seed: 1, numRuns: 1_000 },
   );
 });
 
-test('a leadership is told with its fence, and recovers as the same', () => {
-  const { leading, told } = stage();
-  leading.begin(ballot(3));
-  leading.recover(ballot(3));
-  const [first, second] = told;
+test('emits leading with a fencing token, then recovered with the same leadership', () => {
+  const { tracker, events } = setUp();
+  tracker.begin(ballot(3));
+  tracker.recover(ballot(3));
+  const [first, second] = events;
   expect(first).toEqual(['leading', expect.objectContaining({ ballot: ballot(3) })]);
   expect(first?.[1].fencingToken).toBe('00000001000000030001');
   expect(second).toEqual(['recovered', first?.[1]]);
 });
 
-test('its signal fires when it ends, and not with a later one', () => {
-  const { leading, told } = stage();
-  leading.begin(ballot(3));
-  expect(told[0]?.[1].signal.aborted).toBe(false);
-  leading.end();
-  leading.begin(ballot(4));
-  leading.end();
-  leading.end();
-  leading.begin(ballot(5));
-  expect(told.map(([, { signal }]) => signal.aborted)).toEqual([true, true, false]);
+test('aborts only the signal of the leadership that ended', () => {
+  const { tracker, events } = setUp();
+  tracker.begin(ballot(3));
+  expect(events[0]?.[1].signal.aborted).toBe(false);
+  tracker.end();
+  tracker.begin(ballot(4));
+  tracker.end();
+  tracker.end();
+  tracker.begin(ballot(5));
+  expect(events.map(([, { signal }]) => signal.aborted)).toEqual([true, true, false]);
 });

@@ -1,35 +1,40 @@
+/** Emits the leadership events, and aborts a leadership's signal when it ends. */
 import { requires } from '@rsl/contracts';
 import type { Leadership } from '../api.ts';
+import type { LeadershipListener } from '../boundary.ts';
 import type { EmitEvent } from '../events.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** Of fixed width, so that texts are in the order of their ballots. */
+/** Tokens have a fixed width, so they sort in ballot order as strings. */
 export const fencingTokenOf = ({ configuration, round, proposer }: Ballot): string =>
   `${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`;
 
-/** Tells listeners when this replica leads, and those who act on it when it does not any more. */
-export class LeadershipTracker {
+export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
-  #end: AbortController | undefined;
-  /** For contracts only. */
-  #last: Ballot = zeroBallot;
+  #controller: AbortController | undefined;
+  /** Maintained only for contracts. */
+  #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {
     this.#emit = emit;
   }
 
   begin(ballot: Ballot): void {
-    requires(() => this.#current === undefined, 'leading-1 one leadership ends before the next');
+    requires(() => this.#current === undefined, 'leadership-1 leaderships do not overlap');
     requires(
-      () => compareBallots(ballot, this.#last) > 0,
-      'leading-2 every leadership has a higher ballot, and so a higher fence (P2)',
+      () => compareBallots(ballot, this.#lastBallot) > 0,
+      'leadership-2 each leadership has a higher ballot and fencing token (P2)',
     );
-    if (CONTRACTS) this.#last = ballot;
-    this.#end = new AbortController();
-    this.#current = { ballot, fencingToken: fencingTokenOf(ballot), signal: this.#end.signal };
+    if (CONTRACTS) this.#lastBallot = ballot;
+    this.#controller = new AbortController();
+    this.#current = {
+      ballot,
+      fencingToken: fencingTokenOf(ballot),
+      signal: this.#controller.signal,
+    };
     this.#emit('leading', this.#current);
   }
 
@@ -37,16 +42,16 @@ export class LeadershipTracker {
     const current = this.#current;
     requires(
       () => current !== undefined && sameBallot(current.ballot, ballot),
-      'leading-3 who recovers leads, in that very ballot (Q1)',
+      'leadership-3 only the current leadership recovers (Q1)',
     );
     if (current !== undefined) this.#emit('recovered', current);
   }
 
-  /** At once, not when listeners are told: whoever looks at the signal now must not act. */
+  /** Aborts synchronously, before any event, so a caller that checks the signal stops acting. */
   end(): void {
-    const end = this.#end;
+    const controller = this.#controller;
     this.#current = undefined;
-    this.#end = undefined;
-    end?.abort();
+    this.#controller = undefined;
+    controller?.abort();
   }
 }

@@ -1,3 +1,4 @@
+/** The application side of a replica: the state machine and the calls that wait for it. */
 import { requires } from '@rsl/contracts';
 import type { CallOptions, CommandList, ResultListener } from '../api.ts';
 import { ClosedError, type RslError, StorageError } from '../errors/errors.ts';
@@ -23,10 +24,10 @@ import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
   readonly self: ReplicaId;
-  /** Random, 48 bits: this start. */
+  /** A random 48-bit number that identifies this start of the replica. */
   readonly epoch: number;
   readonly limits: Limits;
-  /** Slots whose batches are not executed. */
+  /** Slots whose commands must not be executed. */
   readonly skip: ReadonlySet<Slot>;
   readonly clock: Clock;
   readonly stateMachine: StateMachine;
@@ -35,20 +36,19 @@ export interface LocalApplicationOptions {
   readonly engine: () => Pick<Engine, 'refusesCommands' | 'wake'> | undefined;
 }
 
-/** The state machine, and the callers who wait for it: on the thread that started the replica. */
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
-  /** For layers. */
+  /** Lets layers save and load snapshots. */
   readonly state: LocalReplicatedState;
   readonly #engine: LocalApplicationOptions['engine'];
-  readonly #execution: StateMachineRunner;
+  readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
-  #besides: ApplicationLayers | undefined;
-  /** Set once it has ended: why, unless it was closed. */
-  #end: { readonly failure: RslError | undefined } | undefined;
+  #layers: ApplicationLayers | undefined;
+  /** Set once the replica has stopped. `failure` is undefined after a normal close. */
+  #closed: { readonly failure: RslError | undefined } | undefined;
 
   constructor(options: LocalApplicationOptions) {
     const { self, epoch, limits, skip, clock, stateMachine, metrics } = options;
@@ -58,13 +58,13 @@ export class LocalApplication implements Application, ProposalSink {
     this.leadership = new LeadershipTracker(this.emit);
     this.#proposals = new ProposalQueue({ self, epoch, limits });
     this.#barriers = new ReadBarriers(limits);
-    const measured = new InstrumentedStateMachine(stateMachine, clock, metrics);
-    this.#execution = new StateMachineRunner(measured, self, this.#proposals, skip, limits);
-    this.state = new LocalReplicatedState(this.#execution, stateMachine);
+    const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
+    this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
+    this.state = new LocalReplicatedState(this.#runner, stateMachine);
   }
 
   get progress(): StateMachineRunner {
-    return this.#execution;
+    return this.#runner;
   }
 
   get commands(): ProposalQueue {
@@ -75,7 +75,7 @@ export class LocalApplication implements Application, ProposalSink {
     return { commands: this.#proposals.pendingCount, bytes: this.#proposals.pendingBytes };
   }
 
-  /** Nothing is executed meanwhile. */
+  /** No slot may be executed while this is true. */
   get isLoading(): boolean {
     return this.state.isLoading;
   }
@@ -84,18 +84,24 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#proposals.pendingCount === 0 && this.#barriers.waiterCount === 0;
   }
 
-  // ---- callers
+  // ---- calls from users
 
   propose(
     commands: CommandList,
-    sink: ResultListener,
+    listener: ResultListener,
     deadlineMs: number,
-    under?: SessionRef | typeof controlMarker,
-    firstNumber?: number,
+    session?: SessionRef | typeof controlMarker,
+    firstSessionSequence?: number,
   ): number {
     this.throwIfClosed();
-    if (this.#engine()?.refusesCommands === true) throw noRoom();
-    const first = this.#proposals.add(commands, sink, deadlineMs, under, firstNumber);
+    if (this.#engine()?.refusesCommands === true) throw storageFullError();
+    const first = this.#proposals.add(
+      commands,
+      listener,
+      deadlineMs,
+      session,
+      firstSessionSequence,
+    );
     this.#engine()?.wake();
     return first;
   }
@@ -111,50 +117,49 @@ export class LocalApplication implements Application, ProposalSink {
     return promise;
   }
 
-  /** Q3: the state machine's own position, whoever leads, and also where nobody does. */
+  /** Waits until the local state machine has executed `slot`. Needs no leader. */
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
-    const { executedThrough } = this.#execution;
-    // What is half loaded is no state: it is read once it is whole, and then it is a later one.
-    const wanted = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
-    if (executedThrough >= wanted) return executedThrough;
+    const { executedThrough } = this.#runner;
+    // A partly loaded snapshot must not be read. Waiting for a later slot waits for the load.
+    const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
+    if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
-    return this.#barriers.waitForSlot(wanted, deadlineMs, options.signal);
+    return this.#barriers.waitForSlot(target, deadlineMs, options.signal);
   }
 
-  /** ClosedError once it has ended. */
   throwIfClosed(): void {
-    if (this.#end === undefined) return;
-    const { failure } = this.#end;
-    const why = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
-    throw new ClosedError(`the replica ${why}`, { cause: failure });
+    if (this.#closed === undefined) return;
+    const { failure } = this.#closed;
+    const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
+    throw new ClosedError(`the replica ${reason}`, { cause: failure });
   }
 
-  // ---- the engine
+  // ---- calls from the engine
 
-  /** `live` is false while the log is replayed at a start. */
+  /** `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
-    this.#execution.execute(slot, value, live);
+    this.#runner.execute(slot, value, live);
     this.#barriers.onExecuted(slot);
-    this.#besides?.onExecuted(slot, value);
+    this.#layers?.onExecuted(slot, value);
   }
 
-  /** From now on they hear of each slot. */
-  attachLayers(besides: ApplicationLayers): void {
-    this.#besides = besides;
+  /** The layers are notified of every slot executed after this call. */
+  attachLayers(layers: ApplicationLayers): void {
+    this.#layers = layers;
   }
 
-  handleLayerRequest(channel: number, order: LayerRequest): void {
-    this.#besides?.handleRequest(channel, order);
+  handleLayerRequest(channel: number, request: LayerRequest): void {
+    this.#layers?.handleRequest(channel, request);
   }
 
-  /** The state is another one's, loaded: what its callers wait for may be in it. */
+  /** The snapshot may cover slots that reads are waiting for. */
   onSnapshotInstalled(slot: Slot): void {
     requires(
-      () => this.#execution.executedThrough >= slot,
-      'application-1 the state is replaced before the engine goes on behind it (R8)',
+      () => this.#runner.executedThrough >= slot,
+      'application-1 a snapshot is loaded before the engine continues after it (R8)',
     );
-    this.#barriers.resolveThrough(this.#execution.executedThrough);
+    this.#barriers.resolveThrough(this.#runner.executedThrough);
   }
 
   takeRead(): ReadId | undefined {
@@ -162,7 +167,7 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    this.#barriers.onReadReady(read, this.#execution.executedThrough);
+    this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
 
   expire(nowMs: number): readonly ReadId[] {
@@ -170,26 +175,25 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs);
   }
 
-  /** Listeners are told after it anyway. */
+  /** Nothing to flush: event listeners run after the turn anyway. */
   onTurnEnd(): void {}
 
   close(failure: RslError | undefined): void {
-    if (this.#end !== undefined) return;
-    this.#end = { failure };
+    if (this.#closed !== undefined) return;
+    this.#closed = { failure };
     this.#proposals.closeAll(failure);
     this.#barriers.closeAll(failure);
-    this.#execution.executedSlots.close(failure);
+    this.#runner.executedSlots.close(failure);
   }
 
-  /** Of what was executed, for the status. */
   counters(): Record<string, number> {
-    const { commandsExecuted, skippedBatches, voidBatches } = this.#execution;
+    const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
   }
 }
 
-const noRoom = (): StorageError =>
+const storageFullError = (): StorageError =>
   new StorageError(
     'RSL_STORAGE_FULL',
-    'the log has no room for more commands; make room where it is kept, it goes on by itself',
+    'the log is low on disk space; free some, and the replica will accept commands again',
   );

@@ -1,3 +1,4 @@
+/** Tests sequence numbering, acknowledgement, keep-alives and closing in `LocalSession`. */
 import { expect, test } from 'vitest';
 import type { ResultListener, SessionRelay } from '../api.ts';
 import {
@@ -11,33 +12,32 @@ import type { Clock } from '../ports/clock.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { ProposalApi, type ProposalSink } from '../proposals/proposal-api.ts';
-
 import { LocalSession } from './local-session.ts';
 import type { SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
 const ttlMs = 6_000;
 const bytes = (n: number): Uint8Array => Uint8Array.of(n);
-const code = (name: string): Error => expect.objectContaining({ code: name }) as Error;
+const errorWithCode = (name: string): Error => expect.objectContaining({ code: name }) as Error;
 
-/** Commands given to the host, with their number in the session. */
-interface Sent {
+/** One call to the proposal sink. */
+interface SinkCall {
   readonly count: number;
-  readonly firstNumber: number;
+  readonly firstSequence: number;
   readonly sink: ResultListener;
 }
 
-/** A session whose replica is played by the test. */
-class Stage {
-  readonly sent: Sent[] = [];
-  readonly said: string[] = [];
-  under: SessionRef | undefined;
-  /** What the host throws instead of taking commands. */
+/** A session on top of a fake replica. */
+class Fixture {
+  readonly sent: SinkCall[] = [];
+  readonly controls: string[] = [];
+  ref: SessionRef | undefined;
+  /** If set, the sink throws this instead of accepting commands. */
   refusal: RslError | undefined;
-  /** What the relay answers to the next words. */
-  readonly answers: (RslError | undefined)[] = [];
+  /** The outcomes of the next control commands: an error, or undefined for success. */
+  readonly controlOutcomes: (RslError | undefined)[] = [];
   nowMs = 0;
-  ticks: (() => void) | undefined;
+  tick: (() => void) | undefined;
   periodMs = 0;
   readonly session: LocalSession<number, number>;
 
@@ -47,12 +47,12 @@ class Stage {
         commands: readonly Uint8Array[],
         sink: ResultListener,
         _: number,
-        under: SessionRef,
-        firstNumber: number,
+        ref: SessionRef,
+        firstSequence: number,
       ): number => {
         if (this.refusal !== undefined) throw this.refusal;
-        this.under = under;
-        this.sent.push({ count: commands.length, firstNumber, sink });
+        this.ref = ref;
+        this.sent.push({ count: commands.length, firstSequence, sink });
         return this.sent.length;
       },
       cancel: () => undefined,
@@ -62,9 +62,9 @@ class Stage {
       wallMs: () => this.nowMs,
       everyMs: (periodMs, tick) => {
         this.periodMs = periodMs;
-        this.ticks = tick;
+        this.tick = tick;
         return () => {
-          this.ticks = undefined;
+          this.tick = undefined;
         };
       },
       defer: (run) => run(),
@@ -76,245 +76,253 @@ class Stage {
       },
       decodeResult: ([n = 0]: Uint8Array) => n,
     };
-    const calls = new ProposalApi<number, number>({ target, codec, clock, logger: silentLogger });
-    const say = async (word: string): Promise<void> => {
-      this.said.push(word);
-      const error = this.answers.shift();
+    const api = new ProposalApi<number, number>({ target, codec, clock, logger: silentLogger });
+    const recordControl = async (control: string): Promise<void> => {
+      this.controls.push(control);
+      const error = this.controlOutcomes.shift();
       if (error !== undefined) throw error;
     };
     const relay = {
-      keepAlive: (id, acknowledged) => say(`use ${id} ${acknowledged}`),
-      close: (id) => say(`close ${id}`),
+      keepAlive: (id, acknowledged) => recordControl(`keep-alive ${id} ${acknowledged}`),
+      close: (id) => recordControl(`close ${id}`),
     } as Partial<SessionRelay> as SessionRelay;
-    this.session = new LocalSession('4.2', ttlMs, calls, relay, clock);
+    this.session = new LocalSession('4.2', ttlMs, api, relay, clock);
   }
 
-  pass(ms: number): void {
-    for (let left = ms; left > 0; left -= this.periodMs) {
-      this.nowMs += Math.min(left, this.periodMs);
-      this.ticks?.();
+  advance(ms: number): void {
+    for (let remainingMs = ms; remainingMs > 0; remainingMs -= this.periodMs) {
+      this.nowMs += Math.min(remainingMs, this.periodMs);
+      this.tick?.();
     }
   }
 
-  /** The host answers the i-th call. */
-  async answer(i: number, place = 0): Promise<void> {
-    this.sent[i]?.sink.result(place, bytes(i));
-    await turn();
+  /** Delivers a result for call `i`. */
+  async resolve(i: number, index = 0): Promise<void> {
+    this.sent[i]?.sink.result(index, bytes(i));
+    await nextTurn();
   }
 
   get acknowledged(): number | undefined {
-    return this.under?.acknowledged;
+    return this.ref?.acknowledged;
   }
 }
 
-const turn = (): Promise<unknown> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<unknown> => new Promise((resolve) => setImmediate(resolve));
 
-test('commands are numbered from 1, each once, whichever call they come by', async () => {
-  const { sent, session, under } = await proposedSome();
-  expect(sent.map(({ firstNumber, count }) => [firstNumber, count])).toEqual([
+test('numbers commands consecutively from 1 across propose and proposeMany', async () => {
+  const { sent, session, ref } = await withPendingCommands();
+  expect(sent.map(({ firstSequence, count }) => [firstSequence, count])).toEqual([
     [1, 1],
     [2, 3],
     [5, 1],
   ]);
-  expect(under).toMatchObject({ slot: 4, offset: 2 });
+  expect(ref).toMatchObject({ slot: 4, offset: 2 });
   expect(session.id).toBe('4.2');
 });
 
-async function proposedSome(): Promise<Stage> {
-  const stage = new Stage();
-  void stage.session.propose(1);
-  stage.session.proposeMany([1, 2, 3].map(bytes), { result: () => {}, error: () => {} });
-  void stage.session.propose(1);
-  await turn();
-  return stage;
+async function withPendingCommands(): Promise<Fixture> {
+  const fixture = new Fixture();
+  void fixture.session.propose(1);
+  fixture.session.proposeMany([1, 2, 3].map(bytes), { result: () => {}, error: () => {} });
+  void fixture.session.propose(1);
+  await nextTurn();
+  return fixture;
 }
 
-test('acknowledged is what every command below has an answer to, in whatever order', async () => {
-  const stage = await proposedSome();
-  expect(stage.acknowledged).toBe(0);
-  await stage.answer(1, 0);
-  await stage.answer(2);
-  expect(stage.acknowledged, 'the first is missing').toBe(0);
-  await stage.answer(0);
-  expect(stage.acknowledged).toBe(2);
-  await stage.answer(1, 2);
-  expect(stage.acknowledged).toBe(2);
-  await stage.answer(1, 1);
-  expect(stage.acknowledged).toBe(5);
+test('acknowledges only the contiguous prefix of finished commands', async () => {
+  const fixture = await withPendingCommands();
+  expect(fixture.acknowledged).toBe(0);
+  await fixture.resolve(1, 0);
+  await fixture.resolve(2);
+  expect(fixture.acknowledged, 'the first is missing').toBe(0);
+  await fixture.resolve(0);
+  expect(fixture.acknowledged).toBe(2);
+  await fixture.resolve(1, 2);
+  expect(fixture.acknowledged).toBe(2);
+  await fixture.resolve(1, 1);
+  expect(fixture.acknowledged).toBe(5);
 });
 
-test('an error is an answer, too: nobody sends that command again', async () => {
-  const stage = new Stage();
-  const first = stage.session.propose(1);
-  await turn();
-  stage.sent[0]?.sink.error(0, new OutcomeUnknownError('who knows'));
-  await expect(first).rejects.toThrowError(code('RSL_OUTCOME_UNKNOWN'));
-  expect(stage.acknowledged).toBe(1);
-  expect(stage.session.ended.aborted).toBe(false);
+test('acknowledges a command that failed', async () => {
+  const fixture = new Fixture();
+  const first = fixture.session.propose(1);
+  await nextTurn();
+  fixture.sent[0]?.sink.error(0, new OutcomeUnknownError('timed out'));
+  await expect(first).rejects.toThrowError(errorWithCode('RSL_OUTCOME_UNKNOWN'));
+  expect(fixture.acknowledged).toBe(1);
+  expect(fixture.session.ended.aborted).toBe(false);
 });
 
-test('a command that never left takes no number with it, or gives it back', async () => {
-  const stage = new Stage();
-  await expect(stage.session.propose(-1)).rejects.toThrowError(RangeError);
-  await expect(stage.session.propose(1, { timeoutMs: 0 })).rejects.toThrowError(
-    code('RSL_INVALID_OPTION'),
+test('a command that is never sent leaves no gap in the acknowledged sequences', async () => {
+  const fixture = new Fixture();
+  await expect(fixture.session.propose(-1)).rejects.toThrowError(RangeError);
+  await expect(fixture.session.propose(1, { timeoutMs: 0 })).rejects.toThrowError(
+    errorWithCode('RSL_INVALID_OPTION'),
   );
-  stage.refusal = new OverloadedError('pendingCommandsMax', 'full');
-  await expect(stage.session.propose(1)).rejects.toThrowError(code('RSL_OVERLOADED'));
-  const nobody = { result: () => {}, error: () => {} };
-  expect(() => stage.session.proposeMany([1, 2].map(bytes), nobody)).toThrowError(
-    code('RSL_OVERLOADED'),
+  fixture.refusal = new OverloadedError('pendingCommandsMax', 'full');
+  await expect(fixture.session.propose(1)).rejects.toThrowError(errorWithCode('RSL_OVERLOADED'));
+  const noListener = { result: () => {}, error: () => {} };
+  expect(() => fixture.session.proposeMany([1, 2].map(bytes), noListener)).toThrowError(
+    errorWithCode('RSL_OVERLOADED'),
   );
-  stage.refusal = undefined;
-  const next = stage.session.propose(9);
-  await turn();
-  const [{ firstNumber } = { firstNumber: 0 }] = stage.sent;
-  expect(stage.acknowledged).toBe(firstNumber - 1);
-  await stage.answer(0);
+  fixture.refusal = undefined;
+  const next = fixture.session.propose(9);
+  await nextTurn();
+  const [{ firstSequence } = { firstSequence: 0 }] = fixture.sent;
+  expect(fixture.acknowledged).toBe(firstSequence - 1);
+  await fixture.resolve(0);
   expect(await next).toBe(0);
-  expect(stage.acknowledged).toBe(firstNumber);
+  expect(fixture.acknowledged).toBe(firstSequence);
 });
 
-test('sessionWindowMax commands may wait, from the oldest on, and no more', async () => {
-  const stage = new Stage();
-  const nobody = { result: () => {}, error: () => {} };
-  stage.session.proposeMany(new Array<Uint8Array>(sessionWindowMax).fill(bytes(0)), nobody);
-  expect(() => stage.session.proposeMany([bytes(0)], nobody)).toThrowError(code('RSL_OVERLOADED'));
-  await expect(stage.session.propose(1)).rejects.toThrowError(code('RSL_OVERLOADED'));
-  // The second has its answer: it does not make room while the first waits.
-  await stage.answer(0, 1);
-  await expect(stage.session.propose(1)).rejects.toThrowError(code('RSL_OVERLOADED'));
-  await stage.answer(0, 0);
-  expect(() => stage.session.proposeMany([1, 2, 3].map(bytes), nobody)).toThrowError(
-    code('RSL_OVERLOADED'),
+test('allows at most sessionWindowMax commands, counted from the oldest pending one', async () => {
+  const fixture = new Fixture();
+  const noListener = { result: () => {}, error: () => {} };
+  fixture.session.proposeMany(new Array<Uint8Array>(sessionWindowMax).fill(bytes(0)), noListener);
+  expect(() => fixture.session.proposeMany([bytes(0)], noListener)).toThrowError(
+    errorWithCode('RSL_OVERLOADED'),
   );
-  stage.session.proposeMany([1, 2].map(bytes), nobody);
-  expect(stage.sent.at(-1)).toMatchObject({ firstNumber: sessionWindowMax + 1, count: 2 });
+  await expect(fixture.session.propose(1)).rejects.toThrowError(errorWithCode('RSL_OVERLOADED'));
+  // Finishing the second command does not advance the window while the first is pending.
+  await fixture.resolve(0, 1);
+  await expect(fixture.session.propose(1)).rejects.toThrowError(errorWithCode('RSL_OVERLOADED'));
+  await fixture.resolve(0, 0);
+  expect(() => fixture.session.proposeMany([1, 2, 3].map(bytes), noListener)).toThrowError(
+    errorWithCode('RSL_OVERLOADED'),
+  );
+  fixture.session.proposeMany([1, 2].map(bytes), noListener);
+  expect(fixture.sent.at(-1)).toMatchObject({ firstSequence: sessionWindowMax + 1, count: 2 });
 });
 
-test('an idle session is used in time, and says what it has the results of', async () => {
-  const stage = new Stage();
-  const first = stage.session.propose(1);
-  await turn();
-  await stage.answer(0);
+test('sends keep-alives with the acknowledged sequence while idle', async () => {
+  const fixture = new Fixture();
+  const first = fixture.session.propose(1);
+  await nextTurn();
+  await fixture.resolve(0);
   await first;
-  stage.pass(ttlMs / 3 - 1);
-  expect(stage.said).toEqual([]);
-  stage.pass(ttlMs);
-  expect(stage.said.length).toBeGreaterThanOrEqual(2);
-  expect(new Set(stage.said)).toEqual(new Set(['use 4.2 1']));
+  fixture.advance(ttlMs / 3 - 1);
+  expect(fixture.controls).toEqual([]);
+  fixture.advance(ttlMs);
+  expect(fixture.controls.length).toBeGreaterThanOrEqual(2);
+  expect(new Set(fixture.controls)).toEqual(new Set(['keep-alive 4.2 1']));
 });
 
-test('two uses are never further apart than half its time-out', async () => {
-  const stage = new Stage();
-  const usedMs: number[] = [0];
+test('sends keep-alives at most half a TTL apart', async () => {
+  const fixture = new Fixture();
+  const keepAliveTimes: number[] = [0];
   for (let i = 0; i < 60; i += 1) {
-    const before = stage.said.length;
-    stage.pass(stage.periodMs);
-    if (stage.said.length > before) usedMs.push(stage.nowMs);
+    const before = fixture.controls.length;
+    fixture.advance(fixture.periodMs);
+    if (fixture.controls.length > before) keepAliveTimes.push(fixture.nowMs);
   }
-  const gaps = usedMs.slice(1).map((ms, i) => ms - (usedMs[i] as number));
+  const gaps = keepAliveTimes.slice(1).map((ms, i) => ms - (keepAliveTimes[i] as number));
   expect(gaps.length).toBeGreaterThan(5);
   expect(Math.max(...gaps)).toBeLessThanOrEqual(ttlMs / 2);
 });
 
-test('while it is used anyway, nothing more is said', async () => {
-  const stage = new Stage();
+test('sends no keep-alive while commands are being proposed', async () => {
+  const fixture = new Fixture();
   for (let i = 0; i < 30; i += 1) {
-    stage.pass(stage.periodMs);
-    const done = stage.session.propose(1);
-    await turn();
-    await stage.answer(i);
+    fixture.advance(fixture.periodMs);
+    const done = fixture.session.propose(1);
+    await nextTurn();
+    await fixture.resolve(i);
     await done;
   }
-  expect(stage.said).toEqual([]);
+  expect(fixture.controls).toEqual([]);
 });
 
-test('a use that fails otherwise is tried again, and does not end it', async () => {
-  const stage = new Stage();
-  stage.answers.push(new OutcomeUnknownError('no leader'), new OutcomeUnknownError('no leader'));
-  stage.pass(3 * ttlMs);
-  await turn();
-  expect(stage.said.length).toBeGreaterThan(2);
-  expect(stage.session.ended.aborted).toBe(false);
+test('stays open and retries if a keep-alive fails for a reason other than expiry', async () => {
+  const fixture = new Fixture();
+  fixture.controlOutcomes.push(
+    new OutcomeUnknownError('no leader'),
+    new OutcomeUnknownError('no leader'),
+  );
+  fixture.advance(3 * ttlMs);
+  await nextTurn();
+  expect(fixture.controls.length).toBeGreaterThan(2);
+  expect(fixture.session.ended.aborted).toBe(false);
 });
 
-test('it ends when a use says that it has, and is used no more', async () => {
-  const stage = new Stage();
-  stage.answers.push(new SessionExpiredError('ended'));
-  stage.pass(ttlMs);
-  await turn();
-  expect(stage.session.ended.aborted).toBe(true);
-  expect(stage.session.ended.reason).toMatchObject({ code: 'RSL_SESSION_EXPIRED' });
-  expect(stage.ticks).toBeUndefined();
-  await expect(stage.session.propose(1)).rejects.toThrowError(code('RSL_SESSION_EXPIRED'));
-  expect(stage.sent, 'nothing left').toEqual([]);
+test('ends when a keep-alive reports that the session has expired', async () => {
+  const fixture = new Fixture();
+  fixture.controlOutcomes.push(new SessionExpiredError('ended'));
+  fixture.advance(ttlMs);
+  await nextTurn();
+  expect(fixture.session.ended.aborted).toBe(true);
+  expect(fixture.session.ended.reason).toMatchObject({ code: 'RSL_SESSION_EXPIRED' });
+  expect(fixture.tick).toBeUndefined();
+  await expect(fixture.session.propose(1)).rejects.toThrowError(
+    errorWithCode('RSL_SESSION_EXPIRED'),
+  );
+  expect(fixture.sent, 'nothing was sent').toEqual([]);
 });
 
 test.each(['propose', 'proposeMany'] as const)(
-  'it ends when a command is told that it has: %s',
-  async (way) => {
-    const stage = new Stage();
-    const heard: string[] = [];
-    const error = (_: number, { code: what }: RslError): void => void heard.push(what);
-    if (way === 'proposeMany') stage.session.proposeMany([bytes(1)], { result: () => {}, error });
-    else stage.session.propose(1).catch((e: RslError) => error(0, e));
-    await turn();
-    stage.sent[0]?.sink.error(0, new SessionExpiredError('ended'));
-    await turn();
-    expect(heard).toEqual(['RSL_SESSION_EXPIRED']);
-    expect(stage.session.ended.aborted).toBe(true);
-    const nobody = { result: () => {}, error: () => {} };
-    expect(() => stage.session.proposeMany([bytes(1)], nobody)).toThrowError(
-      code('RSL_SESSION_EXPIRED'),
+  'ends when a command reports that the session has expired: %s',
+  async (method) => {
+    const fixture = new Fixture();
+    const received: string[] = [];
+    const error = (_: number, { code: errorCode }: RslError): void => void received.push(errorCode);
+    if (method === 'proposeMany')
+      fixture.session.proposeMany([bytes(1)], { result: () => {}, error });
+    else fixture.session.propose(1).catch((e: RslError) => error(0, e));
+    await nextTurn();
+    fixture.sent[0]?.sink.error(0, new SessionExpiredError('ended'));
+    await nextTurn();
+    expect(received).toEqual(['RSL_SESSION_EXPIRED']);
+    expect(fixture.session.ended.aborted).toBe(true);
+    const noListener = { result: () => {}, error: () => {} };
+    expect(() => fixture.session.proposeMany([bytes(1)], noListener)).toThrowError(
+      errorWithCode('RSL_SESSION_EXPIRED'),
     );
   },
 );
 
-test('closed twice at once, it is closed once, and both hear', async () => {
-  const stage = new Stage();
-  await Promise.all([stage.session.close(), stage.session.close()]);
-  expect(stage.said).toEqual(['close 4.2']);
-  expect(stage.session.ended.aborted).toBe(true);
-  await stage.session.close();
-  expect(stage.said).toEqual(['close 4.2']);
-  expect(stage.ticks).toBeUndefined();
+test('concurrent close calls share one close command', async () => {
+  const fixture = new Fixture();
+  await Promise.all([fixture.session.close(), fixture.session.close()]);
+  expect(fixture.controls).toEqual(['close 4.2']);
+  expect(fixture.session.ended.aborted).toBe(true);
+  await fixture.session.close();
+  expect(fixture.controls).toEqual(['close 4.2']);
+  expect(fixture.tick).toBeUndefined();
 });
 
-test('a close whose outcome is unknown may be tried again', async () => {
-  const stage = new Stage();
-  stage.answers.push(
+test('allows a close with an unknown outcome to be retried', async () => {
+  const fixture = new Fixture();
+  fixture.controlOutcomes.push(
     new OutcomeUnknownError('the deadline passed'),
     new SessionExpiredError('ended'),
   );
-  await expect(stage.session.close()).rejects.toThrowError(code('RSL_OUTCOME_UNKNOWN'));
-  expect(stage.session.ended.aborted).toBe(false);
-  // It had been closed: that it is gone is what was wanted.
-  await stage.session.close();
-  expect(stage.session.ended.aborted).toBe(true);
+  await expect(fixture.session.close()).rejects.toThrowError(errorWithCode('RSL_OUTCOME_UNKNOWN'));
+  expect(fixture.session.ended.aborted).toBe(false);
+  // The first close took effect, so the expiry error means success.
+  await fixture.session.close();
+  expect(fixture.session.ended.aborted).toBe(true);
 });
 
-test('it ends with its replica, and says why', async () => {
-  const stage = new Stage();
-  stage.session.end(new ClosedError('the replica has ended'));
-  expect(stage.session.ended.reason).toMatchObject({ code: 'RSL_CLOSED' });
-  await stage.session.close();
-  expect(stage.said).toEqual([]);
+test('ends with the given reason when the replica stops', async () => {
+  const fixture = new Fixture();
+  fixture.session.end(new ClosedError('the replica has ended'));
+  expect(fixture.session.ended.reason).toMatchObject({ code: 'RSL_CLOSED' });
+  await fixture.session.close();
+  expect(fixture.controls).toEqual([]);
 });
 
-test('a handler that throws takes nobody else’s answer away', async () => {
-  const stage = new Stage();
-  const heard: number[] = [];
+test('delivers later results after a result handler throws', async () => {
+  const fixture = new Fixture();
+  const received: number[] = [];
   const results: ResultListener = {
     result: (i) => {
-      heard.push(i);
-      throw new Error('not my day');
+      received.push(i);
+      throw new Error('handler failed');
     },
     error: () => {},
   };
-  stage.session.proposeMany([1, 2].map(bytes), results);
-  await stage.answer(0, 0);
-  await stage.answer(0, 1);
-  expect(heard).toEqual([0, 1]);
-  expect(stage.acknowledged).toBe(2);
+  fixture.session.proposeMany([1, 2].map(bytes), results);
+  await fixture.resolve(0, 0);
+  await fixture.resolve(0, 1);
+  expect(received).toEqual([0, 1]);
+  expect(fixture.acknowledged).toBe(2);
 });

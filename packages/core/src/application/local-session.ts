@@ -1,3 +1,4 @@
+/** A session for local callers: it numbers their commands and sends keep-alives while idle. */
 import { ensures } from '@rsl/contracts';
 import type { CallOptions, ResultListener, SessionRelay, Session } from '../api.ts';
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
@@ -9,56 +10,55 @@ import type { SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
 
-/** A session of this replica's callers: it numbers their commands, and goes on while it is idle. */
 export class LocalSession<C, R> implements Session<C, R> {
   readonly id: SessionId;
-  readonly #under: SessionRef;
-  readonly #calls: ProposalApi<C, R>;
+  readonly #ref: SessionRef;
+  readonly #api: ProposalApi<C, R>;
   readonly #relay: SessionRelay;
   readonly #clock: Clock;
-  readonly #end = new AbortController();
+  readonly #controller = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
-  /** Done, above what is acknowledged. */
+  /** Finished sequences above the acknowledged one. */
   readonly #done = new Set<number>();
   #next = 1;
-  #usedMs: number;
+  #lastUsedMs: number;
   #closing: Promise<void> | undefined;
 
   constructor(
     id: SessionId,
     ttlMs: number,
-    calls: ProposalApi<C, R>,
+    api: ProposalApi<C, R>,
     relay: SessionRelay,
     clock: Clock,
   ) {
     this.id = id;
-    this.#under = { ...(parseSessionId(id) as SessionKey), acknowledged: 0 };
-    this.#calls = calls;
+    this.#ref = { ...(parseSessionId(id) as SessionKey), acknowledged: 0 };
+    this.#api = api;
     this.#relay = relay;
     this.#clock = clock;
     this.#ttlMs = ttlMs;
-    this.#usedMs = clock.nowMs();
+    this.#lastUsedMs = clock.nowMs();
     this.#stopTicks = clock.everyMs(Math.floor(ttlMs / 6), () => this.#onTick());
   }
 
   get ended(): AbortSignal {
-    return this.#end.signal;
+    return this.#controller.signal;
   }
 
   async propose(command: C, options: CallOptions = {}): Promise<R> {
-    let number = 0;
-    const from = (): ProposalOrigin => {
-      number = this.#take(1);
-      return { session: this.#under, firstSessionSequence: number };
+    let sequence = 0;
+    const reserve = (): ProposalOrigin => {
+      sequence = this.#reserve(1);
+      return { session: this.#ref, firstSessionSequence: sequence };
     };
     try {
-      return await this.#calls.propose(command, options, from);
+      return await this.#api.propose(command, options, reserve);
     } catch (error) {
       this.#onError(error);
       throw error;
     } finally {
-      if (number > 0) this.#finish(number);
+      if (sequence > 0) this.#finish(sequence);
     }
   }
 
@@ -67,8 +67,8 @@ export class LocalSession<C, R> implements Session<C, R> {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
-    const firstSessionSequence = this.#take(commands.length);
-    const sink: ResultListener = {
+    const firstSessionSequence = this.#reserve(commands.length);
+    const listener: ResultListener = {
       result: (i, bytes) => {
         this.#finish(firstSessionSequence + i);
         results.result(i, bytes);
@@ -80,10 +80,8 @@ export class LocalSession<C, R> implements Session<C, R> {
       },
     };
     try {
-      this.#calls.proposeMany(commands, sink, options, {
-        session: this.#under,
-        firstSessionSequence,
-      });
+      const origin = { session: this.#ref, firstSessionSequence };
+      this.#api.proposeMany(commands, listener, options, origin);
     } catch (error) {
       for (let i = 0; i < commands.length; i += 1) this.#finish(firstSessionSequence + i);
       throw error;
@@ -95,10 +93,10 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#closing;
   }
 
-  /** It is known to have ended, or nobody uses it any more. */
+  /** Ends the session locally, without proposing a close. */
   end(reason: RslError): void {
     this.#stopTicks();
-    this.#end.abort(reason);
+    this.#controller.abort(reason);
   }
 
   async #close(options: CallOptions): Promise<void> {
@@ -106,7 +104,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     try {
       await this.#relay.close(this.id, options);
     } catch (error) {
-      // Ended already: as it should be.
+      // A session that has already expired counts as closed.
       if (!isExpired(error)) {
         this.#closing = undefined;
         throw error;
@@ -115,26 +113,26 @@ export class LocalSession<C, R> implements Session<C, R> {
     this.end(new SessionExpiredError('the session was closed'));
   }
 
-  /** The next numbers; none is given twice. */
-  #take(count: number): number {
-    if (this.ended.aborted) throw new SessionExpiredError('the session has ended; open another');
+  /** Reserves `count` sequences and returns the first. A sequence is never reused. */
+  #reserve(count: number): number {
+    if (this.ended.aborted) throw new SessionExpiredError('the session has ended; open a new one');
     const first = this.#next;
-    if (first + count - 1 - this.#under.acknowledged > sessionWindowMax) {
-      const why = `${sessionWindowMax} commands of this session wait for their results`;
-      throw new OverloadedError('sessionWindowMax', `${why}; slow down and try again`);
+    if (first + count - 1 - this.#ref.acknowledged > sessionWindowMax) {
+      const reason = `too many pending session commands (sessionWindowMax = ${sessionWindowMax})`;
+      throw new OverloadedError('sessionWindowMax', `${reason}; retry with backoff`);
     }
     this.#next += count;
-    this.#usedMs = this.#clock.nowMs();
+    this.#lastUsedMs = this.#clock.nowMs();
     return first;
   }
 
-  /** Its caller knows what became of it, and does not ask again. */
-  #finish(number: number): void {
-    this.#done.add(number);
-    while (this.#done.delete(this.#under.acknowledged + 1)) this.#under.acknowledged += 1;
+  /** The caller has this command's outcome and will not resend it, so it can be acknowledged. */
+  #finish(sequence: number): void {
+    this.#done.add(sequence);
+    while (this.#done.delete(this.#ref.acknowledged + 1)) this.#ref.acknowledged += 1;
     ensures(
-      () => this.#under.acknowledged < this.#next,
-      'own-session-1 nothing is acknowledged that was not proposed (P9)',
+      () => this.#ref.acknowledged < this.#next,
+      'local-session-1 only proposed sequences are acknowledged (P9)',
     );
   }
 
@@ -143,13 +141,13 @@ export class LocalSession<C, R> implements Session<C, R> {
   }
 
   #onTick(): void {
-    if (this.#clock.nowMs() - this.#usedMs < this.#ttlMs / 3) return;
-    this.#usedMs = this.#clock.nowMs();
-    const { acknowledged } = this.#under;
+    if (this.#clock.nowMs() - this.#lastUsedMs < this.#ttlMs / 3) return;
+    this.#lastUsedMs = this.#clock.nowMs();
+    const { acknowledged } = this.#ref;
     const timeoutMs = this.#ttlMs;
     this.#relay
       .keepAlive(this.id, acknowledged, { timeoutMs })
-      .catch((e: unknown) => this.#onError(e));
+      .catch((error: unknown) => this.#onError(error));
   }
 }
 

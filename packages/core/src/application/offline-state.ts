@@ -1,3 +1,4 @@
+/** Replays decided slots outside a replica, for offline tools. */
 import { defaultLimits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -8,31 +9,31 @@ import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 /**
- * What decided slots make of a state machine, with no replica around it: sessions, group time and
- * ballots included. It takes part in nothing, and answers nobody.
+ * Executes decided slots against a state machine without a running replica. It tracks sessions,
+ * group time and ballots as a replica would, but joins no group and returns no results.
  */
 export class OfflineState {
   readonly state: ReplicatedState;
-  readonly #execution: StateMachineRunner;
+  readonly #runner: StateMachineRunner;
 
-  private constructor(machine: StateMachine, execution: StateMachineRunner) {
-    this.#execution = execution;
-    this.state = new LocalReplicatedState(execution, machine);
+  private constructor(machine: StateMachine, runner: StateMachineRunner) {
+    this.#runner = runner;
+    this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Before slot 1. `skip`: the slots that the group does not execute; see `startReplica`. */
+  /** Starts before slot 1. `skip` must match the group's `skip` option of `startReplica`. */
   static async open(
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),
   ): Promise<OfflineState> {
-    const nobody = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
-    const execution = new StateMachineRunner(machine, 1, nobody, skip);
-    execution.begin(0, (await machine.open?.()) ?? 0);
-    return new OfflineState(machine, execution);
+    const noProposals = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
+    const runner = new StateMachineRunner(machine, 1, noProposals, skip);
+    runner.begin(0, (await machine.open?.()) ?? 0);
+    return new OfflineState(machine, runner);
   }
 
-  /** The slot behind `state.executedThrough`. RSL_STATE_MACHINE_FAILED. */
+  /** `slot` must be `state.executedThrough + 1`. Throws RSL_STATE_MACHINE_FAILED. */
   execute(slot: Slot, value: Value): void {
-    this.#execution.execute(slot, value, false);
+    this.#runner.execute(slot, value, false);
   }
 }

@@ -1,82 +1,87 @@
+/** Tests waiting, deadlines and limits in `ReadBarriers`. */
 import { expect, test } from 'vitest';
 import { defaultLimits } from '../limits.ts';
 import { ReadBarriers } from './read-barriers.ts';
 
-const barriers = (pendingReadsMax = 100) => new ReadBarriers({ ...defaultLimits, pendingReadsMax });
+const createBarriers = (pendingReadsMax = 100) =>
+  new ReadBarriers({ ...defaultLimits, pendingReadsMax });
 
-/** What a promise has come to by now: its value, the code of its error, or `waits`. */
-const nowOf = (promise: Promise<number>): Promise<unknown> =>
+/** Returns the promise's value or error code, or `pending` if it has not settled. */
+const peek = (promise: Promise<number>): Promise<unknown> =>
   Promise.race([
     promise.catch((error: { readonly code: string }) => error.code),
-    Promise.resolve().then(() => Promise.resolve('waits')),
+    Promise.resolve().then(() => Promise.resolve('pending')),
   ]);
 
-test('a read at least at a slot resolves when that very slot is executed', async () => {
-  const all = barriers();
+test('resolves a read at a slot when exactly that slot executes', async () => {
+  const barriers = createBarriers();
   const [five, six] = [
-    all.waitForSlot(5, 1_000, undefined),
-    all.waitForSlot(6, 1_000, undefined),
+    barriers.waitForSlot(5, 1_000, undefined),
+    barriers.waitForSlot(6, 1_000, undefined),
   ] as const;
-  all.onExecuted(4);
-  expect([await nowOf(five), all.waiterCount]).toEqual(['waits', 2]);
-  all.onExecuted(5);
-  expect([await nowOf(five), await nowOf(six), all.waiterCount]).toEqual([5, 'waits', 1]);
-  all.onExecuted(6);
-  expect([await nowOf(six), all.waiterCount]).toEqual([6, 0]);
+  barriers.onExecuted(4);
+  expect([await peek(five), barriers.waiterCount]).toEqual(['pending', 2]);
+  barriers.onExecuted(5);
+  expect([await peek(five), await peek(six), barriers.waiterCount]).toEqual([5, 'pending', 1]);
+  barriers.onExecuted(6);
+  expect([await peek(six), barriers.waiterCount]).toEqual([6, 0]);
 });
 
-test('it asks nothing of the protocol', () => {
-  // A leader is not needed for it, nor a vote.
-  const all = barriers();
-  void all.waitForSlot(5, 1_000, undefined);
-  expect(all.takeRead()).toBeUndefined();
+test('a read at a slot does not involve the protocol', () => {
+  // It needs neither a leader nor a quorum.
+  const barriers = createBarriers();
+  void barriers.waitForSlot(5, 1_000, undefined);
+  expect(barriers.takeRead()).toBeUndefined();
 });
 
-test('at its deadline it says which slot was not reached', async () => {
-  const all = barriers();
-  const read = all.waitForSlot(5, 1_000, undefined);
-  all.expire(999);
-  expect(await nowOf(read)).toBe('waits');
-  all.expire(1_000);
-  expect(await nowOf(read)).toBe('RSL_SLOT_NOT_REACHED');
+test('fails a read at its deadline and reports the slot that was not reached', async () => {
+  const barriers = createBarriers();
+  const read = barriers.waitForSlot(5, 1_000, undefined);
+  barriers.expire(999);
+  expect(await peek(read)).toBe('pending');
+  barriers.expire(1_000);
+  expect(await peek(read)).toBe('RSL_SLOT_NOT_REACHED');
   await expect(read).rejects.toMatchObject({ slot: 5, outcome: 'none' });
-  const leaderless = all.waitForRead(1_000, undefined);
-  all.expire(1_000);
-  expect(await nowOf(leaderless)).toBe('RSL_NOT_LEADER');
-  expect([all.waiterCount, all.awaitedSlotCount]).toEqual([0, 0]);
+  const leaderless = barriers.waitForRead(1_000, undefined);
+  barriers.expire(1_000);
+  expect(await peek(leaderless)).toBe('RSL_NOT_LEADER');
+  expect([barriers.waiterCount, barriers.awaitedSlotCount]).toEqual([0, 0]);
 });
 
-test('both kinds of reads share one bound, and whoever gives up makes room', async () => {
-  const all = barriers(2);
-  const stop = new AbortController();
-  const far = all.waitForSlot(2 ** 40, 1_000, stop.signal);
-  void all.waitForRead(1_000, undefined);
-  const refused = all.waitForSlot(5, 1_000, undefined);
+test('both kinds of read share one limit, and an abort frees capacity', async () => {
+  const barriers = createBarriers(2);
+  const controller = new AbortController();
+  const far = barriers.waitForSlot(2 ** 40, 1_000, controller.signal);
+  void barriers.waitForRead(1_000, undefined);
+  const refused = barriers.waitForSlot(5, 1_000, undefined);
   await expect(refused).rejects.toMatchObject({ code: 'RSL_OVERLOADED', limit: 'pendingReadsMax' });
-  stop.abort();
+  controller.abort();
   await expect(far).rejects.toMatchObject({ code: 'RSL_ABORTED' });
-  expect(all.awaitedSlotCount).toBe(0);
-  expect(await nowOf(all.waitForSlot(5, 1_000, undefined))).toBe('waits');
-  const late = all.waitForSlot(5, 1_000, stop.signal);
+  expect(barriers.awaitedSlotCount).toBe(0);
+  expect(await peek(barriers.waitForSlot(5, 1_000, undefined))).toBe('pending');
+  const late = barriers.waitForSlot(5, 1_000, controller.signal);
   await expect(late).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
-  expect(all.waiterCount).toBe(2);
+  expect(barriers.waiterCount).toBe(2);
 });
 
-test('whoever has given up is not answered when its slot comes', async () => {
-  const all = barriers();
-  const stop = new AbortController();
-  const reads = [all.waitForSlot(5, 1_000, stop.signal), all.waitForSlot(5, 1_000, undefined)];
-  stop.abort();
-  all.onExecuted(5);
+test('does not resolve an aborted read when its slot executes', async () => {
+  const barriers = createBarriers();
+  const controller = new AbortController();
+  const reads = [
+    barriers.waitForSlot(5, 1_000, controller.signal),
+    barriers.waitForSlot(5, 1_000, undefined),
+  ];
+  controller.abort();
+  barriers.onExecuted(5);
   await expect(reads[0]).rejects.toMatchObject({ code: 'RSL_ABORTED' });
   expect(await reads[1]).toBe(5);
-  expect(all.waiterCount).toBe(0);
+  expect(barriers.waiterCount).toBe(0);
 });
 
-test('when the replica ends, all are told', async () => {
-  const all = barriers();
-  const read = all.waitForSlot(5, 1_000, undefined);
-  all.closeAll(undefined);
+test('rejects all waiters on close', async () => {
+  const barriers = createBarriers();
+  const read = barriers.waitForSlot(5, 1_000, undefined);
+  barriers.closeAll(undefined);
   await expect(read).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-  expect(all.waiterCount).toBe(0);
+  expect(barriers.waiterCount).toBe(0);
 });

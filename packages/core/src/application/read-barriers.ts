@@ -1,3 +1,7 @@
+/**
+ * Tracks callers waiting to read. Linearizable reads that arrive in one turn share a single
+ * protocol read. A read at a given slot waits only for local execution.
+ */
 import {
   AbortedError,
   ClosedError,
@@ -12,25 +16,21 @@ import type { Slot } from '../paxos/slot.ts';
 
 interface Waiter {
   readonly deadlineMs: number;
-  /** The slot that it waits for (Q3); undefined: for a read of the protocol (Q1). */
+  /** The awaited slot, or undefined for a linearizable read. */
   readonly atLeast: Slot | undefined;
   readonly resolve: (slot: Slot) => void;
   readonly reject: (error: RslError) => void;
   settled: boolean;
-  /** Lets go of the caller's signal. */
-  settle: () => void;
+  /** Removes the abort listener. */
+  cleanUp: () => void;
 }
 
-/**
- * Callers that wait to read: for the protocol to say so (Q1), where all that came in one turn are
- * one read; or for a slot to be executed (Q3), which is nobody's business but this replica's.
- */
 export class ReadBarriers {
   readonly #limits: Limits;
-  #next: Waiter[] = [];
-  readonly #asked = new Map<ReadId, Waiter[]>();
+  #queued: Waiter[] = [];
+  readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #bySlot = new Map<Slot, Set<Waiter>>();
-  #read: ReadId = 0;
+  #lastRead: ReadId = 0;
   #count = 0;
   #nextDeadlineMs = Infinity;
 
@@ -42,17 +42,16 @@ export class ReadBarriers {
     return this.#count;
   }
 
-  /** Slots that somebody waits for. */
   get awaitedSlotCount(): number {
     return this.#bySlot.size;
   }
 
-  /** Waits for the protocol (Q1). */
+  /** Waits until a linearizable read is allowed. */
   waitForRead(deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
-    return this.#wait(undefined, deadlineMs, signal, (waiter) => this.#next.push(waiter));
+    return this.#wait(undefined, deadlineMs, signal, (waiter) => this.#queued.push(waiter));
   }
 
-  /** Waits for a slot that is not executed yet (Q3). */
+  /** `slot` must not have executed yet. */
   waitForSlot(slot: Slot, deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
     return this.#wait(slot, deadlineMs, signal, (waiter) => {
       const waiters = this.#bySlot.get(slot) ?? new Set();
@@ -60,43 +59,43 @@ export class ReadBarriers {
     });
   }
 
-  /** The read to ask for now, if anybody came since the last call. */
+  /** Groups the waiters added since the last call into one read. Undefined if there are none. */
   takeRead(): ReadId | undefined {
-    if (this.#next.length === 0) return undefined;
-    this.#read += 1;
-    this.#asked.set(this.#read, this.#next);
-    this.#next = [];
-    return this.#read;
+    if (this.#queued.length === 0) return undefined;
+    this.#lastRead += 1;
+    this.#inFlight.set(this.#lastRead, this.#queued);
+    this.#queued = [];
+    return this.#lastRead;
   }
 
   onReadReady(read: ReadId, slot: Slot): void {
-    const waiters = this.#asked.get(read) ?? [];
-    this.#asked.delete(read);
+    const waiters = this.#inFlight.get(read) ?? [];
+    this.#inFlight.delete(read);
     for (const waiter of waiters) this.#resolve(waiter, slot);
   }
 
-  /** The state machine has executed this slot; called for each, in order (P7). */
+  /** Must be called for every slot, in order. */
   onExecuted(slot: Slot): void {
     for (const waiter of this.#bySlot.get(slot) ?? []) this.#resolve(waiter, slot);
   }
 
-  /** The state is the one after this slot, whichever were executed here. */
+  /** Resolves the waiters for all slots up to `slot`, after a snapshot was installed. */
   resolveThrough(slot: Slot): void {
-    for (const [each, waiters] of this.#bySlot) {
-      if (each <= slot) for (const waiter of waiters) this.#resolve(waiter, slot);
+    for (const [awaited, waiters] of this.#bySlot) {
+      if (awaited <= slot) for (const waiter of waiters) this.#resolve(waiter, slot);
     }
   }
 
-  /** Gives the reads that nobody waits for any more. */
+  /** Fails waiters that are past their deadline. Returns the reads that have no waiters left. */
   expire(nowMs: number): readonly ReadId[] {
-    const forgotten: ReadId[] = [];
-    for (const [read, waiters] of this.#asked) {
+    const abandoned: ReadId[] = [];
+    for (const [read, waiters] of this.#inFlight) {
       if (!waiters.every(({ settled }) => settled)) continue;
-      this.#asked.delete(read);
-      forgotten.push(read);
+      this.#inFlight.delete(read);
+      abandoned.push(read);
     }
     this.#expireWaiters(nowMs);
-    return forgotten;
+    return abandoned;
   }
 
   #expireWaiters(nowMs: number): void {
@@ -106,39 +105,39 @@ export class ReadBarriers {
       if (waiter.settled) continue;
       if (waiter.deadlineMs > nowMs) {
         this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, waiter.deadlineMs);
-      } else this.#fail(waiter, tooLate(waiter));
+      } else this.#fail(waiter, deadlineError(waiter));
     }
   }
 
   closeAll(cause: RslError | undefined): void {
-    const why = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    for (const waiter of this.#all()) this.#fail(waiter, new ClosedError(`the replica ${why}`));
-    this.#asked.clear();
-    this.#next = [];
+    const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
+    for (const waiter of this.#all()) this.#fail(waiter, new ClosedError(`the replica ${reason}`));
+    this.#inFlight.clear();
+    this.#queued = [];
   }
 
   #wait(
     atLeast: Slot | undefined,
     deadlineMs: number,
     signal: AbortSignal | undefined,
-    join: (waiter: Waiter) => void,
+    enqueue: (waiter: Waiter) => void,
   ): Promise<Slot> {
     const { pendingReadsMax } = this.#limits;
     if (this.#count >= pendingReadsMax) {
-      const why = `${pendingReadsMax} reads wait (pendingReadsMax); slow down and try again`;
-      return Promise.reject(new OverloadedError('pendingReadsMax', why));
+      const reason = `too many pending reads (pendingReadsMax = ${pendingReadsMax})`;
+      return Promise.reject(new OverloadedError('pendingReadsMax', `${reason}; retry later`));
     }
     if (signal?.aborted) return Promise.reject(new AbortedError(signal.reason));
     return new Promise((resolve, reject) => {
-      const settle = (): void => {};
-      const waiter: Waiter = { deadlineMs, atLeast, resolve, reject, settled: false, settle };
-      join(waiter);
+      const cleanUp = (): void => {};
+      const waiter: Waiter = { deadlineMs, atLeast, resolve, reject, settled: false, cleanUp };
+      enqueue(waiter);
       this.#count += 1;
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
       if (signal === undefined) return;
       const onAbort = (): void => this.#fail(waiter, new AbortedError(signal.reason));
       signal.addEventListener('abort', onAbort, { once: true });
-      waiter.settle = () => signal.removeEventListener('abort', onAbort);
+      waiter.cleanUp = () => signal.removeEventListener('abort', onAbort);
     });
   }
 
@@ -156,27 +155,26 @@ export class ReadBarriers {
 
   #settle(waiter: Waiter): void {
     waiter.settled = true;
-    waiter.settle();
+    waiter.cleanUp();
     this.#count -= 1;
-    if (waiter.atLeast !== undefined) this.#leave(waiter.atLeast, waiter);
+    if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);
   }
 
-  /** Whoever gives up leaves nothing behind: its slot may be far away. */
-  #leave(slot: Slot, waiter: Waiter): void {
+  /** Removes a settled waiter right away, because its slot may be far in the future. */
+  #removeFromSlot(slot: Slot, waiter: Waiter): void {
     const waiters = this.#bySlot.get(slot);
     waiters?.delete(waiter);
     if (waiters?.size === 0) this.#bySlot.delete(slot);
   }
 
   *#all(): Iterable<Waiter> {
-    for (const waiters of this.#asked.values()) yield* waiters;
+    for (const waiters of this.#inFlight.values()) yield* waiters;
     for (const waiters of this.#bySlot.values()) yield* waiters;
-    yield* this.#next;
+    yield* this.#queued;
   }
 }
 
-function tooLate({ atLeast }: Waiter): RslError {
+function deadlineError({ atLeast }: Waiter): RslError {
   if (atLeast !== undefined) return new SlotNotReachedError(atLeast);
-  const why = 'no leader with a quorum answered before the deadline; try again';
-  return new NotLeaderError(why);
+  return new NotLeaderError('no leader with a quorum responded before the deadline; try again');
 }

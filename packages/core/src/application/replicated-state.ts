@@ -1,3 +1,4 @@
+/** Saves and loads all replicated state: the state machine, sessions, group time and ballot. */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -8,41 +9,40 @@ import type { StateMachineRunner } from './state-machine-runner.ts';
 import { encodeImageHeader, type ImageHeader, ImageReader } from './image.ts';
 import { SavedImage } from './saved-image.ts';
 
-/** State machine, sessions, group time and ballots: all that executing slots has made (P9). */
 export class LocalReplicatedState implements ReplicatedState {
-  readonly #execution: StateMachineRunner;
+  readonly #runner: StateMachineRunner;
   readonly #machine: Pick<StateMachine, 'load' | 'save'>;
   #isLoading = false;
 
-  constructor(execution: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'save'>) {
-    this.#execution = execution;
+  constructor(runner: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'save'>) {
+    this.#runner = runner;
     this.#machine = machine;
   }
 
-  /** What the state machine holds is no state now: nobody executes or asks. */
+  /** While true, the state machine's contents are invalid and must not be executed on or read. */
   get isLoading(): boolean {
-    return this.#isLoading || this.#execution.isAwaitingSnapshot;
+    return this.#isLoading || this.#runner.isAwaitingSnapshot;
   }
 
   get executedThrough(): Slot {
-    return this.#execution.executedThrough;
+    return this.#runner.executedThrough;
   }
 
   get timeMs(): number {
-    return this.#execution.timeMs;
+    return this.#runner.timeMs;
   }
 
   get canSave(): boolean {
-    return !this.isLoading && !this.#execution.isMachineAhead;
+    return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
   get isComparable(): boolean {
-    return this.#execution.sessions.hasAllResults;
+    return this.#runner.sessions.hasAllResults;
   }
 
   save(): SavedImage {
-    requires(() => this.canSave, 'image-1 what is saved is the state after one slot (P9)');
-    const { executedThrough: slot, timeMs, highestBatchBallot, sessions } = this.#execution;
+    requires(() => this.canSave, 'image-1 an image is the state after exactly one slot (P9)');
+    const { executedThrough: slot, timeMs, highestBatchBallot, sessions } = this.#runner;
     const header = encodeImageHeader({ slot, timeMs, highestBatchBallot, sessions });
     return new SavedImage(header, this.#machine.save());
   }
@@ -54,27 +54,27 @@ export class LocalReplicatedState implements ReplicatedState {
     try {
       const header = await image.readHeader();
       this.#check(slot, header);
-      // What it has made durable by itself may be newer than the image: then it stays.
-      if (!this.#execution.hasApplied(slot)) await this.#loadMachine(slot, image);
-      this.#execution.install(slot, header);
+      // Do not overwrite the machine's own durable state if it is at least as new as the image.
+      if (!this.#runner.hasApplied(slot)) await this.#loadMachine(slot, image);
+      this.#runner.install(slot, header);
     } finally {
       this.#isLoading = false;
       await image.close();
     }
   }
 
-  /** Nothing has changed yet. */
-  #check(slot: Slot, { slot: found, timeMs, highestBatchBallot }: ImageHeader): void {
-    const execution = this.#execution;
-    if (found !== slot) throw new FrameError(`an image of slot ${found}, not of ${slot}`);
-    if (slot <= execution.executedThrough) {
-      throw new FrameError(`an image of slot ${slot}, which was executed before`);
+  /** Validates the header before any state is changed. */
+  #check(slot: Slot, { slot: actual, timeMs, highestBatchBallot }: ImageHeader): void {
+    const runner = this.#runner;
+    if (actual !== slot) throw new FrameError(`expected an image of slot ${slot}, got ${actual}`);
+    if (slot <= runner.executedThrough) {
+      throw new FrameError(`cannot load an image of slot ${slot}, which has already executed`);
     }
     if (
-      timeMs < execution.timeMs ||
-      compareBallots(highestBatchBallot, execution.highestBatchBallot) < 0
+      timeMs < runner.timeMs ||
+      compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0
     ) {
-      throw new FrameError('an image in which time or ballots go back');
+      throw new FrameError(`the image of slot ${slot} would move group time or the ballot back`);
     }
   }
 

@@ -1,3 +1,4 @@
+/** Collects the results of one slot and, once it has executed, passes them to local callers. */
 import type { BatchReader } from '../codec/batch.ts';
 import {
   OutcomeUnknownError,
@@ -12,17 +13,16 @@ import { sessionLimits } from '../sessions/session-limits.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
-/** Takes the results of one slot, and gives them to this replica's callers once it is executed. */
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /** Some slots are skipped: what sessions take for executed may have been in one of them. */
+  /** If slots are skipped, a command that its session counts as executed may not have run. */
   readonly #hasSkips: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
   readonly #proposals: ProposalQueue;
-  /** For each command of the slot the caller's sequence, or 0 if it is nobody's here. */
+  /** For each position in the batch, the local proposal's sequence, or 0 if there is none. */
   #sequences = new Float64Array(16);
-  #hasOwn = false;
+  #hasLocal = false;
   resultCount = 0;
 
   constructor(
@@ -41,12 +41,12 @@ export class ResultDispatcher implements BatchResults {
 
   begin(live: boolean): void {
     this.resultCount = 0;
-    this.#hasOwn = false;
-    if (live) this.#findOwn();
+    this.#hasLocal = false;
+    if (live) this.#findLocal();
   }
 
   isWanted(i: number): boolean {
-    return this.#plan.isResultRetained(i) || this.#isOwn(this.#plan.positionOf(i));
+    return this.#plan.isResultRetained(i) || this.#isLocal(this.#plan.positionOf(i));
   }
 
   push(result: Uint8Array): void {
@@ -55,73 +55,76 @@ export class ResultDispatcher implements BatchResults {
     if (i < this.#plan.count && this.isWanted(i)) this.#plan.storeResult(i, result);
   }
 
-  /** `skipped`: why what has no answer has none; without it, nobody waits for it here. */
+  /** If the slot was skipped, commands without an outcome are rejected with `skipped`. */
   dispatch(skipped?: RslError): void {
-    if (!this.#hasOwn) return;
-    this.#hasOwn = false;
-    for (let place = 0; place < this.#reader.count; place += 1) {
-      const sequence = this.#sequences[place] as number;
+    if (!this.#hasLocal) return;
+    this.#hasLocal = false;
+    for (let position = 0; position < this.#reader.count; position += 1) {
+      const sequence = this.#sequences[position] as number;
       if (sequence === 0) continue;
-      if (this.#plan.hasResult(place)) {
+      if (this.#plan.hasResult(position)) {
         const { results } = this.#plan;
-        const [start, end] = [results.start(place), results.end(place)];
+        const [start, end] = [results.start(position), results.end(position)];
         this.#proposals.resolve(sequence, results.bytes, start, end);
-      } else this.#say(sequence, this.#plan.outcomeAt(place) ?? skipped);
+      } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipped);
     }
   }
 
-  #say(sequence: number, answer: CommandOutcome | RslError | undefined): void {
-    if (answer === undefined) return;
-    if (answer instanceof RslError) this.#proposals.reject(sequence, answer);
-    else if (answer === 'gone' && this.#hasSkips) this.#proposals.reject(sequence, maybeSkipped());
-    else if (typeof answer === 'string') this.#proposals.reject(sequence, errorOf(answer));
-    else this.#proposals.resolve(sequence, answer);
+  #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
+    if (outcome === undefined) return;
+    if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);
+    else if (outcome === 'gone' && this.#hasSkips)
+      this.#proposals.reject(sequence, maybeSkippedError());
+    else if (typeof outcome === 'string') this.#proposals.reject(sequence, rejectionError(outcome));
+    else this.#proposals.resolve(sequence, outcome);
   }
 
-  #isOwn(place: number): boolean {
-    return this.#hasOwn && (this.#sequences[place] as number) > 0;
+  #isLocal(position: number): boolean {
+    return this.#hasLocal && (this.#sequences[position] as number) > 0;
   }
 
-  #findOwn(): void {
+  #findLocal(): void {
     const { count, segments } = this.#reader;
     const { epoch } = this.#proposals;
-    const isOwn = (s: { origin: number; epoch: number }): boolean =>
-      s.origin === this.#self && s.epoch === epoch;
-    this.#hasOwn = segments.some(isOwn);
-    if (!this.#hasOwn) return;
+    const isLocalSegment = (header: { origin: number; epoch: number }): boolean =>
+      header.origin === this.#self && header.epoch === epoch;
+    this.#hasLocal = segments.some(isLocalSegment);
+    if (!this.#hasLocal) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);
-    let at = 0;
+    let offset = 0;
     for (const segment of segments) {
       const { firstSequence } = segment;
-      const own = isOwn(segment);
+      const isLocal = isLocalSegment(segment);
       for (let i = 0; i < segment.count; i += 1) {
         const sequence = firstSequence + i;
-        this.#sequences[at + i] = own && this.#proposals.isPending(sequence) ? sequence : 0;
+        this.#sequences[offset + i] = isLocal && this.#proposals.isPending(sequence) ? sequence : 0;
       }
-      at += segment.count;
+      offset += segment.count;
     }
   }
 }
 
-const maybeSkipped = (): RslError =>
+const maybeSkippedError = (): RslError =>
   new OutcomeUnknownError(
-    'executed before, or in a slot that is skipped: read back what it would have changed',
+    'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
-function errorOf(refusal: RejectionReason): RslError {
+function rejectionError(reason: RejectionReason): RslError {
   const { sessionsMax, sessionWindowMax } = sessionLimits;
-  switch (refusal) {
+  switch (reason) {
     case 'expired':
-      return new SessionExpiredError('this session has ended; open another one');
+      return new SessionExpiredError('the session has ended; open a new one');
     case 'gone':
-      return new ResultGoneError('executed before, and its result is not kept any more');
-    case 'too-many-sessions':
-      return new OverloadedError('sessionsMax', `${sessionsMax} sessions are open; try later`);
+      return new ResultGoneError('the command executed earlier, but its result was discarded');
+    case 'too-many-sessions': {
+      const message = `too many open sessions (sessionsMax = ${sessionsMax}); try again later`;
+      return new OverloadedError('sessionsMax', message);
+    }
     case 'window-full':
       return new OverloadedError(
         'sessionWindowMax',
-        `more than ${sessionWindowMax} results of this session are not acknowledged, or more ` +
-          'bytes of them than are kept; wait for results before sending more',
+        `too many unacknowledged session results (sessionWindowMax = ${sessionWindowMax}), ` +
+          'or they are too large; wait for results before sending more commands',
       );
   }
 }

@@ -1,6 +1,6 @@
 /** Streams a snapshot image: the library's header, then the state machine's chunks. */
 
-/** The largest piece that a saved image comes in: a slice of what may be one huge chunk. */
+/** The maximum size of a yielded piece. Larger chunks from the state machine are sliced. */
 export const imageChunkBytes = 256 * 1024;
 
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
@@ -12,11 +12,11 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
   #first: Promise<IteratorResult<Uint8Array>> | undefined;
-  #left: Uint8Array;
-  #isOver = false;
+  #remaining: Uint8Array;
+  #isDone = false;
 
   constructor(header: Uint8Array, saved: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
-    this.#left = header;
+    this.#remaining = header;
     this.#chunks =
       Symbol.asyncIterator in saved ? saved[Symbol.asyncIterator]() : saved[Symbol.iterator]();
     // The body of a generator does not run until the first `next()`. Call it now, before another
@@ -31,26 +31,26 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   }
 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
-    while (this.#left.length === 0) {
-      if (this.#isOver) return over;
+    while (this.#remaining.length === 0) {
+      if (this.#isDone) return doneResult;
       const { done, value } = await (this.#takeFirst() ?? this.#chunks.next());
-      if (done === true) this.#isOver = true;
-      else this.#left = value;
+      if (done === true) this.#isDone = true;
+      else this.#remaining = value;
     }
-    const value = this.#left.subarray(0, imageChunkBytes);
-    this.#left = this.#left.subarray(value.length);
+    const value = this.#remaining.subarray(0, imageChunkBytes);
+    this.#remaining = this.#remaining.subarray(value.length);
     return { done: false, value };
   }
 
   async return(): Promise<IteratorResult<Uint8Array, undefined>> {
-    const wasOver = this.#isOver;
-    this.#isOver = true;
-    this.#left = nothing;
-    if (wasOver) return over;
+    const wasDone = this.#isDone;
+    this.#isDone = true;
+    this.#remaining = noBytes;
+    if (wasDone) return doneResult;
     const first = this.#takeFirst();
-    const isMore = first === undefined || (await first).done !== true;
-    if (isMore) await this.#chunks.return?.();
-    return over;
+    const hasMore = first === undefined || (await first).done !== true;
+    if (hasMore) await this.#chunks.return?.();
+    return doneResult;
   }
 
   /** Turns an exception from a synchronous iterator into a rejection. */
@@ -65,5 +65,5 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   }
 }
 
-const nothing = new Uint8Array(0);
-const over = { done: true, value: undefined } as const;
+const noBytes = new Uint8Array(0);
+const doneResult = { done: true, value: undefined } as const;

@@ -1,3 +1,4 @@
+/** Proposes session commands on behalf of remote clients, which number the commands themselves. */
 import type {
   CallOptions,
   CommandList,
@@ -16,35 +17,30 @@ import {
   type SessionKey,
   parseSessionId,
 } from '../sessions/session-key.ts';
-import type { ProposalApi } from '../proposals/proposal-api.ts';
+import type { ProposalApi, ProposalOrigin } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { controlMarker } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
-/** Of what a codec throws, which may quote all of the command: it goes back in one frame. */
-const saidCharactersMax = 200;
+/** Truncates a codec's error message, which may quote the whole command, to fit in a frame. */
+const detailCharactersMax = 200;
 
-/** Of commands that are bytes. */
-type Edge = Pick<ProposalApi<unknown, unknown>, 'proposeEncoded' | 'proposeMany'>;
+type EncodedApi = Pick<ProposalApi<unknown, unknown>, 'proposeEncoded' | 'proposeMany'>;
 type Decoder = Pick<CommandCodec<unknown, unknown>, 'decodeCommand'>;
 
-/** Sessions of clients elsewhere, as this replica's callers. */
 export class LocalSessionRelay implements SessionRelay {
-  readonly #calls: Edge;
+  readonly #api: EncodedApi;
   readonly #codec: Decoder;
 
-  constructor(calls: Edge, codec: Decoder = {}) {
-    this.#calls = calls;
+  constructor(api: EncodedApi, codec: Decoder = {}) {
+    this.#api = api;
     this.#codec = codec;
   }
 
   async open(ttlMs: number, options: CallOptions = {}): Promise<SessionId> {
     checkInteger('ttlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
-    return this.#say(
-      { kind: 'open', ttlMs },
-      (name) => sessionIdOf(decodeSessionKey(name)),
-      options,
-    );
+    const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
+    return this.#control({ kind: 'open', ttlMs }, decode, options);
   }
 
   propose(
@@ -53,16 +49,13 @@ export class LocalSessionRelay implements SessionRelay {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
-    const { slot, offset } = checkedName(session);
+    const { slot, offset } = checkedKey(session);
     const last = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
     checkInteger('firstSequence', firstSequence, 1, last);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
-    checkReadable(commands, this.#codec);
-    const under = { slot, offset, acknowledged };
-    this.#calls.proposeMany(commands, results, options, {
-      session: under,
-      firstSessionSequence: firstSequence,
-    });
+    checkDecodable(commands, this.#codec);
+    const origin = { session: { slot, offset, acknowledged }, firstSessionSequence: firstSequence };
+    this.#api.proposeMany(commands, results, options, origin);
   }
 
   async keepAlive(
@@ -71,49 +64,42 @@ export class LocalSessionRelay implements SessionRelay {
     options: CallOptions = {},
   ): Promise<void> {
     checkInteger('acknowledged', acknowledged, 0, Number.MAX_SAFE_INTEGER);
-    return this.#say(
-      { kind: 'keep-alive', key: checkedName(session), acknowledged },
-      () => {},
-      options,
-    );
+    const key = checkedKey(session);
+    return this.#control({ kind: 'keep-alive', key, acknowledged }, () => {}, options);
   }
 
   async close(session: SessionId, options: CallOptions = {}): Promise<void> {
-    return this.#say({ kind: 'close', key: checkedName(session) }, () => {}, options);
+    return this.#control({ kind: 'close', key: checkedKey(session) }, () => {}, options);
   }
 
-  #say<T>(
-    word: SessionControl,
-    decode: (answer: Uint8Array) => T,
+  #control<T>(
+    control: SessionControl,
+    decode: (result: Uint8Array) => T,
     options: CallOptions,
   ): Promise<T> {
-    return this.#calls.proposeEncoded(
-      () => encodeControl(word),
-      decode,
-      options,
-      () => ({ session: controlMarker }),
-    );
+    const origin = (): ProposalOrigin => ({ session: controlMarker });
+    return this.#api.proposeEncoded(() => encodeControl(control), decode, options, origin);
   }
 }
 
 /**
- * What nobody can decode would stop every replica, at every start. It is refused here, and not when
- * it is executed: replicas of two versions might differ there on what they can read (P7).
+ * An undecodable command would stop every replica, on every restart. It is rejected here rather
+ * than during execution, where replicas of different versions could disagree about it.
  */
-function checkReadable(commands: CommandList, codec: Decoder): void {
+function checkDecodable(commands: CommandList, codec: Decoder): void {
   if (codec.decodeCommand === undefined) return;
   try {
     for (let i = 0; i < commandCountOf(commands); i += 1)
       codec.decodeCommand(commandAt(commands, i));
   } catch (cause) {
-    const said = String(cause).slice(0, saidCharactersMax);
-    const why = `a command cannot be decoded; use the codec of the replicas: ${said}`;
-    throw new RslError('RSL_COMMAND_UNREADABLE', 'not-executed', why, { cause });
+    const detail = String(cause).slice(0, detailCharactersMax);
+    const message = `failed to decode a command; use the same codec as the replicas: ${detail}`;
+    throw new RslError('RSL_COMMAND_UNREADABLE', 'not-executed', message, { cause });
   }
 }
 
-function checkedName(session: SessionId): SessionKey {
-  const name = parseSessionId(session);
-  if (name === undefined) throw new InvalidOptionError('session', 'no session has such an id');
-  return name;
+function checkedKey(session: SessionId): SessionKey {
+  const key = parseSessionId(session);
+  if (key === undefined) throw new InvalidOptionError('session', 'not a valid session ID');
+  return key;
 }

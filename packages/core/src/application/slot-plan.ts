@@ -1,3 +1,8 @@
+/**
+ * Decides which commands of a slot execute, and presents them to the state machine as a batch.
+ * Session control commands, duplicates and rejected commands are excluded. A *position* counts all
+ * commands in the slot, while an index `i` counts only those that execute.
+ */
 import type { BatchReader } from '../codec/batch.ts';
 import type { SegmentHeader, SegmentSession } from '../codec/segment.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -8,42 +13,38 @@ import type { SessionState } from '../sessions/session-state.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
-/** Why a command was not executed: the same on every replica. */
+/** Why a command was not executed. Every replica reaches the same verdict. */
 export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
-/** Commands in consecutive places that are consecutive sequences of one session. */
+/** Adjacent commands with consecutive sequences of one session. */
 interface Run {
   readonly session: SessionState;
   readonly sequence: number;
-  readonly place: number;
+  readonly position: number;
   readonly count: number;
-  /** One command, which is here once more. */
+  /** A single command that is a duplicate of an earlier one. */
   readonly isRepeat: boolean;
 }
 
-const nothing = new Uint8Array(0);
+const emptyResult = new Uint8Array(0);
 
-/**
- * What becomes of each command of one slot, and the batch of those that execute: all of them, but
- * for repeated commands of a session and words about sessions (P9).
- */
 export class SlotPlan implements Batch {
   readonly #reader: BatchReader;
   readonly #sessions: SessionTable;
-  /** Of the commands that execute. */
   readonly results = new SlotResults();
-  /** Places of the commands that execute, unless all do: so many of them. */
+  /** The positions of the commands that execute. Unused if `#isPlain`. */
   #chosen = new Uint32Array(16);
   #chosenCount = 0;
-  /** Of commands that do not execute. */
-  readonly #answers = new Map<number, CommandOutcome>();
+  /** By position, for commands that do not execute. */
+  readonly #outcomes = new Map<number, CommandOutcome>();
   #hasResult = new Uint8Array(16);
-  /** Commands under sessions that execute or are repeated: most often a whole segment is one. */
+  /** Session commands that execute or are duplicates. Usually a whole segment is one run. */
   #runs: Run[] = [];
-  /** For each place which of them has it, from 1; 0: none. */
+  /** For each position, its index in `#runs` plus one, or 0 if it is in no run. */
   #runOf = new Uint32Array(16);
-  #isWhole = true;
+  /** True if the slot involves no sessions, so every command executes. */
+  #isPlain = true;
   /** Sessions closed in this slot, in order. */
   closedSessions: SessionState[] = [];
   slot: Slot = 0;
@@ -58,7 +59,7 @@ export class SlotPlan implements Batch {
   // ---- the batch, as the state machine sees it
 
   get count(): number {
-    return this.#isWhole ? this.#reader.count : this.#chosenCount;
+    return this.#isPlain ? this.#reader.count : this.#chosenCount;
   }
 
   get bytes(): Uint8Array {
@@ -74,23 +75,22 @@ export class SlotPlan implements Batch {
   }
 
   session(i: number): SessionId | undefined {
-    return this.#isWhole ? undefined : this.#runAt(this.positionOf(i))?.session.id;
+    return this.#isPlain ? undefined : this.#runAt(this.positionOf(i))?.session.id;
   }
 
-  /** The place, among all commands of the slot, of the i-th one that executes. */
   positionOf(i: number): number {
-    return this.#isWhole ? i : (this.#chosen[i] as number);
+    return this.#isPlain ? i : (this.#chosen[i] as number);
   }
 
-  /** Places of the commands that execute; undefined: all that the slot has. */
+  /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
-    const isAll = this.#isWhole || this.#chosenCount === this.#reader.count;
+    const isAll = this.#isPlain || this.#chosenCount === this.#reader.count;
     return isAll ? undefined : this.#chosen.slice(0, this.#chosenCount);
   }
 
-  // ---- before it executes
+  // ---- before execution
 
-  /** The reader holds a batch: decides what executes, and does what is said about sessions. */
+  /** Plans the batch that is open in the reader, and applies its session control commands. */
   begin(slot: Slot, timeMs: number, live: boolean): void {
     this.slot = slot;
     this.timeMs = timeMs;
@@ -98,18 +98,18 @@ export class SlotPlan implements Batch {
     this.closedSessions = [];
     const { count, segments } = this.#reader;
     this.#clear(count);
-    this.#isWhole = segments.every(({ isControl, session }) => !isControl && session === undefined);
-    if (this.#isWhole) return;
-    let at = 0;
+    this.#isPlain = segments.every(({ isControl, session }) => !isControl && session === undefined);
+    if (this.#isPlain) return;
+    let first = 0;
     for (const segment of segments) {
-      this.#plan(segment, at);
-      at += segment.count;
+      this.#planSegment(segment, first);
+      first += segment.count;
     }
   }
 
   #clear(count: number): void {
     this.results.reset(count);
-    this.#answers.clear();
+    this.#outcomes.clear();
     this.#chosenCount = 0;
     this.#runs = [];
     this.#runOf.fill(0, 0, count);
@@ -120,128 +120,129 @@ export class SlotPlan implements Batch {
     this.#chosen = new Uint32Array(2 * count);
   }
 
-  #plan({ count, isControl, session }: SegmentHeader, at: number): void {
+  #planSegment({ count, isControl, session }: SegmentHeader, first: number): void {
     if (isControl) {
-      for (let i = at; i < at + count; i += 1) this.#answers.set(i, this.#control(i));
+      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, this.#applyControl(i));
     } else if (session === undefined) {
-      this.#choose(at, count);
+      this.#choose(first, count);
     } else {
-      this.#planUnder(session, at, count);
+      this.#planSession(session, first, count);
     }
   }
 
-  #planUnder(part: SegmentSession, at: number, count: number): void {
-    const session = this.#sessions.touch(part);
+  #planSession(header: SegmentSession, first: number, count: number): void {
+    const session = this.#sessions.touch(header);
     if (session === undefined) {
-      for (let i = at; i < at + count; i += 1) this.#answers.set(i, 'expired');
+      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, 'expired');
       return;
     }
-    this.#sessions.acknowledge(session, part.acknowledged, count);
+    this.#sessions.acknowledge(session, header.acknowledged, count);
     for (let i = 0; i < count; ) {
-      i += this.#planRun(session, part.firstSequence + i, at + i, count - i);
+      i += this.#planRun(session, header.firstSequence + i, first + i, count - i);
     }
   }
 
-  /** Gives how many commands it has seen to. */
-  #planRun(session: SessionState, sequence: number, place: number, countMax: number): number {
-    const standing = session.statusOf(sequence);
-    if (standing === 'gone' || standing === 'refused') {
-      this.#answers.set(place, standing === 'gone' ? 'gone' : 'window-full');
+  /** Returns the number of commands that it planned. */
+  #planRun(session: SessionState, sequence: number, position: number, countMax: number): number {
+    const status = session.statusOf(sequence);
+    if (status === 'gone' || status === 'refused') {
+      this.#outcomes.set(position, status === 'gone' ? 'gone' : 'window-full');
       return 1;
     }
-    const isFirst = standing === 'new';
-    const count = isFirst ? session.begin(sequence, countMax) : 1;
-    this.#runs.push({ session, sequence, place, count, isRepeat: !isFirst });
-    this.#runOf.fill(this.#runs.length, place, place + count);
-    if (isFirst) this.#choose(place, count);
+    const isNew = status === 'new';
+    const count = isNew ? session.begin(sequence, countMax) : 1;
+    this.#runs.push({ session, sequence, position, count, isRepeat: !isNew });
+    this.#runOf.fill(this.#runs.length, position, position + count);
+    if (isNew) this.#choose(position, count);
     return count;
   }
 
-  #runAt(place: number): Run | undefined {
-    const number = this.#runOf[place] as number;
+  #runAt(position: number): Run | undefined {
+    const number = this.#runOf[position] as number;
     return number === 0 ? undefined : this.#runs[number - 1];
   }
 
-  #choose(place: number, count: number): void {
+  #choose(position: number, count: number): void {
     const [chosen, before] = [this.#chosen, this.#chosenCount];
-    for (let i = 0; i < count; i += 1) chosen[before + i] = place + i;
+    for (let i = 0; i < count; i += 1) chosen[before + i] = position + i;
     this.#chosenCount += count;
   }
 
-  #control(place: number): CommandOutcome {
+  #applyControl(position: number): CommandOutcome {
     const { bytes } = this.#reader;
-    const word = decodeControl(bytes.subarray(this.#reader.start(place), this.#reader.end(place)));
-    if (word.kind === 'open') {
-      const session = this.#sessions.open({ slot: this.slot, offset: place }, word.ttlMs);
+    const control = decodeControl(
+      bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
+    );
+    if (control.kind === 'open') {
+      const session = this.#sessions.open({ slot: this.slot, offset: position }, control.ttlMs);
       return session === undefined ? 'too-many-sessions' : encodeSessionKey(session);
     }
-    const session = this.#sessions.touch(word.key);
+    const session = this.#sessions.touch(control.key);
     if (session === undefined) return 'expired';
-    if (word.kind === 'keep-alive') {
-      this.#sessions.acknowledge(session, word.acknowledged);
+    if (control.kind === 'keep-alive') {
+      this.#sessions.acknowledge(session, control.acknowledged);
     } else {
       this.#sessions.close(session);
       this.closedSessions.push(session);
     }
-    return nothing;
+    return emptyResult;
   }
 
-  // ---- when it has executed
+  // ---- during and after execution
 
-  /** True if a session keeps the result of the i-th command that executes. */
+  /** True if a session retains the result of command `i`. */
   isResultRetained(i: number): boolean {
-    return !this.#isWhole && this.#runOf[this.positionOf(i)] !== 0;
+    return !this.#isPlain && this.#runOf[this.positionOf(i)] !== 0;
   }
 
-  /** The result of the i-th command that executes. */
   storeResult(i: number, result: Uint8Array): void {
-    const place = this.positionOf(i);
-    this.results.put(place, result);
-    this.#hasResult[place] = 1;
+    const position = this.positionOf(i);
+    this.results.put(position, result);
+    this.#hasResult[position] = 1;
   }
 
-  /** Every result is there; or none, if the state had the effect of this slot before. */
-  finish(isKnown: boolean): void {
-    for (const run of this.#runs) if (!run.isRepeat) this.#keepResults(run, isKnown);
+  /** Stores the results in their sessions. `hasResults` is false if the slot did not run here. */
+  finish(hasResults: boolean): void {
+    for (const run of this.#runs) if (!run.isRepeat) this.#retainResults(run, hasResults);
     for (const run of this.#runs)
-      if (run.isRepeat) this.#answers.set(run.place, this.#resultOf(run));
+      if (run.isRepeat) this.#outcomes.set(run.position, this.#resultOf(run));
   }
 
-  /** If its session is open still: many together, for an object for each would be dear. */
-  #keepResults({ count, place, sequence, session }: Run, isKnown: boolean): void {
+  /** Results are stored packed, because one object per result would be expensive. */
+  #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
-    if (!isKnown) {
+    if (!hasResults) {
       for (let i = 0; i < count; i += 1) this.#sessions.finish(session, sequence + i, undefined);
       return;
     }
     for (let i = 0; i < count; ) {
-      const together = this.results.copyPacked(place + i, count - i);
-      this.#sessions.finishAll(session, sequence + i, together);
-      i += together.ends.length;
+      const packed = this.results.copyPacked(position + i, count - i);
+      this.#sessions.finishAll(session, sequence + i, packed);
+      i += packed.ends.length;
     }
   }
 
-  /** It has executed, and somebody wanted its result: that is in `results`. */
-  hasResult(place: number): boolean {
-    return this.#hasResult[place] === 1;
+  /** True if the command executed and its result was stored in `results`. */
+  hasResult(position: number): boolean {
+    return this.#hasResult[position] === 1;
   }
 
-  /** What else its caller hears; undefined if nobody wanted to know. */
-  outcomeAt(place: number): CommandOutcome | undefined {
-    return this.#answers.get(place);
+  /** The outcome of a control, duplicate or rejected command. Undefined for any other. */
+  outcomeAt(position: number): CommandOutcome | undefined {
+    return this.#outcomes.get(position);
   }
 
   #resultOf({ sequence, session }: Run): CommandOutcome {
-    const kept = session.resultOf(sequence);
-    if (kept !== undefined) return kept;
-    // Executed, closed or acknowledged in this very slot: the result is in it.
-    const run = this.#runs.find(
-      (other) => other.session === session && has(other, sequence),
-    ) as Run;
-    const first = run.place + sequence - run.sequence;
+    const retained = session.resultOf(sequence);
+    if (retained !== undefined) return retained;
+    // The original ran in this same slot, but its session has since closed or acknowledged it.
+    const isOriginal = (run: Run): boolean =>
+      run.session === session && containsSequence(run, sequence);
+    const run = this.#runs.find(isOriginal) as Run;
+    const first = run.position + sequence - run.sequence;
     return this.hasResult(first) ? this.results.copy(first) : 'gone';
   }
 }
 
-const has = (run: Run, sequence: number): boolean =>
+const containsSequence = (run: Run, sequence: number): boolean =>
   sequence >= run.sequence && sequence < run.sequence + run.count;

@@ -1,74 +1,70 @@
+/** Stores a slot's results back to back in a reused buffer, to avoid one object per result. */
 import { copyBytes, copyTo } from '../codec/bytes.ts';
 import type { PackedResults } from '../sessions/session-state.ts';
 
-/** Memory that a slot with large results has made larger is given back. */
-const bytesKeptMax = 1024 * 1024;
-/** Results that are kept together: whoever keeps one of them keeps all. */
-const togetherBytesMax = 16 * 1024;
+/** A buffer that has grown beyond this is released when the next slot starts. */
+const reusedBytesMax = 1024 * 1024;
+/** Bounds a packed copy, since retaining one of its results retains all of them. */
+const packedBytesMax = 16 * 1024;
 
-/**
- * The results of one slot, one after the other, by the places of their commands: in memory that the
- * next slot uses again, so that no result needs an object of its own.
- */
 export class SlotResults {
   #bytes = new Uint8Array(4_096);
   #starts = new Uint32Array(16);
   #ends = new Uint32Array(16);
-  #endsTogether = new Uint32Array(16);
+  #packedEnds = new Uint32Array(16);
   #used = 0;
 
-  /** Where they lie until the next slot begins. */
+  /** Valid until the next `reset`. */
   get bytes(): Uint8Array {
     return this.#bytes;
   }
 
   reset(count: number): void {
     this.#used = 0;
-    if (this.#bytes.length > bytesKeptMax) this.#bytes = new Uint8Array(4_096);
+    if (this.#bytes.length > reusedBytesMax) this.#bytes = new Uint8Array(4_096);
     if (this.#starts.length >= count) return;
     this.#starts = new Uint32Array(2 * count);
     this.#ends = new Uint32Array(2 * count);
-    this.#endsTogether = new Uint32Array(2 * count);
+    this.#packedEnds = new Uint32Array(2 * count);
   }
 
-  /** A copy of it is the result of the command at that place; places only go up. */
-  put(place: number, result: Uint8Array): void {
+  /** Copies in the result of the command at `position`. Positions must be ascending. */
+  put(position: number, result: Uint8Array): void {
     const start = this.#used;
     const end = start + result.length;
     if (end > this.#bytes.length) this.#grow(end);
     copyTo(this.#bytes, start, result);
-    this.#starts[place] = start;
-    this.#ends[place] = end;
+    this.#starts[position] = start;
+    this.#ends[position] = end;
     this.#used = end;
   }
 
-  start(place: number): number {
-    return this.#starts[place] as number;
+  start(position: number): number {
+    return this.#starts[position] as number;
   }
 
-  end(place: number): number {
-    return this.#ends[place] as number;
+  end(position: number): number {
+    return this.#ends[position] as number;
   }
 
-  /** A copy, for whoever keeps it. */
-  copy(place: number): Uint8Array {
-    return copyBytes(this.#bytes, this.start(place), this.end(place));
+  copy(position: number): Uint8Array {
+    return copyBytes(this.#bytes, this.start(position), this.end(position));
   }
 
   /**
-   * A copy of the results from `place` on, which all have one: of so many as are small enough to be
-   * kept together, at least one and at most `countMax`.
+   * Copies up to `countMax` consecutive results, all of which must be present. Stops before
+   * exceeding `packedBytesMax`, but always copies at least one.
    */
-  copyPacked(place: number, countMax: number): PackedResults {
-    const from = this.start(place);
-    const [all, ends] = [this.#ends, this.#endsTogether];
+  copyPacked(position: number, countMax: number): PackedResults {
+    const from = this.start(position);
+    const [allEnds, ends] = [this.#ends, this.#packedEnds];
     let count = 0;
     for (; count < countMax; count += 1) {
-      const end = (all[place + count] as number) - from;
-      if (end > togetherBytesMax && count > 0) break;
+      const end = (allEnds[position + count] as number) - from;
+      if (end > packedBytesMax && count > 0) break;
       ends[count] = end;
     }
-    const to = this.end(place + count - 1);
+    const to = this.end(position + count - 1);
     return { bytes: copyBytes(this.#bytes, from, to), ends: ends.subarray(0, count) };
   }
 

@@ -1,41 +1,42 @@
+/** Tests restoring a state machine from a snapshot and the log. */
 import { expect, test } from 'vitest';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults } from '../ports/state-machine.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { type StandaloneLog, StandaloneMachine } from '../testing/standalone-machine.ts';
-import type { SnapshotSource } from '../engine/recovery.ts';
+import type { SnapshotSource } from './restore.ts';
 
-async function* bytesOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
   yield* chunks;
 }
 
-/** A group's first slots, executed; and the image after one of them. */
-async function history(slots: number, imageOf: Slot) {
+/** Executes `slots` slots, and saves an image after slot `imageSlot`. */
+async function history(slots: number, imageSlot: Slot) {
   const machine = new DigestMachine();
-  const lone = new StandaloneMachine(machine);
+  const standalone = new StandaloneMachine(machine);
   const image: Uint8Array[] = [];
   for (let slot = 1; slot <= slots; slot += 1) {
-    lone.execute(`command ${slot}`);
-    if (slot !== imageOf) continue;
-    for await (const chunk of lone.state.save()) image.push(chunk);
+    standalone.execute(`command ${slot}`);
+    if (slot !== imageSlot) continue;
+    for await (const chunk of standalone.state.save()) image.push(chunk);
   }
-  return { machine, log: lone.log, image };
+  return { machine, log: standalone.log, image };
 }
 
-/** A machine that says which slots it executed; `reflects` by a state of its own. */
-class TellingMachine extends DigestMachine {
+/** Records the slots that it executes. `appliedThrough` simulates its own durable state. */
+class RecordingMachine extends DigestMachine {
   readonly slots: Slot[] = [];
   readonly live: boolean[] = [];
   loads = 0;
-  readonly #reflects: Slot;
+  readonly #appliedThrough: Slot;
 
-  constructor(reflects = 0) {
+  constructor(appliedThrough = 0) {
     super(({ slot }) => this.slots.push(slot));
-    this.#reflects = reflects;
+    this.#appliedThrough = appliedThrough;
   }
 
   async open(): Promise<Slot> {
-    return this.#reflects;
+    return this.#appliedThrough;
   }
 
   override execute(batch: Batch, results: BatchResults): void {
@@ -49,120 +50,130 @@ class TellingMachine extends DigestMachine {
   }
 }
 
-/** Started on this log, with one image kept; and the slots that whoever keeps it heard of. */
-async function started(
+/** Starts on `log` with an optional snapshot. `notified` lists the slots passed to the source. */
+async function startOn(
   log: StandaloneLog,
-  kept: { readonly slot: Slot; readonly image: readonly Uint8Array[] } | undefined,
-  machine = new TellingMachine(),
-  begun?: 'awaiting-snapshot',
+  snapshot: { readonly slot: Slot; readonly image: readonly Uint8Array[] } | undefined,
+  machine = new RecordingMachine(),
+  loadResult?: 'awaiting-snapshot',
 ) {
-  const lone = new StandaloneMachine(machine, log);
-  const heard: Slot[] = [];
-  const keeper: SnapshotSource = {
+  const standalone = new StandaloneMachine(machine, log);
+  const notified: Slot[] = [];
+  const source: SnapshotSource = {
     loadLatest: async () => {
-      if (kept !== undefined) await lone.state.load(kept.slot, bytesOf(kept.image));
-      return begun;
+      if (snapshot !== undefined)
+        await standalone.state.load(snapshot.slot, streamOf(snapshot.image));
+      return loadResult;
     },
-    onExecuted: (slot) => heard.push(slot),
+    onExecuted: (slot) => notified.push(slot),
   };
-  await lone.start(keeper);
-  return { lone, machine, heard };
+  await standalone.start(source);
+  return { standalone, machine, notified };
 }
 
-test('a kept state is loaded, and only the slots behind it are executed', async () => {
-  const { log, image, machine: first } = await history(9, 6);
-  const { machine, heard } = await started(log, { slot: 6, image });
+test('loads the snapshot and replays only the slots after it', async () => {
+  const { log, image, machine: original } = await history(9, 6);
+  const { machine, notified } = await startOn(log, { slot: 6, image });
   expect(machine.slots).toEqual([7, 8, 9]);
-  expect(heard).toEqual([7, 8, 9]);
-  expect(machine.digest).toBe(first.digest);
+  expect(notified).toEqual([7, 8, 9]);
+  expect(machine.digest).toBe(original.digest);
 });
 
-test('older records than the kept state are skipped, also all of them', async () => {
-  const { image, machine: first } = await history(9, 9);
+test('replays nothing if the snapshot is ahead of the whole log', async () => {
+  const { image, machine: original } = await history(9, 9);
   const { log } = await history(4, 4);
-  const { lone, machine } = await started(log, { slot: 9, image });
+  const { standalone, machine } = await startOn(log, { slot: 9, image });
   expect(machine.slots).toEqual([]);
-  expect(machine.digest).toBe(first.digest);
-  expect(lone.state.executedThrough).toBe(9);
+  expect(machine.digest).toBe(original.digest);
+  expect(standalone.state.executedThrough).toBe(9);
 });
 
-test('a kept state that just reaches the first slot of the log will do', async () => {
-  const { log, image, machine: first } = await history(9, 4);
+test('accepts a snapshot that ends just before the first slot of the log', async () => {
+  const { log, image, machine: original } = await history(9, 4);
   log.truncate(5);
-  const { machine } = await started(log, { slot: 4, image });
-  expect(machine.digest).toBe(first.digest);
+  const { machine } = await startOn(log, { slot: 4, image });
+  expect(machine.digest).toBe(original.digest);
 });
 
-test('without a state that reaches the log nothing starts: RSL_LOG_TRUNCATED (S6)', async () => {
+test('throws RSL_LOG_TRUNCATED if no snapshot connects to the log (S6)', async () => {
   const { log, image } = await history(9, 4);
   log.truncate(6);
-  for (const kept of [{ slot: 4, image }, undefined]) {
-    await expect(started(log, kept)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
+  for (const snapshot of [{ slot: 4, image }, undefined]) {
+    await expect(startOn(log, snapshot)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   }
 });
 
-test('without a state that reaches the log nothing is executed until one is loaded', async () => {
-  const { log, image, machine: first } = await history(9, 7);
+test('executes nothing while it awaits a snapshot', async () => {
+  const { log, image, machine: original } = await history(9, 7);
   log.truncate(6);
-  for (const reflects of [0, 3]) {
-    const machine = new TellingMachine(reflects);
-    const { lone, heard } = await started(log.copy(), undefined, machine, 'awaiting-snapshot');
-    expect([lone.state.executedThrough, lone.state.canSave, heard]).toEqual([0, false, []]);
-    await lone.state.load(7, bytesOf(image));
-    expect([lone.state.executedThrough, lone.state.canSave]).toEqual([7, true]);
-    for (const { slot, value } of await log.read(8, 9)) lone.replay(slot, value);
-    expect(machine.digest).toBe(first.digest);
-    // What it had executed in an earlier life has no effects on the world again.
+  for (const appliedThrough of [0, 3]) {
+    const machine = new RecordingMachine(appliedThrough);
+    const { standalone, notified } = await startOn(
+      log.copy(),
+      undefined,
+      machine,
+      'awaiting-snapshot',
+    );
+    expect([standalone.state.executedThrough, standalone.state.canSave, notified]).toEqual([
+      0,
+      false,
+      [],
+    ]);
+    await standalone.state.load(7, streamOf(image));
+    expect([standalone.state.executedThrough, standalone.state.canSave]).toEqual([7, true]);
+    for (const { slot, value } of await log.read(8, 9)) standalone.replay(slot, value);
+    expect(machine.digest).toBe(original.digest);
+    // Slots executed before the restart are not live, so they have no external effects.
     expect(machine.live).toEqual([false, false]);
-    lone.execute('10');
+    standalone.execute('10');
     expect(machine.live.at(-1)).toBe(true);
   }
 });
 
-test('a state that reaches the log will do, whatever else is said', async () => {
+test('does not wait if the snapshot connects to the log, even if the source says to', async () => {
   const { log, image } = await history(9, 6);
   log.truncate(5);
-  const { machine } = await started(
+  const { machine } = await startOn(
     log,
     { slot: 6, image },
-    new TellingMachine(),
+    new RecordingMachine(),
     'awaiting-snapshot',
   );
   expect(machine.slots).toEqual([7, 8, 9]);
 });
 
-test('without a kept state the whole log is executed', async () => {
-  const { log, machine: first } = await history(5, 1);
-  const { machine } = await started(log, undefined);
+test('replays the whole log if there is no snapshot', async () => {
+  const { log, machine: original } = await history(5, 1);
+  const { machine } = await startOn(log, undefined);
   expect(machine.slots).toEqual([1, 2, 3, 4, 5]);
-  expect(machine.digest).toBe(first.digest);
+  expect(machine.digest).toBe(original.digest);
 });
 
-test('of a state machine with a state of its own, the newer of both states counts', async () => {
+test('uses the newer of the snapshot and the state machine’s own durable state', async () => {
   const { log, image } = await history(9, 6);
   log.truncate(5);
-  const older = await started(log, { slot: 6, image }, new TellingMachine(3));
+  const older = await startOn(log, { slot: 6, image }, new RecordingMachine(3));
   expect([older.machine.loads, older.machine.slots]).toEqual([1, [7, 8, 9]]);
-  const newer = await started(log, { slot: 6, image }, new TellingMachine(8));
+  const newer = await startOn(log, { slot: 6, image }, new RecordingMachine(8));
   expect([newer.machine.loads, newer.machine.slots]).toEqual([0, [9]]);
-  // Sessions, time and ballots came with the kept state all the same.
-  expect(newer.lone.state.executedThrough).toBe(9);
-  expect(newer.lone.state.timeMs).toBe(older.lone.state.timeMs);
+  // Sessions, group time and ballots still come from the snapshot.
+  expect(newer.standalone.state.executedThrough).toBe(9);
+  expect(newer.standalone.state.timeMs).toBe(older.standalone.state.timeMs);
 });
 
-test('while a state machine is ahead of what is executed, nothing can be saved', async () => {
+test('cannot save while the state machine is ahead of the executed slots', async () => {
   const { log } = await history(4, 1);
-  const { lone } = await started(log, undefined, new TellingMachine(6));
-  expect(lone.state.canSave).toBe(false);
-  lone.execute('5');
-  expect(lone.state.canSave).toBe(false);
-  lone.execute('6');
-  expect(lone.state.canSave).toBe(true);
+  const { standalone } = await startOn(log, undefined, new RecordingMachine(6));
+  expect(standalone.state.canSave).toBe(false);
+  standalone.execute('5');
+  expect(standalone.state.canSave).toBe(false);
+  standalone.execute('6');
+  expect(standalone.state.canSave).toBe(true);
 });
 
-test('a state of its own will not do where the log begins late: sessions are missing', async () => {
+test('the machine’s own durable state does not make up for a truncated log', async () => {
   const { log } = await history(9, 4);
   log.truncate(6);
-  const start = started(log, undefined, new TellingMachine(8));
+  const start = startOn(log, undefined, new RecordingMachine(8));
   await expect(start).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
 });

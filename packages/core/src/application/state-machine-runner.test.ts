@@ -1,3 +1,4 @@
+/** Tests void batches, group time and result delivery in `StateMachineRunner`. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api.ts';
 import { sealBatch } from '../codec/batch.ts';
@@ -19,80 +20,80 @@ function batch(round: number, stampMs: number, ...commands: string[]): Value {
   return sealBatch(stampMs, ballot(round), segments);
 }
 
-function stage(): {
-  execution: StateMachineRunner;
+function setUp(): {
+  runner: StateMachineRunner;
   proposals: ProposalQueue;
   executed: ExecutedDigest[];
 } {
   const executed: ExecutedDigest[] = [];
   const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
-  const machine = new DigestMachine((what) => executed.push(what));
-  return { execution: new StateMachineRunner(machine, 1, proposals), proposals, executed };
+  const machine = new DigestMachine((digest) => executed.push(digest));
+  return { runner: new StateMachineRunner(machine, 1, proposals), proposals, executed };
 }
 
-test('a batch of a lower ballot after one of a higher ballot is void', () => {
-  // Leader 1.1 is cut off with a command that it gets late; only it votes for it, in slot 3. Leader
-  // 1.2 has begun without that vote, so the command was sent again, and executes in slot 2. Leader
-  // 1.3 hears of the vote and proposes it in slot 3: whoever executed it there would do it twice.
-  const { execution, executed } = stage();
-  execution.execute(1, batch(2, 10), true);
-  execution.execute(2, batch(2, 10, 'add 5'), true);
-  execution.execute(3, batch(1, 99, 'add 5'), true);
-  execution.execute(4, batch(3, 20, 'next'), true);
+test('voids a batch of a lower ballot that follows one of a higher ballot', () => {
+  // The leader of round 1 is partitioned and casts the only vote for a command, in slot 3. The
+  // leader of round 2 never sees that vote, so the command is resent and executes in slot 2. The
+  // leader of round 3 adopts the vote in slot 3, where executing it would apply it twice.
+  const { runner, executed } = setUp();
+  runner.execute(1, batch(2, 10), true);
+  runner.execute(2, batch(2, 10, 'add 5'), true);
+  runner.execute(3, batch(1, 99, 'add 5'), true);
+  runner.execute(4, batch(3, 20, 'next'), true);
   expect(executed.map(({ slot, commands }) => [slot, ...commands])).toEqual([
     [1],
     [2, 'add 5'],
     [4, 'next'],
   ]);
-  expect(execution.voidBatches).toBe(1);
-  expect(execution.executedThrough).toBe(4);
-  expect(execution.timeMs).toBe(20);
+  expect(runner.voidBatches).toBe(1);
+  expect(runner.executedThrough).toBe(4);
+  expect(runner.timeMs).toBe(20);
 });
 
-test('what an earlier leader proposed executes, if nothing later came before it', () => {
-  const { execution, executed } = stage();
-  execution.execute(1, batch(1, 10, 'a'), true);
-  execution.execute(2, batch(1, 11, 'b'), true);
-  execution.execute(3, batch(2, 12, 'c'), true);
+test('executes an earlier leader’s batch if no higher ballot precedes it', () => {
+  const { runner, executed } = setUp();
+  runner.execute(1, batch(1, 10, 'a'), true);
+  runner.execute(2, batch(1, 11, 'b'), true);
+  runner.execute(3, batch(2, 12, 'c'), true);
   expect(executed).toHaveLength(3);
 });
 
-test('group time never goes back, whatever the stamps say (P10)', () => {
-  const { execution, executed } = stage();
+test('group time never decreases, even if timestamps do (P10)', () => {
+  const { runner, executed } = setUp();
   for (const [i, stampMs] of [50, 40, 60].entries()) {
-    execution.execute(i + 1, batch(1, stampMs, 'x'), true);
+    runner.execute(i + 1, batch(1, stampMs, 'x'), true);
   }
   expect(executed.map(({ timeMs }) => timeMs)).toEqual([50, 50, 60]);
 });
 
-test('a no-op takes a slot and nothing else', () => {
-  const { execution, executed } = stage();
-  execution.execute(1, noOp, true);
-  expect(execution.executedThrough).toBe(1);
+test('a no-op only advances the executed slot', () => {
+  const { runner, executed } = setUp();
+  runner.execute(1, noOp, true);
+  expect(runner.executedThrough).toBe(1);
   expect(executed).toEqual([]);
 });
 
-test('results go to whoever waits here, by sequence, and only of this start', () => {
-  const { execution, proposals } = stage();
+test('delivers results to local callers, ignoring commands from an earlier epoch', () => {
+  const { runner, proposals } = setUp();
   const results: string[] = [];
   const sink: ResultListener = {
     result: (i, bytes) => results.push(`${i} ${new TextDecoder().decode(bytes)}`),
     error: () => {},
   };
   proposals.add([bytesOf('a'), bytesOf('b')], sink, 1e9);
-  const mine = proposals.takeSegment(ballot(1), 100, 1_000) as Uint8Array;
-  const before = encodeSegment({ origin: 1, epoch: 6, firstSequence: 1 }, [bytesOf('old')]);
-  execution.execute(1, sealBatch(1, ballot(1), [before]), true);
+  const current = proposals.takeSegment(ballot(1), 100, 1_000) as Uint8Array;
+  const earlier = encodeSegment({ origin: 1, epoch: 6, firstSequence: 1 }, [bytesOf('old')]);
+  runner.execute(1, sealBatch(1, ballot(1), [earlier]), true);
   expect(results).toEqual([]);
-  execution.execute(2, sealBatch(1, ballot(1), [before, mine]), true);
+  runner.execute(2, sealBatch(1, ballot(1), [earlier, current]), true);
   expect(results).toEqual(['0 2.1', '1 2.2']);
   expect(proposals.pendingCount).toBe(0);
 });
 
-test('a value that is no batch stops the replica, and is not guessed at', () => {
-  const { execution } = stage();
+test('fails on a malformed batch', () => {
+  const { runner } = setUp();
   const broken: Value = { bytes: Uint8Array.of(1, 1, 0, 0), checksum: 0 };
-  expect(() => execution.execute(1, broken, true)).toThrowError(
+  expect(() => runner.execute(1, broken, true)).toThrowError(
     expect.objectContaining({ code: 'RSL_STATE_MACHINE_FAILED' }) as Error,
   );
 });

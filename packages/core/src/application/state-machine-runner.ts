@@ -1,3 +1,4 @@
+/** Executes decided slots on the state machine and tracks the rest of the replicated state. */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
 import { RslError, SlotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
@@ -14,37 +15,36 @@ import { ExecutedSlots } from './executed-slots.ts';
 import type { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { SlotPlan } from './slot-plan.ts';
 
-/** What an image says beside the state machine's own state. */
+/** The part of a snapshot that is outside the state machine. */
 export interface SnapshotExecutionState {
   readonly timeMs: number;
   readonly highestBatchBallot: Ballot;
   readonly sessions: SessionTable;
 }
 
-/** Hands slots to the state machine, and results to the callers that wait for them. */
 export class StateMachineRunner {
   readonly #machine: Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>;
   readonly #reader = new BatchReader();
   readonly #plan: SlotPlan;
-  readonly #deliveries: ResultDispatcher;
+  readonly #dispatcher: ResultDispatcher;
   readonly #proposals: ProposalQueue;
   readonly sessions = new SessionTable();
-  /** For whoever wants to know what was executed. */
   readonly executedSlots: ExecutedSlots;
   readonly #skip: ReadonlySet<Slot>;
-  #reflected: Slot = 0;
+  /** The state machine's own durable state already includes the slots up to this one. */
+  #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
-  /** What is executed up to here happened before, in an earlier life of this replica. */
+  /** Slots up to this one were executed before the last restart, so they are not live. */
   #replayThrough: Slot = 0;
   executedThrough: Slot = 0;
-  /** Group time: the highest stamp so far (P10). */
+  /** Group time: the highest timestamp of any executed batch. */
   timeMs = 0;
-  /** The highest ballot that an executed batch was sealed in. */
+  /** The highest ballot in which an executed batch was sealed. */
   highestBatchBallot: Ballot = zeroBallot;
   commandsExecuted = 0;
-  /** Batches that were void: see `execute`. */
+  /** See `execute`. */
   voidBatches = 0;
-  /** Batches that were passed over because the operator said so. */
+  /** Batches not executed because of the `skip` option. */
   skippedBatches = 0;
 
   constructor(
@@ -58,24 +58,24 @@ export class StateMachineRunner {
     this.#plan = new SlotPlan(this.#reader, this.sessions);
     this.#proposals = proposals;
     const hasSkips = skip.size > 0;
-    this.#deliveries = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
+    this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
     this.#skip = skip;
     this.executedSlots = new ExecutedSlots(limits);
   }
 
   /**
-   * Starts after `executedThrough`; of the slots up to `reflected` the state machine has the
-   * effects already, so that only their time, ballots and sessions are taken in.
+   * Starts after `executedThrough`. Slots up to `appliedThrough` update only group time, ballots
+   * and sessions, because the state machine has already applied them.
    */
-  begin(executedThrough: Slot, reflected: Slot): void {
+  begin(executedThrough: Slot, appliedThrough: Slot): void {
     this.executedThrough = executedThrough;
-    this.#reflected = reflected;
+    this.#appliedThrough = appliedThrough;
     this.executedSlots.reset(executedThrough);
   }
 
   /**
-   * What it would go on from is lost: nothing is executed or answered before another state is
-   * installed. Slots up to `replayThrough` are executed behind that, and not for the first time.
+   * Suspends execution until a snapshot is installed, because the local state is lost. After that,
+   * slots up to `replayThrough` count as replayed rather than live.
    */
   awaitSnapshot(replayThrough: Slot): void {
     this.#isAwaitingSnapshot = true;
@@ -86,31 +86,23 @@ export class StateMachineRunner {
     return this.#isAwaitingSnapshot;
   }
 
-  /** The state machine has the effects of slots that were not executed yet. */
+  /** True if the state machine has applied slots that the runner has not reached yet. */
   get isMachineAhead(): boolean {
-    return this.#reflected > this.executedThrough;
+    return this.#appliedThrough > this.executedThrough;
   }
 
-  /** The state machine has the effects of `slot`. */
   hasApplied(slot: Slot): boolean {
-    return slot <= Math.max(this.#reflected, this.executedThrough);
+    return slot <= Math.max(this.#appliedThrough, this.executedThrough);
   }
 
   /**
-   * Goes on after `slot`: the state machine reflects it, and this is what other replicas made of
-   * the slots up to it. Which commands of callers were among those is not known: what was sent
-   * is asked again under its session, or ends with RSL_OUTCOME_UNKNOWN: a ballot seen from here on
-   * proves nothing about it.
+   * Continues after a snapshot of `slot`, which the state machine has already loaded. A command in
+   * flight may or may not be in the snapshot, and no later ballot can tell which. It is therefore
+   * resent if it has a session, and fails with RSL_OUTCOME_UNKNOWN otherwise.
    */
   install(slot: Slot, { timeMs, highestBatchBallot, sessions }: SnapshotExecutionState): void {
-    requires(
-      () => slot > this.executedThrough,
-      'executed-4 a state is installed forward only (P7)',
-    );
-    const before = old(() => ({
-      timeMs: this.timeMs,
-      highestBatchBallot: this.highestBatchBallot,
-    }));
+    requires(() => slot > this.executedThrough, 'executed-4 snapshots only move forward (P7)');
+    const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
     this.#isAwaitingSnapshot = false;
     this.executedThrough = slot;
     this.timeMs = timeMs;
@@ -119,71 +111,65 @@ export class StateMachineRunner {
     this.executedSlots.skipThrough(slot);
     this.#proposals.onSnapshotInstalled();
     ensures(
-      () =>
-        timeMs >= before.timeMs &&
-        compareBallots(highestBatchBallot, before.highestBatchBallot) >= 0,
-      'executed-5 group time and ballots never go back, by an installed state either (P10)',
+      () => timeMs >= before.timeMs && compareBallots(highestBatchBallot, before.ballot) >= 0,
+      'executed-5 a snapshot never lowers group time or the ballot (P10)',
     );
   }
 
-  /** Group time at which the state machine wants to be woken, if anything is due. */
+  /** The group time at which the state machine's next timer is due, if it has one. */
   get wakeAtMs(): number | undefined {
     return this.#machine.wakeAtMs?.();
   }
 
   /**
-   * Executes a slot. A batch that was sealed in a lower ballot than one before it is void: some
-   * acceptor voted for it after a later leader had begun, and a still later one found that vote.
-   * It was never decided in its own ballot, so nobody was told that it was; and whoever sent a
-   * command to that earlier leader may know from here on that it will not execute, and send it
-   * again. The same everywhere, for everybody executes the same slots.
+   * Executes a slot. A batch sealed in a lower ballot than an earlier batch is void on every
+   * replica. Such a batch was never decided in its own ballot: an acceptor voted for it after a
+   * newer leader had taken over, and a still newer leader adopted that vote. Voiding it lets a
+   * replica safely resend the commands that it had sent to the old leader.
    *
-   * StateMachineFailedError whatever the state machine throws: it cannot go on (P7).
+   * Any exception from the state machine is rethrown as StateMachineFailedError, which is fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
-    requires(() => slot === this.executedThrough + 1, 'executed-1 every slot, in order, once (P7)');
+    requires(() => slot === this.executedThrough + 1, 'executed-1 slots execute in order (P7)');
     requires(
       () => !this.#isAwaitingSnapshot,
-      'executed-6 nothing is executed without a state (S6)',
+      'executed-6 no slot executes while a snapshot is awaited (S6)',
     );
     const live = isNew && slot > this.#replayThrough;
-    const before = old(() => ({
-      timeMs: this.timeMs,
-      highestBatchBallot: this.highestBatchBallot,
-    }));
+    const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
     const isSkipped = this.#skip.has(slot);
-    let isTaken = false;
+    let isValidBatch = false;
     try {
-      isTaken = valueKindOf(value) === 'batch' && this.#open(value);
-      if (isTaken) this.#takeIn(slot, live, isSkipped);
+      isValidBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
+      if (isValidBatch) this.#processBatch(slot, live, isSkipped);
     } catch (error) {
       throw error instanceof RslError && error.code === 'RSL_STATE_MACHINE_FAILED'
         ? error
         : new StateMachineFailedError(slot, error);
     }
     this.executedThrough = slot;
-    this.#keep(slot, isTaken && !isSkipped ? value : undefined);
-    ensures(() => this.timeMs >= before.timeMs, 'executed-2 group time never goes back (P10)');
+    this.#retain(slot, isValidBatch && !isSkipped ? value : undefined);
+    ensures(() => this.timeMs >= before.timeMs, 'executed-2 group time never decreases (P10)');
     ensures(
-      () => compareBallots(this.highestBatchBallot, before.highestBatchBallot) >= 0,
+      () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3 a batch sealed in a lower ballot than an executed one is void',
     );
-    if (live) this.#deliveries.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
+    if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
   }
 
-  /** Whoever reads it hears of each command that executes, and of no other: once (P9). */
-  #keep(slot: Slot, batch: Value | undefined): void {
+  /** Records the slot for streams, which see only the commands that actually executed. */
+  #retain(slot: Slot, batch: Value | undefined): void {
     const { timeMs } = this;
     const plan = this.#plan;
-    const kept =
+    const commands =
       batch === undefined || plan.count === 0
         ? { value: undefined, positions: undefined }
         : { value: batch, positions: plan.positions };
-    this.executedSlots.add({ slot, timeMs, ...kept });
+    this.executedSlots.add({ slot, timeMs, ...commands });
   }
 
-  /** Takes in its ballot and its time; false if it is void. */
-  #open(value: Value): boolean {
+  /** Opens a batch and applies its ballot and timestamp. Returns false if the batch is void. */
+  #openBatch(value: Value): boolean {
     const reader = this.#reader;
     reader.open(value);
     if (compareBallots(reader.ballot, this.highestBatchBallot) < 0) {
@@ -196,32 +182,32 @@ export class StateMachineRunner {
     return true;
   }
 
-  #takeIn(slot: Slot, live: boolean, isSkipped: boolean): void {
+  #processBatch(slot: Slot, live: boolean, isSkipped: boolean): void {
     this.#plan.begin(slot, this.timeMs, live);
-    const isReflected = slot <= this.#reflected;
-    if (!isReflected) this.#deliveries.begin(live);
-    if (!isReflected && !isSkipped) return this.#executeBatch(slot);
-    // The state machine does not see it; time, ballots and sessions go on as everywhere.
-    if (!isReflected) this.skippedBatches += 1;
+    const isApplied = slot <= this.#appliedThrough;
+    if (!isApplied) this.#dispatcher.begin(live);
+    if (!isApplied && !isSkipped) return this.#executeBatch(slot);
+    // Bypass the state machine, but still update sessions as every other replica does.
+    if (!isApplied) this.skippedBatches += 1;
     this.#plan.finish(false);
     this.sessions.expire();
   }
 
   #executeBatch(slot: Slot): void {
     const plan = this.#plan;
-    this.#machine.execute(plan, this.#deliveries);
-    const { resultCount } = this.#deliveries;
+    this.#machine.execute(plan, this.#dispatcher);
+    const { resultCount } = this.#dispatcher;
     if (resultCount !== plan.count) {
-      const what = `${resultCount} results for ${plan.count} commands`;
-      throw new StateMachineFailedError(slot, new Error(what));
+      const message = `the state machine pushed ${resultCount} results for ${plan.count} commands`;
+      throw new StateMachineFailedError(slot, new Error(message));
     }
     plan.finish(true);
     this.commandsExecuted += plan.count;
-    this.#end(plan.closedSessions);
-    this.#end(this.sessions.expire());
+    this.#notifyEnded(plan.closedSessions);
+    this.#notifyEnded(this.sessions.expire());
   }
 
-  #end(sessions: readonly SessionState[]): void {
+  #notifyEnded(sessions: readonly SessionState[]): void {
     const { live, slot, timeMs } = this.#plan;
     for (const { id } of sessions) this.#machine.sessionEnded?.(id, { slot, timeMs, live });
   }

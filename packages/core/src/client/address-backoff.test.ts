@@ -1,12 +1,13 @@
+/** Tests that AddressBackoff uses bounded memory. */
 import { expect, test } from 'vitest';
 import { defaultClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
 
-test('of any number of addresses it remembers those that were left last', () => {
-  const rests = new AddressBackoff(defaultClientTimings);
-  for (let i = 0; i < 1_000; i += 1) rests.onDisconnect(`address ${i}`, 0, 0);
-  const resting = (i: number): boolean => !rests.isAvailable(`address ${i}`, 1);
-  expect([resting(999), resting(936), resting(935), resting(0)]).toEqual([
+test('tracks only the 64 most recently disconnected addresses', () => {
+  const backoff = new AddressBackoff(defaultClientTimings);
+  for (let i = 0; i < 1_000; i += 1) backoff.onDisconnect(`address ${i}`, 0, 0);
+  const isCoolingDown = (i: number): boolean => !backoff.isAvailable(`address ${i}`, 1);
+  expect([isCoolingDown(999), isCoolingDown(936), isCoolingDown(935), isCoolingDown(0)]).toEqual([
     true,
     true,
     false,

@@ -1,41 +1,41 @@
+/**
+ * Tracks a cooldown for each address that a client has left. Without it, the client would keep
+ * following hints to a leader that is down, or that only this client cannot reach.
+ */
 import type { ClientTimings } from './client-options.ts';
 
-/** Two replicas that name each other are left, each, once the other has rested: no long stay. */
-const longStay = 4;
+/** Above 1, so that bouncing between two replicas that name each other keeps backing off. */
+const resetFactor = 4;
 
-interface Rest {
-  readonly restMs: number;
+interface Cooldown {
+  readonly durationMs: number;
   readonly untilMs: number;
 }
 
-/** Replicas say which addresses there are: that many are remembered, those left last. */
+/** Addresses come from replicas, so only this many of the most recent are tracked. */
 const addressesMax = 64;
 
-/**
- * Addresses that a client has left, and until when nobody's word leads it there again: a replica
- * may go on for long to name a leader that is gone, or that this client alone cannot reach (L6).
- */
 export class AddressBackoff {
   readonly #timings: ClientTimings;
-  readonly #left = new Map<string, Rest>();
+  readonly #cooldowns = new Map<string, Cooldown>();
 
   constructor(timings: ClientTimings) {
     this.#timings = timings;
   }
 
-  /** `stayedMs`: since it was let in there; 0 if it never was. */
-  onDisconnect(address: string, stayedMs: number, nowMs: number): void {
+  /** `connectedMs` is how long the connection was up, or 0 if the handshake never completed. */
+  onDisconnect(address: string, connectedMs: number, nowMs: number): void {
     const { cooldownMsMax, cooldownMsMin } = this.#timings;
-    const last = this.#left.get(address)?.restMs;
-    const isNew = last === undefined || stayedMs > longStay * last;
-    const restMs = isNew ? cooldownMsMin : Math.min(cooldownMsMax, 2 * last);
-    this.#left.delete(address);
-    this.#left.set(address, { restMs, untilMs: nowMs + restMs });
-    const [oldest = ''] = this.#left.keys();
-    if (this.#left.size > addressesMax) this.#left.delete(oldest);
+    const previousMs = this.#cooldowns.get(address)?.durationMs;
+    const isReset = previousMs === undefined || connectedMs > resetFactor * previousMs;
+    const durationMs = isReset ? cooldownMsMin : Math.min(cooldownMsMax, 2 * previousMs);
+    this.#cooldowns.delete(address);
+    this.#cooldowns.set(address, { durationMs, untilMs: nowMs + durationMs });
+    const [oldest = ''] = this.#cooldowns.keys();
+    if (this.#cooldowns.size > addressesMax) this.#cooldowns.delete(oldest);
   }
 
   isAvailable(address: string, nowMs: number): boolean {
-    return nowMs >= (this.#left.get(address)?.untilMs ?? nowMs);
+    return nowMs >= (this.#cooldowns.get(address)?.untilMs ?? nowMs);
   }
 }

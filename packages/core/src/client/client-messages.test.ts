@@ -1,3 +1,4 @@
+/** Tests the encoding and validation of client protocol messages. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import { readFrame } from '../codec/frame.ts';
@@ -18,13 +19,13 @@ const bytes = fc.uint8Array({ maxLength: 200 });
 const text = fc.string({ maxLength: 60 });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
-const problem: Arbitrary<WireError> = fc.record({
+const wireError: Arbitrary<WireError> = fc.record({
   code: text,
   outcome: fc.constantFrom('not-executed', 'executed', 'unknown', 'none'),
   message: text,
 });
 
-const question: Arbitrary<RequestBody> = fc.oneof(
+const requestBody: Arbitrary<RequestBody> = fc.oneof(
   fc.record({ what: kind('open'), ttlMs: u32 }),
   fc.record({ what: kind('use'), session: text, acknowledged: u53 }),
   fc.record({ what: kind('close'), session: text }),
@@ -40,34 +41,34 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('leader'), address: text }),
   fc.record({ kind: kind('commands'), timeoutMs: u32, segment: bytes }),
   fc.record({ kind: kind('results'), segment: bytes }),
-  fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: problem }),
-  fc.record({ kind: kind('request'), number: u32, timeoutMs: u32, body: question, bytes }),
+  fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError }),
+  fc.record({ kind: kind('request'), number: u32, timeoutMs: u32, body: requestBody, bytes }),
   fc.record({ kind: kind('response'), number: u32, slot: u53, bytes }),
-  fc.record({ kind: kind('denied'), number: u32, error: problem }),
+  fc.record({ kind: kind('denied'), number: u32, error: wireError }),
   fc.record({ kind: kind('status'), bytes }),
 );
 
-const frameOf = (one: ClientMessage): Uint8Array =>
-  Uint8Array.from(Buffer.concat(encodeClientMessage(one)));
+const frameOf = (original: ClientMessage): Uint8Array =>
+  Uint8Array.from(Buffer.concat(encodeClientMessage(original)));
 
-test('every message between a client and a replica survives its frame', () => {
+test('round-trips every client protocol message', () => {
   const seen = new Set<string>();
   fc.assert(
-    fc.property(message, (one) => {
-      seen.add(one.kind);
-      expect(readClientMessage(readFrame(frameOf(one)))).toEqual(one);
+    fc.property(message, (original) => {
+      seen.add(original.kind);
+      expect(readClientMessage(readFrame(frameOf(original)))).toEqual(original);
     }),
     { numRuns: 400 },
   );
   expect(seen.size).toBe(Object.keys(clientMessageKinds).length);
 });
 
-test('whatever else comes is refused, and nothing else happens', () => {
+test('throws only FrameError for a corrupt frame', () => {
   fc.assert(
-    fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (one, at, by) => {
-      const frame = Uint8Array.from(frameOf(one));
-      const place = at % frame.length;
-      frame[place] = (frame[place] as number) ^ by;
+    fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (original, index, mask) => {
+      const frame = Uint8Array.from(frameOf(original));
+      const position = index % frame.length;
+      frame[position] = (frame[position] as number) ^ mask;
       try {
         readClientMessage(readFrame(frame));
       } catch (error) {
@@ -77,28 +78,28 @@ test('whatever else comes is refused, and nothing else happens', () => {
   );
 });
 
-test('a question that nobody understands is refused', () => {
+test('rejects an unknown or malformed request body', () => {
   const levels = [undefined, null, 7, {}, { atLeast: '7' }];
-  for (const given of [
+  for (const invalid of [
     { what: 'open' },
     { what: 'use', session: 'x' },
     { what: 'dance' },
     null,
     ...levels.map((level) => ({ what: 'query', level })),
   ]) {
-    const ask = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
-    const frame = frameOf({ ...ask, body: given as unknown as RequestBody });
+    const request = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
+    const frame = frameOf({ ...request, body: invalid as unknown as RequestBody });
     expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
   }
 });
 
-test('a problem has a code, a message and a known outcome', () => {
-  for (const given of [
+test('rejects an error without a code, a message and a known outcome', () => {
+  for (const invalid of [
     {},
     { code: 'A', message: 'b' },
     { code: 'A', message: 'b', outcome: 'c' },
   ]) {
-    const frame = frameOf({ kind: 'denied', number: 1, error: given as WireError });
+    const frame = frameOf({ kind: 'denied', number: 1, error: invalid as WireError });
     expect(() => readClientMessage(readFrame(frame))).toThrow(FrameError);
   }
 });

@@ -1,18 +1,17 @@
 /**
- * What a client and a replica say to each other.
+ * The messages between a client and a replica, and their encoding.
  *
  *   client                          replica
  *     │ ── hello (group) ───────────▶ │
  *     │ ◀─ welcome (leader) / refused │
- *     │ ── ask open a session ──────▶ │  a word in the log
- *     │ ◀─ answer (its name) ──────── │
- *     │ ── commands 1 … 64 ─────────▶ │  Relay.propose
+ *     │ ── request (open session) ──▶ │  proposes a session control command
+ *     │ ◀─ response (session key) ─── │
+ *     │ ── commands 1 … 64 ─────────▶ │  SessionRelay.propose
  *     │ ── commands 65 … 80 ────────▶ │
  *     │ ◀─ results 1 … 64 ─────────── │
- *     │ ◀─ leader (its address) ───── │  the client moves there, and sends 65 … 80 again
+ *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
 import { FrameWriter, channels, type Frame } from '../codec/frame.ts';
-import { crc32 } from '../codec/checksum.ts';
 import { FrameError, type Outcome } from '../errors/errors.ts';
 import { noGroup } from '../paxos/membership.ts';
 import { unreachable } from '../unreachable.ts';
@@ -26,7 +25,7 @@ export interface Hello {
   readonly group: string;
 }
 
-/** Where the leader takes clients in; empty if it is not known, or takes none. */
+/** The leader's client address. Empty if the leader is unknown or does not serve clients. */
 export interface LeaderHint {
   readonly kind: 'leader';
   readonly address: string;
@@ -39,26 +38,26 @@ export interface Welcome {
   readonly commandBytesMax: number;
 }
 
-/** The connection is of no use, and ends. */
+/** The handshake failed, and the replica is closing the connection. */
 export interface ConnectionRefused {
   readonly kind: 'refused';
   readonly reason: string;
 }
 
-/** A segment of a session; its own sequences are the session's. */
+/** A segment of session commands. Its origin sequences equal its session sequences. */
 export interface ClientCommands {
   readonly kind: 'commands';
   readonly timeoutMs: number;
   readonly segment: Uint8Array;
 }
 
-/** As a segment of the session: the results of consecutive sequences. */
+/** The results for consecutive sequences, packed as a session segment. */
 export interface ClientResults {
   readonly kind: 'results';
   readonly segment: Uint8Array;
 }
 
-/** One command of the session of that name has no result. */
+/** One command failed. `slot` and `offset` are its session key. */
 export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;
@@ -73,13 +72,13 @@ export interface WireError {
   readonly message: string;
 }
 
-/** `question` is JSON and bytes: see `Question`. */
+/** Any request other than a command. `body` is sent as JSON. */
 export interface ClientRequest {
   readonly kind: 'request';
   readonly number: number;
   readonly timeoutMs: number;
   readonly body: RequestBody;
-  /** Of a query, for the state machine; of queries, see many-queries.ts. */
+  /** The encoded query, or for `queries` a batch of them; see query-batch.ts. */
   readonly bytes: Uint8Array;
 }
 
@@ -94,7 +93,7 @@ export type RequestBody =
 export interface ClientResponse {
   readonly kind: 'response';
   readonly number: number;
-  /** The very slot that the answer to a query reflects; 0 otherwise. */
+  /** For a query, the exact slot that the result reflects; otherwise 0. */
   readonly slot: number;
   readonly bytes: Uint8Array;
 }
@@ -105,7 +104,7 @@ export interface RequestDenied {
   readonly error: WireError;
 }
 
-/** To whoever watches: a ReplicaStatus, as JSON. */
+/** A ReplicaStatus as JSON, sent periodically to clients that are watching. */
 export interface StatusMessage {
   readonly kind: 'status';
   readonly bytes: Uint8Array;
@@ -125,7 +124,7 @@ export type ClientMessage =
   | StatusMessage;
 export type ClientMessageKind = ClientMessage['kind'];
 
-/** Never renumbered. */
+/** These codes are part of the wire format and must never change. */
 export const clientMessageKinds = {
   hello: 1,
   welcome: 2,
@@ -140,18 +139,15 @@ export const clientMessageKinds = {
   status: 11,
 } as const satisfies Record<ClientMessageKind, number>;
 
-const kindOf = new Map(
-  Object.entries(clientMessageKinds).map(([kind, code]): [number, ClientMessageKind] => [
-    code,
-    kind as ClientMessageKind,
-  ]),
+const kindOfCode = new Map<number, ClientMessageKind>(
+  Object.entries(clientMessageKinds).map(([kind, code]) => [code, kind as ClientMessageKind]),
 );
 
 const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
-/** One for all: to make it costs more than a frame. */
+/** Shared, because creating a writer costs more than encoding a frame. */
 const writer = new FrameWriter();
 
-/** The frame's parts; written by nobody any more. */
+/** Returns the parts of the frame, which the caller owns. */
 export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
   writer.begin(channels.clients, clientMessageKinds[message.kind], envelope);
   writeFields(message, writer);
@@ -163,49 +159,49 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
   switch (message.kind) {
     case 'hello':
       fields.u16(message.version);
-      return text(message.group, out);
+      return writeText(message.group, out);
     case 'welcome':
       fields.u16(message.replica);
       fields.u32(message.commandBytesMax);
-      return text(message.leader, out);
+      return writeText(message.leader, out);
     case 'refused':
-      return text(message.reason, out);
+      return writeText(message.reason, out);
     case 'leader':
-      return text(message.address, out);
+      return writeText(message.address, out);
     case 'commands':
       fields.u32(message.timeoutMs);
-      return bytes(message.segment, out);
+      return out.bytes(message.segment);
     case 'results':
-      return bytes(message.segment, out);
+      return out.bytes(message.segment);
     case 'failed':
       fields.u64(message.slot);
       fields.u32(message.offset);
       fields.u64(message.sequence);
-      return json(message.error, out);
+      return writeJson(message.error, out);
     case 'request':
       fields.u32(message.number);
       fields.u32(message.timeoutMs);
-      json(message.body, out);
-      return bytes(message.bytes, out);
+      writeJson(message.body, out);
+      return out.bytes(message.bytes);
     case 'response':
       fields.u32(message.number);
       fields.u64(message.slot);
-      return bytes(message.bytes, out);
+      return out.bytes(message.bytes);
     case 'denied':
       fields.u32(message.number);
-      return json(message.error, out);
+      return writeJson(message.error, out);
     case 'status':
-      return bytes(message.bytes, out);
+      return out.bytes(message.bytes);
     default:
       return unreachable(message);
   }
 }
 
-/** FrameError for anything that is no message of this protocol. */
+/** Throws FrameError unless the frame is a valid client protocol message. */
 export function readClientMessage(frame: Frame): ClientMessage {
-  const kind = kindOf.get(frame.kind);
+  const kind = kindOfCode.get(frame.kind);
   if (frame.channel !== channels.clients || kind === undefined) {
-    throw new FrameError('no message between a client and a replica');
+    throw new FrameError(`not a client message: channel ${frame.channel}, kind ${frame.kind}`);
   }
   const message = readFields(kind, frame);
   frame.fields.end();
@@ -232,18 +228,18 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'results':
       return { kind, segment: next() };
     case 'failed': {
-      const name = { slot: fields.slot(), offset: fields.u32() };
-      return { kind, ...name, sequence: fields.u64(), error: problemIn(next()) };
+      const sessionKey = { slot: fields.slot(), offset: fields.u32() };
+      return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };
     }
     case 'request': {
       const number = fields.u32();
       const timeoutMs = fields.u32();
-      return { kind, number, timeoutMs, body: questionIn(next()), bytes: next() };
+      return { kind, number, timeoutMs, body: parseRequestBody(next()), bytes: next() };
     }
     case 'response':
       return { kind, number: fields.u32(), slot: fields.slot(), bytes: next() };
     case 'denied':
-      return { kind, number: fields.u32(), error: problemIn(next()) };
+      return { kind, number: fields.u32(), error: parseWireError(next()) };
     case 'status':
       return { kind, bytes: next() };
     default:
@@ -251,12 +247,8 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
   }
 }
 
-function bytes(value: Uint8Array, out: FrameWriter): void {
-  out.value({ bytes: value, checksum: crc32(value) });
-}
-
-const text = (value: string, out: FrameWriter): void => bytes(Buffer.from(value), out);
-const json = (value: unknown, out: FrameWriter): void => text(JSON.stringify(value), out);
+const writeText = (value: string, out: FrameWriter): void => out.bytes(Buffer.from(value));
+const writeJson = (value: unknown, out: FrameWriter): void => writeText(JSON.stringify(value), out);
 const textOf = (value: Uint8Array): string => Buffer.from(value).toString();
 
 export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unknown>> {
@@ -264,40 +256,41 @@ export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unkn
     const parsed: unknown = JSON.parse(textOf(value));
     if (typeof parsed === 'object' && parsed !== null) return { ...parsed };
   } catch {
-    // Falls through: whatever it is, it is not what was agreed on.
+    // Reported below.
   }
-  throw new FrameError('no JSON object');
+  throw new FrameError('expected a JSON object');
 }
 
 const outcomes: readonly string[] = ['not-executed', 'executed', 'unknown', 'none'];
 
-function problemIn(value: Uint8Array): WireError {
+function parseWireError(value: Uint8Array): WireError {
   const { code, outcome, message } = parseJsonObject(value);
-  if (typeof code !== 'string' || typeof message !== 'string') throw new FrameError('no problem');
+  if (typeof code !== 'string' || typeof message !== 'string') {
+    throw new FrameError('malformed error frame: code and message must be strings');
+  }
   if (typeof outcome !== 'string' || !outcomes.includes(outcome)) {
-    throw new FrameError('a problem with no known outcome');
+    throw new FrameError('malformed error frame: unknown outcome');
   }
   return { code, outcome: outcome as Outcome, message };
 }
 
-function questionIn(value: Uint8Array): RequestBody {
-  const given = parseJsonObject(value);
-  const { acknowledged, level, on, session, ttlMs, what } = given;
-  const isNamed = typeof session === 'string';
+function parseRequestBody(value: Uint8Array): RequestBody {
+  const { acknowledged, level, on, session, ttlMs, what } = parseJsonObject(value);
+  const hasSession = typeof session === 'string';
   if (what === 'open' && typeof ttlMs === 'number') return { what, ttlMs };
-  if (what === 'use' && isNamed && typeof acknowledged === 'number') {
+  if (what === 'use' && hasSession && typeof acknowledged === 'number') {
     return { what, session, acknowledged };
   }
-  if (what === 'close' && isNamed) return { what, session };
-  if (what === 'query' || what === 'queries') return { what, level: levelIn(level) };
+  if (what === 'close' && hasSession) return { what, session };
+  if (what === 'query' || what === 'queries') return { what, level: parseLevel(level) };
   if (what === 'status') return { what };
   if (what === 'watch' && typeof on === 'boolean') return { what, on };
-  throw new FrameError('a question that nobody understands');
+  throw new FrameError('unknown or malformed request');
 }
 
-function levelIn(level: unknown): string | { readonly atLeast: number } {
+function parseLevel(level: unknown): string | { readonly atLeast: number } {
   if (typeof level === 'string') return level;
   const { atLeast } = (level ?? {}) as { readonly atLeast?: unknown };
   if (typeof atLeast === 'number') return { atLeast };
-  throw new FrameError('a level that nobody understands');
+  throw new FrameError('malformed read level');
 }

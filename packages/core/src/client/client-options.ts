@@ -1,3 +1,4 @@
+/** The options of a client, with their defaults and validation. */
 import type { CallOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { checkGroup, checkInteger, mergeWithDefaults, optionValueMax } from '../options.ts';
@@ -11,101 +12,101 @@ import { sessionLimits } from '../sessions/session-limits.ts';
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Every bound of a client, with its unit in the name. */
+/** The default limits of a client. */
 export const defaultClientLimits = {
-  /** Commands from the oldest that waits to the newest; at most `sessionWindowMax`. */
+  /** Counted from the oldest pending command to the newest. At most `sessionWindowMax`. */
   pendingCommandsMax: sessionLimits.sessionWindowMax as number,
   pendingBytesMax: 16 * MiB,
-  /** One command, as bytes; or what the replica that it is connected to takes, if that is less. */
+  /** The size of one encoded command. The connected replica's limit applies if it is lower. */
   commandBytesMax: 1 * MiB,
-  /** Questions that wait for their answers. */
+  /** Queries and other requests that await a response. */
   pendingRequestsMax: 1_024,
-  /** Commands and bytes of them in one frame; a single large command may be more. */
+  /** Commands, and their total size, per frame. A single large command may exceed the size. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
 
-/** Every bound of a client, by name: integers, 1 … 2^31. */
+/** The limits of a client: integers from 1 to 2^31. */
 export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
 
-/** How long a replica tries before it says so; then the command is sent again. */
+/** How long a replica tries a command before reporting failure; the client then resends it. */
 export const relayTimeoutMs = 10_000;
 
-/** Durations, in milliseconds of a monotonic clock. */
+/** The default timings of a client, in milliseconds of a monotonic clock. */
 export const defaultClientTimings = {
   tickMs: 20,
-  /** A connection that does not get as far as a welcome. */
+  /** The time allowed for connecting, including the handshake. */
   connectTimeoutMs: 2_000,
-  /** Between two attempts to connect: doubled each time, up to the other, and drawn (L6). */
+  /** The delay between connection attempts: exponential backoff with jitter, up to the maximum. */
   retryMsMin: 50,
   retryMsMax: 2_000,
   /**
-   * A replica that owes an answer, and gives none for so long, is left for another: for twice as
-   * long each time, up to the other, until one answers (L6).
+   * The client switches to another replica if it waits this long without any response. The timeout
+   * doubles with each switch, up to the maximum, and resets on a response.
    */
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,
   /**
-   * Nobody's word leads back to an address that was left before it has rested for so long: twice
-   * as long each time, up to the other, unless it was stayed at for four times as long (L6).
+   * After leaving an address, the client ignores leader hints to it for this long. The cooldown
+   * doubles each time, up to the maximum, and resets after a connection four times as long.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
 } as const;
 
-/** Every duration of a client, by name: integers, 1 … 2^31 ms. */
+/** The timings of a client: integers from 1 to 2^31 ms. */
 export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]: number };
 
-/** What `connectClient` is given. Only the first three are needed. */
+/** Options for `connectClient`. Only the first three are required. */
 export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
-  /** The group's name. */
+  /** The name of the group. */
   readonly group: string;
-  /** Of replicas that take clients in, 1 … 64; leaders elsewhere are found by what these say. */
+  /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /**
-   * `leader` unless given: it moves to where the leader takes clients in. `any`: it stays where it
-   * was taken in, and so queries that need no leader are shared out over the replicas; that one
-   * passes its commands on.
+   * With `leader`, the default, the client follows the leader. With `any` it stays on the first
+   * replica that accepts it, which forwards its commands. That spreads queries that do not need the
+   * leader across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
-  /** Of the state machine, as `typed(…).codec` has it; bytes as they are unless given. */
+  /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
   readonly codec?: CommandCodec<C, R>;
-  /** The session ends when unused for so long, 1,000 … 86,400,000 ms; 30,000 unless given. */
+  /** The session expires after this long without use: 1,000 to 86,400,000; defaults to 30,000. */
   readonly sessionTtlMs?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly timings?: Partial<ClientTimings>;
   readonly logger?: Logger;
-  /** For tests: simulated time and chance. */
+  /** For tests: simulated time and randomness. */
   readonly clock?: Clock;
   readonly random?: Random;
 }
 
-/** Of one query. */
+/** Options for `Client.query` and `Client.queryMany`. */
 export interface QueryOptions extends CallOptions {
   /**
-   * `linearizable` unless given; the others are about the replica that is asked, which waits for
-   * the slot of `atLeast`: RSL_SLOT_NOT_REACHED at the deadline.
+   * Defaults to `linearizable`. The other levels refer to the connected replica. An `atLeast` query
+   * fails with RSL_SLOT_NOT_REACHED if that replica does not reach the slot before the timeout.
    */
   readonly level?: ReadLevel;
 }
 
-/** InvalidOptionError names the option, its range and the value. */
-export function validateClientOptions<C, R>(
-  options: ClientOptions<C, R>,
-): {
+export interface ResolvedClientOptions {
   readonly limits: ClientLimits;
   readonly timings: ClientTimings;
   readonly ttlMs: number;
   readonly connectTo: 'leader' | 'any';
-} {
+}
+
+/** Fills in defaults. Throws InvalidOptionError. */
+export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
   const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
   checkGroup(group);
   if (!Array.isArray(addresses) || addresses.length < 1 || addresses.length > 64) {
-    throw new InvalidOptionError('addresses', '1 to 64 addresses');
+    throw new InvalidOptionError('addresses', 'expected an array of 1 to 64 addresses');
   }
   if (connectTo !== 'leader' && connectTo !== 'any') {
-    throw new InvalidOptionError('connectTo', "'leader' or 'any'");
+    throw new InvalidOptionError('connectTo', `expected 'leader' or 'any', got ${connectTo}`);
   }
   const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
@@ -117,7 +118,7 @@ export function validateClientOptions<C, R>(
     optionValueMax,
   );
   checkInteger('limits.pendingCommandsMax', limits.pendingCommandsMax, 1, sessionWindowMax);
-  // Later the replica itself says that it could do nothing, and is owed nothing any more.
+  // After `relayTimeoutMs` the replica reports failure itself, so a longer timeout never fires.
   checkInteger('timings.responseTimeoutMsMax', timings.responseTimeoutMsMax, 1, relayTimeoutMs - 1);
   for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
     checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);

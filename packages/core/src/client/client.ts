@@ -1,3 +1,4 @@
+/** The client: proposes commands to a group and queries it, from a process outside the group. */
 import type { CallOptions, ResultListener, ReadLevel, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { GuardedResults } from '../proposals/guarded-results.ts';
@@ -19,55 +20,54 @@ import {
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { sendQueryBatch } from './query-batch.ts';
 
-/** A process that is no replica, and uses a group. All calls from the thread that made it. */
+/** A connection to a group. Call its methods only from the thread that created it. */
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
-   * Executes a command once and gives its result, through changes of leaders, of replicas and of
-   * connections: it is sent again under this client's session until its deadline.
-   * RSL_OUTCOME_UNKNOWN if that passes after it was sent; RSL_SESSION_EXPIRED if the session ended
-   * meanwhile; RSL_OVERLOADED with more than `pendingCommandsMax` that wait.
+   * Executes a command once and resolves with its result. The client resends the command within its
+   * session until the timeout, across leader changes and reconnects. Rejects with
+   * RSL_OUTCOME_UNKNOWN on a timeout after the command was sent, RSL_SESSION_EXPIRED if the session
+   * ends first, or RSL_OVERLOADED beyond `pendingCommandsMax` pending commands.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** The same for many encoded commands, without a promise for each. Throws for all or none. */
+  /** Proposes many encoded commands without a promise for each. If it throws, none is accepted. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Asks the state machine of a replica; see `StateMachine.query`. */
-  query<Q = Uint8Array, A = Uint8Array>(question: Q, options?: QueryOptions): Promise<A>;
+  /** Runs `StateMachine.query` on the connected replica. */
+  query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**
-   * The same for many encoded questions, without a promise for each: as many as go in a frame see
-   * one state, later ones maybe a later one. Answers come as they are: decoding is the caller's.
-   * Throws for bad options only, with nothing asked.
+   * Runs many encoded queries without a promise for each; the results are not decoded. Queries
+   * answered in the same frame see the same state, and later frames may see a later state. Throws
+   * only for invalid options, before sending anything.
    */
-  queryMany(
-    questions: readonly Uint8Array[],
-    answers: ResultListener,
-    options?: QueryOptions,
-  ): void;
+  queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
   /**
-   * The highest slot that an answer to a query has reflected; 0 before the first. With it as
-   * `level: { atLeast }` this client never reads what is older than what it has read, whichever
-   * replica it is connected to. To read what it wrote, let the result of a command say its slot.
+   * The highest slot reflected by any query result so far, or 0. Pass it as `level: { atLeast }` to
+   * get monotonic reads across replicas. To read your own writes, have each command return its slot
+   * and pass that instead.
    */
   readonly seenThrough: Slot;
-  /** Of the replica that it is connected to. */
+  /** Fetches the status of the connected replica. */
   status(options?: CallOptions): Promise<ReplicaStatus>;
-  /** Calls `listener` now and then with that status; the function given back ends it. */
+  /** Calls `listener` periodically with that status. Returns a function that unsubscribes. */
   watch(listener: (status: ReplicaStatus) => void): () => void;
-  /** Where it is connected, if it is. */
+  /** The address of the connected replica, or undefined while disconnected. */
   readonly connectedTo: string | undefined;
-  /** Its session, once it has one; another one if it was not connected for too long. */
+  /** The current session, opened by the first command. Replaced if it expires. */
   readonly session: SessionId | undefined;
-  /** Ends the session if it can at once, and what waits. A second call waits too. */
+  /** Closes the session if connected (waiting up to 1 s), then fails pending calls. Idempotent. */
   close(): Promise<void>;
 }
 
 const closeTimeoutMs = 1_000;
-const nothing = new Uint8Array(0);
+const emptyBytes = new Uint8Array(0);
 
-/** A client of a group. It connects by itself, and again, for as long as it is not closed. */
+/**
+ * Creates a client. It connects in the background and keeps reconnecting until it is closed. Throws
+ * RSL_INVALID_OPTION for invalid options.
+ */
 export function connectClient<C = Uint8Array, R = Uint8Array>(
   options: ClientOptions<C, R>,
 ): Client<C, R> {
@@ -75,9 +75,9 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
 }
 
 class RunningClient<C, R> implements Client<C, R> {
-  readonly #calls: ProposalApi<C, R>;
+  readonly #proposalApi: ProposalApi<C, R>;
   readonly #codec: CommandCodec<C, R>;
-  readonly #courier: RequestDispatcher;
+  readonly #dispatcher: RequestDispatcher;
   readonly #limits: ClientLimits;
   readonly #logger: Logger;
   readonly #stopTicks: () => void;
@@ -86,24 +86,30 @@ class RunningClient<C, R> implements Client<C, R> {
   #seenThrough: Slot = 0;
 
   constructor(options: ClientOptions<C, R>) {
-    const checked = validateClientOptions(options);
+    const resolved = validateClientOptions(options);
     const { clock = systemClock, logger = silentLogger, random = systemRandom } = options;
     const { addresses, connector, group } = options;
     this.#codec = options.codec ?? rawCodec<C, R>();
-    this.#limits = checked.limits;
+    this.#limits = resolved.limits;
     this.#logger = logger;
-    const given = { ...checked, addresses, connector, group, clock, logger, random };
-    this.#courier = new RequestDispatcher({ ...given, onStatus: (bytes) => this.#onStatus(bytes) });
-    this.#calls = new ProposalApi({ target: this.#courier, codec: this.#codec, clock, logger });
-    this.#stopTicks = clock.everyMs(checked.timings.tickMs, () => this.#courier.onTick());
+    const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
+    const context = { addresses, connector, group, clock, logger, random, onStatus };
+    this.#dispatcher = new RequestDispatcher({ ...resolved, ...context });
+    this.#proposalApi = new ProposalApi({
+      target: this.#dispatcher,
+      codec: this.#codec,
+      clock,
+      logger,
+    });
+    this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
   }
 
   get connectedTo(): string | undefined {
-    return this.#courier.connectedTo;
+    return this.#dispatcher.connectedTo;
   }
 
   get session(): SessionId | undefined {
-    return this.#courier.session;
+    return this.#dispatcher.session;
   }
 
   get seenThrough(): Slot {
@@ -111,7 +117,7 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   propose(command: C, options: CallOptions = {}): Promise<R> {
-    return this.#calls.propose(command, options);
+    return this.#proposalApi.propose(command, options);
   }
 
   proposeMany(
@@ -119,50 +125,41 @@ class RunningClient<C, R> implements Client<C, R> {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
-    this.#calls.proposeMany(commands, results, options);
+    this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  async query<Q, A>(question: Q, options: QueryOptions = {}): Promise<A> {
-    const bytes = this.#codec.encodeQuery?.(question) ?? (question as Uint8Array);
-    const answer = await this.#ask({ what: 'query', level: levelOf(options) }, options, bytes);
-    this.#sawThrough(answer.slot);
-    return (this.#codec.decodeQueryResult?.(answer.bytes) ?? answer.bytes) as A;
+  async query<Q, A>(query: Q, options: QueryOptions = {}): Promise<A> {
+    const bytes = this.#codec.encodeQuery?.(query) ?? (query as Uint8Array);
+    const body = { what: 'query', level: levelOf(options) } as const;
+    const response = await this.#request(body, options, bytes);
+    this.#seenThrough = Math.max(this.#seenThrough, response.slot);
+    return (this.#codec.decodeQueryResult?.(response.bytes) ?? response.bytes) as A;
   }
 
-  queryMany(
-    questions: readonly Uint8Array[],
-    answers: ResultListener,
-    options: QueryOptions = {},
-  ): void {
+  queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions = {}) {
     const { frameCommandBytesMax, frameCommandsMax } = this.#limits;
-    const question = { what: 'queries', level: levelOf(options) } as const;
-    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
-    const asked = {
-      queries: questions,
-      results: new GuardedResults(answers, undefined, this.#logger),
-      request: async (bytes: Uint8Array): Promise<Uint8Array> => {
-        const answer = await this.#courier.request(question, bytes, deadlineMs, options.signal);
-        this.#sawThrough(answer.slot);
-        return answer.bytes;
-      },
+    const body = { what: 'queries', level: levelOf(options) } as const;
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    const request = async (bytes: Uint8Array): Promise<Uint8Array> => {
+      const response = await this.#dispatcher.request(body, bytes, deadlineMs, options.signal);
+      this.#seenThrough = Math.max(this.#seenThrough, response.slot);
+      return response.bytes;
     };
-    void sendQueryBatch(asked, frameCommandsMax, frameCommandBytesMax);
-  }
-
-  #sawThrough(slot: Slot): void {
-    this.#seenThrough = Math.max(this.#seenThrough, slot);
+    const guarded = new GuardedResults(results, undefined, this.#logger);
+    const batch = { queries, results: guarded, request };
+    void sendQueryBatch(batch, frameCommandsMax, frameCommandBytesMax);
   }
 
   async status(options: CallOptions = {}): Promise<ReplicaStatus> {
-    return statusIn((await this.#ask({ what: 'status' }, options)).bytes);
+    return parseStatus((await this.#request({ what: 'status' }, options)).bytes);
   }
 
   watch(listener: (status: ReplicaStatus) => void): () => void {
     this.#watchers.add(listener);
-    if (this.#watchers.size === 1) this.#courier.setWatching(true);
+    if (this.#watchers.size === 1) this.#dispatcher.setWatching(true);
     return () => {
       if (this.#watchers.delete(listener) && this.#watchers.size === 0)
-        this.#courier.setWatching(false);
+        this.#dispatcher.setWatching(false);
     };
   }
 
@@ -175,23 +172,23 @@ class RunningClient<C, R> implements Client<C, R> {
     const { session } = this;
     if (session !== undefined && this.connectedTo !== undefined) {
       const options = { timeoutMs: closeTimeoutMs };
-      await this.#ask({ what: 'close', session }, options).catch(() => undefined);
+      await this.#request({ what: 'close', session }, options).catch(() => undefined);
     }
     this.#stopTicks();
-    this.#courier.close();
+    this.#dispatcher.close();
   }
 
-  async #ask(
-    question: RequestBody,
+  async #request(
+    body: RequestBody,
     options: CallOptions,
-    bytes: Uint8Array = nothing,
+    bytes: Uint8Array = emptyBytes,
   ): Promise<ClientResponse> {
-    const deadlineMs = this.#calls.computeDeadline(options.timeoutMs);
-    return this.#courier.request(question, bytes, deadlineMs, options.signal);
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    return this.#dispatcher.request(body, bytes, deadlineMs, options.signal);
   }
 
   #onStatus(bytes: Uint8Array): void {
-    const status = statusIn(bytes);
+    const status = parseStatus(bytes);
     for (const listener of this.#watchers) {
       try {
         listener(status);
@@ -203,10 +200,10 @@ class RunningClient<C, R> implements Client<C, R> {
 }
 
 function levelOf({ level = 'linearizable' }: QueryOptions): ReadLevel {
-  // JSON has no NaN: a replica would take it for a bad frame.
+  // JSON cannot represent NaN, so the replica would reject the whole frame as malformed.
   if (typeof level === 'object') checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
   return level;
 }
 
-const statusIn = (bytes: Uint8Array): ReplicaStatus =>
+const parseStatus = (bytes: Uint8Array): ReplicaStatus =>
   JSON.parse(Buffer.from(bytes).toString()) as ReplicaStatus;

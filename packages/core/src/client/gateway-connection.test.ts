@@ -1,3 +1,4 @@
+/** Tests GatewayConnection against a fake replica and a scripted client. */
 import { expect, test, vi } from 'vitest';
 import type {
   CallOptions,
@@ -17,52 +18,51 @@ import { GatewayConnection } from './gateway-connection.ts';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (result: Uint8Array): string => new TextDecoder().decode(result);
 
-const textsOf = ({ bytes: all, offsets }: PackedCommands): string[] =>
-  [...offsets.subarray(1)].map((end, i) => text(all.subarray(offsets[i], end)));
+const textsOf = ({ bytes: items, offsets }: PackedCommands): string[] =>
+  [...offsets.subarray(1)].map((end, i) => text(items.subarray(offsets[i], end)));
 
 interface Proposed {
-  readonly part: SessionCommandRange;
+  readonly range: SessionCommandRange;
   readonly commands: readonly string[];
   readonly results: ResultListener;
 }
 
-/** A client's connection with a replica that the test plays. */
-function stage(commandsMax = 100) {
+function createFixture(commandsMax = 100) {
   const proposed: Proposed[] = [];
-  const asked: string[] = [];
-  const heard: ClientMessage[] = [];
+  const calls: string[] = [];
+  const sent: ClientMessage[] = [];
   const flow: string[] = [];
-  const soon: (() => void)[] = [];
+  const deferred: (() => void)[] = [];
   const state = {
-    hasRoom: true,
+    isWritable: true,
     frameBytesMax: Infinity,
-    refuses: undefined as Error | undefined,
-    ended: 0,
+    proposeError: undefined as Error | undefined,
+    closeCount: 0,
   };
   const replica = {
     limits: { commandBytesMax: 99 },
     status: () => ({ group: 'tested', self: 3 }),
-    // More is executed between the moment a barrier resolves and the answer.
+    // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,
     barrier: async (level: ReadLevel, { signal }: CallOptions) => {
-      asked.push(`barrier ${typeof level === 'string' ? level : level.atLeast}`);
-      signal?.addEventListener('abort', () => asked.push('no more'));
+      calls.push(`barrier ${typeof level === 'string' ? level : level.atLeast}`);
+      signal?.addEventListener('abort', () => calls.push('aborted'));
       return 12;
     },
     relay: {
       open: async (ttlMs: number) => {
-        asked.push(`open ${ttlMs}`);
+        calls.push(`open ${ttlMs}`);
         return '5.2';
       },
       keepAlive: async (session: string, acknowledged: number) => {
-        asked.push(`use ${session} ${acknowledged}`);
+        calls.push(`use ${session} ${acknowledged}`);
       },
       close: async () => {
         throw new SessionExpiredError('ended');
       },
-      propose: (part: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
-        if (state.refuses !== undefined) throw state.refuses;
-        proposed.push({ part, commands: textsOf(commands), results });
+      propose: (range: SessionCommandRange, commands: PackedCommands, results: ResultListener) => {
+        if (state.proposeError !== undefined) throw state.proposeError;
+        proposed.push({ range, commands: textsOf(commands), results });
       },
     },
   };
@@ -74,143 +74,149 @@ function stage(commandsMax = 100) {
       send: (parts) => {
         const frame = Uint8Array.from(Buffer.concat(parts));
         if (frame.length > state.frameBytesMax) throw new RangeError(`${frame.length} bytes`);
-        if (!state.hasRoom) return false;
-        heard.push(readClientMessage(readFrame(frame)));
+        if (!state.isWritable) return false;
+        sent.push(readClientMessage(readFrame(frame)));
         return true;
       },
       pause: () => void flow.push('pause'),
       resume: () => void flow.push('resume'),
       close: () => void flow.push('close'),
     },
-    query: (question) => {
-      if (question.length === 0) throw new Error('of what?');
-      return bytes(`about ${text(question)}`);
+    query: (query) => {
+      if (query.length === 0) throw new Error('empty query');
+      return bytes(`about ${text(query)}`);
     },
     leaderAddress: () => 'there',
     commandsMax,
     logger: silentLogger,
-    soon: (run) => void soon.push(run),
-    onClosed: () => void (state.ended += 1),
+    defer: (run) => void deferred.push(run),
+    onClosed: () => void (state.closeCount += 1),
   });
-  const say = (message: ClientMessage): void =>
+  const receive = (message: ClientMessage): void =>
     gateway.frame(Uint8Array.from(Buffer.concat(encodeClientMessage(message))));
-  const greet = (): void => say({ kind: 'hello', version: 1, group: 'tested' });
+  const handshake = (): void => receive({ kind: 'hello', version: 1, group: 'tested' });
   const turn = async (): Promise<void> => {
     for (let i = 0; i < 10; i += 1) await Promise.resolve();
-    for (const run of soon.splice(0)) run();
+    for (const run of deferred.splice(0)) run();
   };
-  return { asked, flow, gateway, greet, heard, proposed, say, state, turn };
+  return { calls, flow, gateway, handshake, sent, proposed, receive, state, turn };
 }
 
-const commands = (firstSequence: number, ...all: string[]): ClientMessage => {
+const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
   const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
   const header = { origin: 0, epoch: 0, firstSequence, session };
-  return { kind: 'commands', timeoutMs: 50, segment: encodeSegment(header, all.map(bytes)) };
+  return { kind: 'commands', timeoutMs: 50, segment: encodeSegment(header, items.map(bytes)) };
 };
 
-/** What the client has heard of results. */
-const results = (heard: readonly ClientMessage[]): string[] =>
-  heard.flatMap((message) => {
+/** Formats each results frame as `firstSequence: results`. */
+const results = (sent: readonly ClientMessage[]): string[] =>
+  sent.flatMap((message) => {
     if (message.kind !== 'results') return [];
     const header = checkSegment(message.segment);
-    const all = [...iterateCommands(message.segment, header)].map(text).join();
-    return [`${header.session?.firstSequence}: ${all}`];
+    const items = [...iterateCommands(message.segment, header)].map(text).join();
+    return [`${header.session?.firstSequence}: ${items}`];
   });
 
-test('whoever wants this group is welcome, and hears where the leader is', () => {
-  const { greet, heard } = stage();
-  greet();
-  expect(heard).toEqual([{ kind: 'welcome', replica: 3, leader: 'there', commandBytesMax: 99 }]);
+test("welcomes a client of the same group and sends the leader's address", () => {
+  const { handshake, sent } = createFixture();
+  handshake();
+  expect(sent).toEqual([{ kind: 'welcome', replica: 3, leader: 'there', commandBytesMax: 99 }]);
 });
 
-test('whoever wants another group, or speaks another version, is refused', () => {
+test('refuses a client with another group or protocol version', () => {
   for (const other of [{ group: 'other' }, { version: 2 }]) {
-    const { flow, heard, say, state } = stage();
-    say({ kind: 'hello', version: 1, group: 'tested', ...other });
-    expect(heard).toMatchObject([{ kind: 'refused' }]);
-    expect([flow, state.ended]).toEqual([['close'], 1]);
+    const { flow, sent, receive, state } = createFixture();
+    receive({ kind: 'hello', version: 1, group: 'tested', ...other });
+    expect(sent).toMatchObject([{ kind: 'refused' }]);
+    expect([flow, state.closeCount]).toEqual([['close'], 1]);
   }
 });
 
-test('reads that wait are given up when their client leaves', async () => {
-  // Their time-out may be days away, and replicas let only so many reads wait.
+test('aborts pending reads when the client disconnects', async () => {
+  // Their timeout may be days away, and a replica limits the number of pending reads.
   const warned = vi.fn();
   process.on('warning', warned);
-  const { asked, gateway, greet, say } = stage();
-  greet();
+  const { calls, gateway, handshake, receive } = createFixture();
+  handshake();
   const body = { what: 'query', level: 'linearizable' } as const;
   for (let number = 0; number < 20; number += 1) {
-    say({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
+    receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
   }
-  expect(asked).toEqual(new Array(20).fill('barrier linearizable'));
+  expect(calls).toEqual(new Array(20).fill('barrier linearizable'));
   gateway.closed();
-  expect(asked.slice(20)).toEqual(new Array(20).fill('no more'));
-  // Node takes more than ten that listen for a leak, unless told otherwise.
+  expect(calls.slice(20)).toEqual(new Array(20).fill('aborted'));
+  // By default, Node warns of a leak above ten listeners.
   await new Promise(setImmediate);
   process.off('warning', warned);
   expect(warned).not.toBeCalled();
 });
 
-test('nothing is done for who has not said which group', () => {
-  const { proposed, say } = stage();
-  expect(() => say(commands(1, 'x'))).toThrow('which group');
+test('rejects commands before the handshake', () => {
+  const { proposed, receive } = createFixture();
+  expect(() => receive(commands(1, 'x'))).toThrow('must send hello first');
   expect(proposed).toEqual([]);
 });
 
-test('commands are proposed under their session, and results come many in a frame', async () => {
-  const { greet, heard, proposed, say, turn } = stage();
-  greet();
-  say(commands(7, 'x', 'y', 'z'));
+test('proposes commands in their session and packs the results into one frame', async () => {
+  const { handshake, sent, proposed, receive, turn } = createFixture();
+  handshake();
+  receive(commands(7, 'x', 'y', 'z'));
   expect(proposed).toMatchObject([
-    { part: { session: '5.2', firstSequence: 7, acknowledged: 6 }, commands: ['x', 'y', 'z'] },
+    { range: { session: '5.2', firstSequence: 7, acknowledged: 6 }, commands: ['x', 'y', 'z'] },
   ]);
   const [first] = proposed;
   first?.results.result(0, bytes('1'));
   first?.results.result(1, bytes('2'));
-  expect(results(heard)).toEqual([]);
+  expect(results(sent)).toEqual([]);
   await turn();
-  expect(results(heard)).toEqual(['7: 1,2']);
+  expect(results(sent)).toEqual(['7: 1,2']);
   first?.results.error(2, new SessionExpiredError('ended'));
-  expect(heard.at(-1)).toMatchObject({
+  expect(sent.at(-1)).toMatchObject({
     kind: 'failed',
     sequence: 9,
     error: { code: 'RSL_SESSION_EXPIRED', outcome: 'unknown' },
   });
 });
 
-test('what is not taken in fails, one by one', () => {
-  const { greet, heard, say, state } = stage();
-  greet();
-  state.refuses = new OverloadedError('pendingCommandsMax', 'full');
-  say(commands(1, 'x', 'y'));
-  expect(heard.slice(1)).toMatchObject([
+test('fails each command separately if the replica rejects the call', () => {
+  const { handshake, sent, receive, state } = createFixture();
+  handshake();
+  state.proposeError = new OverloadedError('pendingCommandsMax', 'full');
+  receive(commands(1, 'x', 'y'));
+  expect(sent.slice(1)).toMatchObject([
     { kind: 'failed', sequence: 1, error: { code: 'RSL_OVERLOADED' } },
     { kind: 'failed', sequence: 2, error: { code: 'RSL_OVERLOADED' } },
   ]);
 });
 
-test('questions are answered, and failures told', async () => {
-  const { asked, greet, heard, say, turn } = stage();
-  greet();
-  const ask = (number: number, question: object, about = ''): void =>
-    say({ kind: 'request', number, timeoutMs: 50, body: question as never, bytes: bytes(about) });
-  ask(1, { what: 'query', level: 'linearizable' }, 'x');
-  ask(2, { what: 'query', level: 'local' });
-  ask(3, { what: 'query', level: 'wrong' }, 'x');
-  ask(4, { what: 'open', ttlMs: 4_000 });
-  ask(5, { what: 'use', session: '5.2', acknowledged: 9 });
-  ask(6, { what: 'close', session: '5.2' });
-  ask(7, { what: 'query', level: { atLeast: 9 } }, 'at a slot');
+test('answers each kind of request with a response or an error', async () => {
+  const { calls, handshake, sent, receive, turn } = createFixture();
+  handshake();
+  const request = (number: number, query: object, payload = ''): void =>
+    receive({
+      kind: 'request',
+      number,
+      timeoutMs: 50,
+      body: query as never,
+      bytes: bytes(payload),
+    });
+  request(1, { what: 'query', level: 'linearizable' }, 'x');
+  request(2, { what: 'query', level: 'local' });
+  request(3, { what: 'query', level: 'wrong' }, 'x');
+  request(4, { what: 'open', ttlMs: 4_000 });
+  request(5, { what: 'use', session: '5.2', acknowledged: 9 });
+  request(6, { what: 'close', session: '5.2' });
+  request(7, { what: 'query', level: { atLeast: 9 } }, 'at a slot');
   await turn();
   const levels = ['barrier linearizable', 'barrier local', 'barrier 9'];
-  expect(asked.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
-  const answers = new Map(
-    heard.flatMap((m) => {
+  expect(calls.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
+  const responses = new Map(
+    sent.flatMap((m) => {
       if (m.kind === 'response') return [[m.number, `${m.slot} ${m.bytes.length}`]];
       return m.kind === 'denied' ? [[m.number, m.error.code]] : [];
     }) as [number, string][],
   );
-  expect(Object.fromEntries(answers)).toEqual({
+  expect(Object.fromEntries(responses)).toEqual({
     1: '14 7',
     2: 'RSL_QUERY_FAILED',
     3: 'RSL_INVALID_OPTION',
@@ -221,99 +227,101 @@ test('questions are answered, and failures told', async () => {
   });
 });
 
-test('it takes in no more than has room, and goes on when there is', async () => {
-  const { flow, greet, proposed, say, turn } = stage(2);
-  greet();
-  say(commands(1, 'x', 'y'));
+test('pauses the connection at commandsMax and resumes below it', async () => {
+  const { flow, handshake, proposed, receive, turn } = createFixture(2);
+  handshake();
+  receive(commands(1, 'x', 'y'));
   expect(flow).toEqual(['pause']);
   proposed[0]?.results.result(0, bytes('1'));
   await turn();
   expect(flow).toEqual(['pause', 'resume']);
 });
 
-test('a client that reads nothing is taken nothing in from, and loses no result', async () => {
-  const { flow, gateway, greet, heard, proposed, say, state, turn } = stage();
-  greet();
-  say(commands(1, 'x', 'y'));
-  state.hasRoom = false;
+test('pauses a client that stops reading and loses no error or result', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x', 'y'));
+  state.isWritable = false;
   proposed[0]?.results.error(0, new RslError('RSL_CLOSED', 'not-executed', 'no'));
   proposed[0]?.results.result(1, bytes('2'));
   await turn();
-  expect([heard.length, flow]).toEqual([1, ['pause']]);
-  state.hasRoom = true;
+  expect([sent.length, flow]).toEqual([1, ['pause']]);
+  state.isWritable = true;
   gateway.drain();
-  expect(heard[1]).toMatchObject({ kind: 'failed', sequence: 1 });
-  expect(results(heard)).toEqual(['2: 2']);
+  expect(sent[1]).toMatchObject({ kind: 'failed', sequence: 1 });
+  expect(results(sent)).toEqual(['2: 2']);
   expect(flow).toEqual(['pause', 'resume']);
 });
 
-test('a client that takes no results is taken nothing in from, until it does', async () => {
-  const { flow, gateway, greet, heard, proposed, say, state, turn } = stage();
-  greet();
-  say(commands(1, 'x'));
-  state.hasRoom = false;
+test('pauses a client while its results are backed up', async () => {
+  const { flow, gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
+  state.isWritable = false;
   proposed[0]?.results.result(0, bytes('1'));
   await turn();
   expect(flow).toEqual(['pause']);
-  state.hasRoom = true;
+  state.isWritable = true;
   gateway.drain();
-  expect(results(heard)).toEqual(['1: 1']);
+  expect(results(sent)).toEqual(['1: 1']);
   expect(flow).toEqual(['pause', 'resume']);
 });
 
-test('results too large for one frame come in several; a single one is gone', async () => {
-  const { greet, heard, proposed, say, state, turn } = stage();
-  greet();
+test('splits oversized result frames and fails a single oversized result', async () => {
+  const { handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
   state.frameBytesMax = 350;
-  say(commands(1, 'a', 'b', 'c', 'd', 'e'));
+  receive(commands(1, 'a', 'b', 'c', 'd', 'e'));
   for (const [i, length] of [100, 100, 100, 400, 100].entries()) {
     proposed[0]?.results.result(i, bytes(String(i).repeat(length)));
   }
   await turn();
-  const given = results(heard).join().match(/\d/g) ?? [];
+  const digits = results(sent).join().match(/\d/g) ?? [];
   for (const i of [0, 1, 2, 4]) {
-    expect(given.filter((one) => one === String(i)).length).toBeGreaterThan(99);
+    expect(digits.filter((digit) => digit === String(i)).length).toBeGreaterThan(99);
   }
-  expect(heard.filter(({ kind }) => kind === 'failed')).toMatchObject([
+  expect(sent.filter(({ kind }) => kind === 'failed')).toMatchObject([
     { sequence: 4, error: { code: 'RSL_RESULT_GONE', outcome: 'executed' } },
   ]);
 });
 
-test('an answer that fits in no frame is denied, whether it has to wait or not', async () => {
-  const { gateway, greet, heard, say, state, turn } = stage();
-  greet();
+test('denies an oversized response, whether it is sent at once or queued', async () => {
+  const { gateway, handshake, sent, receive, state, turn } = createFixture();
+  handshake();
   state.frameBytesMax = 250;
   const body = { what: 'query', level: 'local' } as const;
-  const ask = (number: number): void =>
-    say({ kind: 'request', number, timeoutMs: 50, body, bytes: bytes('x'.repeat(200)) });
-  ask(1);
+  const request = (number: number): void =>
+    receive({ kind: 'request', number, timeoutMs: 50, body, bytes: bytes('x'.repeat(200)) });
+  request(1);
   await turn();
   const tooLarge = { kind: 'denied', error: { code: 'RSL_QUERY_FAILED' } };
-  expect(heard.slice(1)).toMatchObject([{ ...tooLarge, number: 1 }]);
-  state.hasRoom = false;
+  expect(sent.slice(1)).toMatchObject([{ ...tooLarge, number: 1 }]);
+  state.isWritable = false;
   gateway.sendLeaderHint('elsewhere');
-  ask(2);
+  request(2);
   await turn();
-  state.hasRoom = true;
+  state.isWritable = true;
   gateway.drain();
-  expect(heard.slice(2)).toMatchObject([{ kind: 'leader' }, { ...tooLarge, number: 2 }]);
+  expect(sent.slice(2)).toMatchObject([{ kind: 'leader' }, { ...tooLarge, number: 2 }]);
 });
 
-test('once it is over nothing is said', async () => {
-  const { gateway, greet, heard, proposed, say, state, turn } = stage();
-  greet();
-  say(commands(1, 'x'));
+test('sends nothing after the connection has closed', async () => {
+  const { gateway, handshake, sent, proposed, receive, state, turn } = createFixture();
+  handshake();
+  receive(commands(1, 'x'));
   gateway.closed();
   proposed[0]?.results.result(0, bytes('1'));
   gateway.sendLeaderHint('elsewhere');
   await turn();
-  expect([heard.length, state.ended]).toEqual([1, 1]);
+  expect([sent.length, state.closeCount]).toEqual([1, 1]);
 });
 
-test('what only a replica says is refused', () => {
-  const { greet, say } = stage();
-  greet();
-  expect(() => say({ kind: 'leader', address: 'x' })).toThrow('a client says leader');
+test('rejects replica-only messages and commands without a session', () => {
+  const { handshake, receive } = createFixture();
+  handshake();
+  expect(() => receive({ kind: 'leader', address: 'x' })).toThrow('leader message from a client');
   const plain = encodeSegment({ origin: 0, epoch: 0, firstSequence: 1 }, [bytes('x')]);
-  expect(() => say({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow('of no session');
+  expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
+    'segment of session commands',
+  );
 });

@@ -1,3 +1,4 @@
+/** The replica's side of one client connection. */
 import { setMaxListeners } from 'node:events';
 import type { CommandList, ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
@@ -28,7 +29,7 @@ import { executeQueryBatch } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
 
-type Query = (question: Uint8Array) => Uint8Array;
+type Query = (query: Uint8Array) => Uint8Array;
 
 export interface GatewayContext {
   readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
@@ -37,45 +38,44 @@ export interface GatewayContext {
   readonly leaderAddress: () => string;
   readonly commandsMax: number;
   readonly logger: Logger;
-  readonly soon: (run: () => void) => void;
+  readonly defer: (run: () => void) => void;
   readonly onClosed: () => void;
 }
 
 const timeoutMsMax = 2 ** 31 - 1;
-const nothing = new Uint8Array(0);
+const emptyBytes = new Uint8Array(0);
 
-/** One client that is connected to this replica. */
 export class GatewayConnection implements ClientConnectionEvents {
-  readonly #parts: GatewayContext;
+  readonly #context: GatewayContext;
   readonly #results = new ResultQueue();
-  /** Aborted once nobody is there to hear an answer. */
-  readonly #gone = new AbortController();
-  /** What found no room, in order; not results. */
-  #left: ClientMessage[] = [];
-  #hasGreeted = false;
-  #isEnded = false;
+  /** Aborts pending reads when the connection closes. */
+  readonly #abort = new AbortController();
+  /** Messages other than results that are waiting for space in the send queue. */
+  #backlog: ClientMessage[] = [];
+  #hasHandshake = false;
+  #isClosed = false;
   #isPaused = false;
-  /** Its client leaves results where they are. */
-  #isBehind = false;
-  #flushDue = false;
-  #waiting = 0;
+  /** Results are waiting for space in the send queue. */
+  #hasResultBacklog = false;
+  #isFlushScheduled = false;
+  #pendingCount = 0;
   isWatching = false;
 
-  constructor(parts: GatewayContext) {
-    this.#parts = parts;
-    // Each read that waits listens, and `commandsMax` bounds them: ten are no sign of a leak.
-    setMaxListeners(0, this.#gone.signal);
+  constructor(context: GatewayContext) {
+    this.#context = context;
+    // Each pending read adds a listener. `commandsMax` bounds them, so disable the leak warning.
+    setMaxListeners(0, this.#abort.signal);
   }
 
-  // ---- the connection
+  // ---- connection events
 
   frame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
     if (message.kind === 'hello') return this.#onHello(message);
-    if (!this.#hasGreeted) throw new FrameError('a client that does not say which group it wants');
+    if (!this.#hasHandshake) throw new FrameError('the client must send hello first');
     if (message.kind === 'commands') return this.#onCommands(message);
-    if (message.kind === 'request') return void this.#onAsk(message);
-    throw new FrameError(`a client says ${message.kind}`);
+    if (message.kind === 'request') return void this.#onRequest(message);
+    throw new FrameError(`unexpected ${message.kind} message from a client`);
   }
 
   drain(): void {
@@ -83,60 +83,60 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   closed(): void {
-    this.#isEnded = true;
-    this.#gone.abort();
+    this.#isClosed = true;
+    this.#abort.abort();
     this.#results.clear();
-    this.#left = [];
-    this.#parts.onClosed();
+    this.#backlog = [];
+    this.#context.onClosed();
   }
 
   end(): void {
-    if (this.#isEnded) return;
+    if (this.#isClosed) return;
     this.closed();
-    this.#parts.connection.close();
+    this.#context.connection.close();
   }
 
-  // ---- what the gateway says by itself
+  // ---- notifications
 
   sendLeaderHint(address: string): void {
-    if (this.#hasGreeted) this.#say({ kind: 'leader', address });
+    if (this.#hasHandshake) this.#sendOrQueue({ kind: 'leader', address });
   }
 
   sendStatus(bytes: Uint8Array): void {
-    // Whoever does not keep up misses some: the next says as much.
-    if (this.#left.length === 0) this.#say({ kind: 'status', bytes });
+    // A slow client may miss updates, because the next status supersedes this one.
+    if (this.#backlog.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
-  // ---- what the client says
+  // ---- client messages
 
   #onHello({ group, version }: Hello): void {
-    const { group: ours, self } = this.#parts.replica.status();
-    const { leaderAddress, replica } = this.#parts;
-    if (group !== ours || version !== clientProtocolVersion) {
-      const is = `this is group ${ours}, version ${clientProtocolVersion}`;
-      const reason = `${is}; asked for ${group.slice(0, 128)}, version ${version}`;
-      this.#say({ kind: 'refused', reason });
+    const { group: localGroup, self } = this.#context.replica.status();
+    const { leaderAddress, replica } = this.#context;
+    if (group !== localGroup || version !== clientProtocolVersion) {
+      const local = `this is group ${localGroup}, version ${clientProtocolVersion}`;
+      const reason = `${local}; the client requested ${group.slice(0, 128)}, version ${version}`;
+      this.#sendOrQueue({ kind: 'refused', reason });
       return this.end();
     }
-    this.#hasGreeted = true;
+    this.#hasHandshake = true;
     const { commandBytesMax } = replica.limits;
-    this.#say({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
   }
 
   #onCommands({ segment, timeoutMs }: ClientCommands): void {
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
-      throw new FrameError('commands of no session');
+      throw new FrameError('expected one non-empty segment of session commands');
     }
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
-    this.#count(header.count);
+    this.#addPending(header.count);
     this.#propose(session, commands, timeoutMs);
   }
 
   #propose(session: SegmentSession, commands: CommandList, timeoutMs: number): void {
     const { firstSequence, acknowledged } = session;
-    const part = { session: sessionIdOf(session), firstSequence, acknowledged };
+    const range = { session: sessionIdOf(session), firstSequence, acknowledged };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),
@@ -145,14 +145,14 @@ export class GatewayConnection implements ClientConnectionEvents {
       error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
     };
     try {
-      this.#parts.replica.relay.propose(part, commands, results, bounded(timeoutMs));
+      this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
       const count = commandCountOf(commands);
-      // The others may have been sent before, and executed: they must not hear that they were not.
-      const isOfOne = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
+      // Retry one by one. The others may have executed earlier, so `not-executed` could be wrong.
+      const isCausedByOne = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
       for (let i = 0; i < count; i += 1) {
-        const alone = { ...session, firstSequence: firstSequence + i };
-        if (isOfOne) this.#propose(alone, [commandAt(commands, i)], timeoutMs);
+        const single = { ...session, firstSequence: firstSequence + i };
+        if (isCausedByOne) this.#propose(single, [commandAt(commands, i)], timeoutMs);
         else results.error(i, error);
       }
     }
@@ -165,155 +165,155 @@ export class GatewayConnection implements ClientConnectionEvents {
     start: number,
     end: number,
   ): void {
-    if (this.#isEnded) return;
-    this.#count(-1);
+    if (this.#isClosed) return;
+    this.#addPending(-1);
     this.#results.add(session, sequence, bytes, start, end);
-    this.#schedule();
+    this.#scheduleFlush();
   }
 
   #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
-    if (this.#isEnded) return;
-    this.#count(-1);
-    this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
+    if (this.#isClosed) return;
+    this.#addPending(-1);
+    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
 
-  async #onAsk({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
-    this.#count(1);
+  async #onRequest({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
+    this.#addPending(1);
     try {
-      const answer = await this.#answer(body, bytes, bounded(timeoutMs));
-      if (!this.#isEnded) this.#say({ kind: 'response', number, ...answer });
+      const response = await this.#handle(body, bytes, clampTimeout(timeoutMs));
+      if (!this.#isClosed) this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
-      if (!this.#isEnded) this.#say({ kind: 'denied', number, error: toWireError(error) });
+      if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
     }
-    if (!this.#isEnded) this.#count(-1);
+    if (!this.#isClosed) this.#addPending(-1);
   }
 
-  async #answer(
-    question: RequestBody,
+  async #handle(
+    body: RequestBody,
     bytes: Uint8Array,
     options: { readonly timeoutMs: number },
   ): Promise<{ readonly slot: number; readonly bytes: Uint8Array }> {
-    const { relay } = this.#parts.replica;
-    switch (question.what) {
+    const { relay } = this.#context.replica;
+    switch (body.what) {
       case 'open': {
-        const name = parseSessionId(await relay.open(question.ttlMs, options));
-        return { slot: 0, bytes: name === undefined ? nothing : encodeSessionKey(name) };
+        const key = parseSessionId(await relay.open(body.ttlMs, options));
+        return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
       }
       case 'use':
-        await relay.keepAlive(question.session, question.acknowledged, options);
-        return { slot: 0, bytes: nothing };
+        await relay.keepAlive(body.session, body.acknowledged, options);
+        return { slot: 0, bytes: emptyBytes };
       case 'close':
-        await relay.close(question.session, options);
-        return { slot: 0, bytes: nothing };
+        await relay.close(body.session, options);
+        return { slot: 0, bytes: emptyBytes };
       case 'query':
-        return this.#query(question.level, options, (query) => query(bytes));
+        return this.#query(body.level, options, (query) => query(bytes));
       case 'queries': {
-        const { commandBytesMax } = this.#parts.replica.limits;
-        const answers = (query: Query): Uint8Array =>
+        const { commandBytesMax } = this.#context.replica.limits;
+        const runBatch = (query: Query): Uint8Array =>
           executeQueryBatch(bytes, query, commandBytesMax);
-        return this.#query(question.level, options, answers);
+        return this.#query(body.level, options, runBatch);
       }
       case 'status':
-        return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#parts.replica.status())) };
+        return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
       case 'watch':
-        this.isWatching = question.on;
-        return { slot: 0, bytes: nothing };
+        this.isWatching = body.on;
+        return { slot: 0, bytes: emptyBytes };
       default:
-        return unreachable(question);
+        return unreachable(body);
     }
   }
 
-  /** From the state as it is then, which reflects the very slot that is told. */
+  /** Returns the result together with the exact slot that it reflects. */
   async #query(
     level: string | { readonly atLeast: number },
     options: { readonly timeoutMs: number },
-    answer: (query: Query) => Uint8Array,
+    run: (query: Query) => Uint8Array,
   ): Promise<{ readonly slot: number; readonly bytes: Uint8Array }> {
-    const { query, replica } = this.#parts;
-    if (query === undefined) throw new QueryFailedError('this replica answers no queries');
-    await replica.barrier(levelOf(level), { ...options, signal: this.#gone.signal });
+    const { query, replica } = this.#context;
+    if (query === undefined) throw new QueryFailedError('this replica does not support queries');
+    await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });
     try {
-      // More may have been executed since: who never reads what is older must be told of that.
-      return { slot: replica.executedThrough, bytes: answer(query) };
+      // More slots may have executed since the barrier, and monotonic reads need the actual slot.
+      return { slot: replica.executedThrough, bytes: run(query) };
     } catch (error) {
       throw new QueryFailedError(String(error), { cause: error });
     }
   }
 
-  // ---- flow
+  // ---- flow control
 
-  /** More is taken in only while there is room for what it brings. */
-  #count(more: number): void {
-    this.#waiting += more;
-    const { connection, commandsMax } = this.#parts;
-    const isFull = this.#waiting >= commandsMax || this.#left.length > 0 || this.#isBehind;
+  /** Adjusts the count of pending calls, and pauses reading at the limit or under backpressure. */
+  #addPending(delta: number): void {
+    this.#pendingCount += delta;
+    const { connection, commandsMax } = this.#context;
+    const isFull =
+      this.#pendingCount >= commandsMax || this.#backlog.length > 0 || this.#hasResultBacklog;
     if (isFull === this.#isPaused) return;
     this.#isPaused = isFull;
     if (isFull) connection.pause();
     else connection.resume();
   }
 
-  #say(message: ClientMessage): void {
-    if (this.#isEnded) return;
-    if (this.#left.length > 0 || !this.#send(message)) this.#left.push(message);
-    if (this.#left.length > 0) this.#count(0);
+  #sendOrQueue(message: ClientMessage): void {
+    if (this.#isClosed) return;
+    if (this.#backlog.length > 0 || !this.#send(message)) this.#backlog.push(message);
+    if (this.#backlog.length > 0) this.#addPending(0);
   }
 
-  /** True if nothing is to come again. An answer that fits in no frame is denied. */
+  /** Returns false under backpressure. A response too large for a frame is sent as an error. */
   #send(message: ClientMessage): boolean {
-    const { connection } = this.#parts;
+    const { connection } = this.#context;
     try {
       return connection.send(encodeClientMessage(message));
     } catch (error) {
       if (!(error instanceof RangeError) || message.kind !== 'response') throw error;
-      const { number } = message;
-      const tooLarge = new QueryFailedError(`the answer is too large: ${error.message}`);
-      return connection.send(
-        encodeClientMessage({ kind: 'denied', number, error: toWireError(tooLarge) }),
-      );
+      const tooLarge = new QueryFailedError(`the response is too large: ${error.message}`);
+      return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
     }
   }
 
-  #schedule(): void {
-    if (this.#flushDue) return;
-    this.#flushDue = true;
-    this.#parts.soon(this.#flushComes);
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#context.defer(this.#runFlush);
   }
 
-  /** Made once: V8 allocates what a closure holds at every call, also at one that returns early. */
-  readonly #flushComes = (): void => {
-    this.#flushDue = false;
+  /** A field, because an inline closure would make every `#scheduleFlush` call allocate. */
+  readonly #runFlush = (): void => {
+    this.#isFlushScheduled = false;
     this.#flush();
   };
 
   #flush(): void {
-    if (this.#isEnded) return;
-    while (this.#left.length > 0) {
-      const [next] = this.#left;
+    if (this.#isClosed) return;
+    while (this.#backlog.length > 0) {
+      const [next] = this.#backlog;
       if (next === undefined || !this.#send(next)) return;
-      this.#left.shift();
+      this.#backlog.shift();
     }
-    const { connection } = this.#parts;
+    const { connection } = this.#context;
     this.#results.flush(
       (parts) => connection.send(parts),
       (result) => this.#onTooLarge(result),
     );
-    this.#isBehind = !this.#results.isEmpty;
-    this.#count(0);
+    this.#hasResultBacklog = !this.#results.isEmpty;
+    this.#addPending(0);
   }
 
   #onTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
-    const gone = new ResultGoneError('executed; its result is too large for a frame');
-    this.#say({ kind: 'failed', slot, offset, sequence, error: toWireError(gone) });
+    const error = new ResultGoneError(
+      'the command executed, but its result does not fit in a frame',
+    );
+    this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
 }
 
-const bounded = (timeoutMs: number): { readonly timeoutMs: number } => ({
+const clampTimeout = (timeoutMs: number): { readonly timeoutMs: number } => ({
   timeoutMs: Math.min(timeoutMsMax, Math.max(1, timeoutMs)),
 });
 
-function levelOf(level: string | { readonly atLeast: number }): ReadLevel {
+function parseLevel(level: string | { readonly atLeast: number }): ReadLevel {
   if (typeof level === 'object' || level === 'linearizable' || level === 'local') return level;
-  const known = 'linearizable, local or { atLeast: slot }';
-  throw new InvalidOptionError('level', `${known}, not ${level.slice(0, 40)}`);
+  const expected = 'expected linearizable, local or { atLeast: slot }';
+  throw new InvalidOptionError('level', `${expected}, got ${level.slice(0, 40)}`);
 }

@@ -1,5 +1,5 @@
 /**
- * `connectClient` for whoever is no replica; `serveClients` for replicas that take clients in.
+ * Remote clients: `connectClient` connects to a group, and `serveClients` accepts such connections.
  *
  * @module @rsl/core/client
  */

@@ -1,3 +1,4 @@
+/** Tracks a client's requests other than commands, resending each until a response or timeout. */
 import {
   AbortedError,
   NotLeaderError,
@@ -13,124 +14,121 @@ import type {
 } from './client-messages.ts';
 import { fromWireError } from './wire-error.ts';
 
-interface Waiting {
-  readonly ask: Omit<ClientRequest, 'timeoutMs'>;
+interface PendingRequest {
+  readonly request: Omit<ClientRequest, 'timeoutMs'>;
   readonly deadlineMs: number;
-  readonly resolve: (answer: ClientResponse) => void;
+  readonly resolve: (response: ClientResponse) => void;
   readonly reject: (error: RslError) => void;
-  readonly settle: () => void;
+  readonly cleanUp: () => void;
   isSent: boolean;
 }
 
-const elsewhere = new Set(['RSL_CLOSED', 'RSL_NOT_LEADER', 'RSL_OVERLOADED']);
+const retryableCodes = new Set(['RSL_CLOSED', 'RSL_NOT_LEADER', 'RSL_OVERLOADED']);
 
-/** Questions of one client: asked again, elsewhere, until they are answered or too old. */
 export class PendingRequests {
   readonly #max: number;
-  readonly #waiting = new Map<number, Waiting>();
-  #last = 0;
+  readonly #pending = new Map<number, PendingRequest>();
+  #lastNumber = 0;
 
   constructor(max: number) {
     this.#max = max;
   }
 
   get count(): number {
-    return this.#waiting.size;
+    return this.#pending.size;
   }
 
-  /** One was asked, and has no answer. */
   get hasInFlight(): boolean {
-    for (const { isSent } of this.#waiting.values()) if (isSent) return true;
+    for (const { isSent } of this.#pending.values()) if (isSent) return true;
     return false;
   }
 
   add(
-    question: RequestBody,
+    body: RequestBody,
     bytes: Uint8Array,
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
-      if (this.#waiting.size >= this.#max) {
-        const why = `${this.#max} questions wait (pendingRequestsMax); slow down and try again`;
-        throw new OverloadedError('pendingRequestsMax', why);
+      if (this.#pending.size >= this.#max) {
+        const message = `too many pending requests (pendingRequestsMax = ${this.#max})`;
+        throw new OverloadedError('pendingRequestsMax', `${message}; retry with backoff`);
       }
-      this.#last = (this.#last % (2 ** 32 - 1)) + 1;
-      const number = this.#last;
+      this.#lastNumber = (this.#lastNumber % (2 ** 32 - 1)) + 1;
+      const number = this.#lastNumber;
       const onAbort = (): void => this.#fail(number, new AbortedError(signal?.reason));
       signal?.addEventListener('abort', onAbort, { once: true });
-      const settle = (): void => signal?.removeEventListener('abort', onAbort);
-      const ask = { kind: 'request', number, body: question, bytes } as const;
-      this.#waiting.set(number, { ask, deadlineMs, resolve, reject, settle, isSent: false });
+      const cleanUp = (): void => signal?.removeEventListener('abort', onAbort);
+      const request = { kind: 'request', number, body, bytes } as const;
+      this.#pending.set(number, { request, deadlineMs, resolve, reject, cleanUp, isSent: false });
     });
   }
 
-  /** What was not asked yet, until `send` takes no more. */
-  pump(nowMs: number, send: (ask: ClientRequest) => boolean): void {
-    for (const waiting of this.#waiting.values()) {
-      if (waiting.isSent) continue;
-      const timeoutMs = Math.max(1, Math.ceil(waiting.deadlineMs - nowMs));
+  /** Sends unsent requests until `send` returns false. */
+  pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
+    for (const [number, pending] of this.#pending) {
+      if (pending.isSent) continue;
+      const timeoutMs = Math.max(1, Math.ceil(pending.deadlineMs - nowMs));
       try {
-        if (!send({ ...waiting.ask, timeoutMs })) return;
-        waiting.isSent = true;
+        if (!send({ ...pending.request, timeoutMs })) return;
+        pending.isSent = true;
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
-        const why = `a question that is too large for this connection: ${error.message}`;
-        this.#fail(waiting.ask.number, new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', why));
+        const message = `the request is too large for this connection: ${error.message}`;
+        this.#fail(number, new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', message));
       }
     }
   }
 
-  /** Another connection: everything is asked again. */
+  /** Marks every request as unsent, after a reconnect. */
   requeueAll(): void {
-    for (const waiting of this.#waiting.values()) waiting.isSent = false;
+    for (const pending of this.#pending.values()) pending.isSent = false;
   }
 
-  onResponse(answer: ClientResponse): void {
-    const waiting = this.#take(answer.number);
-    waiting?.resolve(answer);
+  onResponse(response: ClientResponse): void {
+    this.#take(response.number)?.resolve(response);
   }
 
-  /** True if it is to be asked again, after a while. */
+  /** Returns true if the request will be retried, in which case the caller should back off. */
   onDenied({ number, error }: RequestDenied): boolean {
-    const waiting = this.#waiting.get(number);
-    if (waiting === undefined) return false;
-    if (elsewhere.has(error.code)) {
-      waiting.isSent = false;
+    const pending = this.#pending.get(number);
+    if (pending === undefined) return false;
+    if (retryableCodes.has(error.code)) {
+      pending.isSent = false;
       return true;
     }
     this.#fail(number, fromWireError(error));
     return false;
   }
 
-  /** `cause`: why nobody could be asked, if it is that. */
+  /** Fails overdue requests. `cause` is the reason why the client is disconnected, if it is. */
   expire(nowMs: number, cause?: Error): void {
-    for (const [number, { ask, deadlineMs }] of this.#waiting) {
-      if (deadlineMs <= nowMs) this.#fail(number, tooLate(ask.body, cause));
+    for (const [number, { request, deadlineMs }] of this.#pending) {
+      if (deadlineMs <= nowMs) this.#fail(number, timeoutError(request.body, cause));
     }
   }
 
   closeAll(error: RslError): void {
-    for (const number of this.#waiting.keys()) this.#fail(number, error);
+    for (const number of this.#pending.keys()) this.#fail(number, error);
   }
 
   #fail(number: number, error: RslError): void {
     this.#take(number)?.reject(error);
   }
 
-  #take(number: number): Waiting | undefined {
-    const waiting = this.#waiting.get(number);
-    this.#waiting.delete(number);
-    waiting?.settle();
-    return waiting;
+  #take(number: number): PendingRequest | undefined {
+    const pending = this.#pending.get(number);
+    this.#pending.delete(number);
+    pending?.cleanUp();
+    return pending;
   }
 }
 
-function tooLate(question: RequestBody, cause: Error | undefined): RslError {
+function timeoutError(body: RequestBody, cause: Error | undefined): RslError {
   const options = cause === undefined ? undefined : { cause };
-  if ('level' in question && typeof question.level === 'object') {
-    return new SlotNotReachedError(question.level.atLeast);
+  if ('level' in body && typeof body.level === 'object') {
+    return new SlotNotReachedError(body.level.atLeast);
   }
-  return new NotLeaderError('no replica answered before the deadline; try again', options);
+  return new NotLeaderError('no replica responded before the timeout; retry', options);
 }

@@ -1,91 +1,90 @@
+/** Tests how query batches are split into frames and how their failures are reported. */
 import { expect, test } from 'vitest';
 import { encodeSegment } from '../codec/segment.ts';
 import type { RslError } from '../errors/errors.ts';
 import { executeQueryBatch, sendQueryBatch } from './query-batch.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const text = (of: Uint8Array): string => new TextDecoder().decode(of);
+const text = (buffer: Uint8Array): string => new TextDecoder().decode(buffer);
 
-/** Asks a replica that is a function; gives what came for each question. */
-async function asked(
-  questions: readonly string[],
-  ask: (questions: Uint8Array) => Uint8Array,
+/** Sends a batch to a fake replica. Returns the outcome of each query and the frame count. */
+async function runBatch(
+  queries: readonly string[],
+  respond: (queries: Uint8Array) => Uint8Array,
   [countMax, bytesMax] = [1_000, 1_000_000],
-): Promise<{ readonly heard: readonly string[]; readonly frames: number }> {
-  const heard: string[] = [];
+): Promise<{ readonly outcomes: readonly string[]; readonly frames: number }> {
+  const outcomes: string[] = [];
   let frames = 0;
-  const hear = (i: number, what: string): void => {
-    heard[i] = heard[i] === undefined ? what : `${heard[i]}, again ${what}`;
+  const record = (i: number, outcome: string): void => {
+    outcomes[i] = outcomes[i] === undefined ? outcome : `${outcomes[i]}, again ${outcome}`;
   };
   const results = {
-    result: (i: number, answer: Uint8Array) => hear(i, text(answer)),
-    resultRange: (i: number, all: Uint8Array, start: number, end: number) =>
-      hear(i, text(all.subarray(start, end))),
-    error: (i: number, { code }: RslError) => hear(i, code),
+    result: (i: number, result: Uint8Array) => record(i, text(result)),
+    resultRange: (i: number, buffer: Uint8Array, start: number, end: number) =>
+      record(i, text(buffer.subarray(start, end))),
+    error: (i: number, { code }: RslError) => record(i, code),
   };
-  const one = async (questionBytes: Uint8Array): Promise<Uint8Array> => {
+  const request = async (payload: Uint8Array): Promise<Uint8Array> => {
     frames += 1;
-    return ask(questionBytes);
+    return respond(payload);
   };
-  await sendQueryBatch(
-    { queries: questions.map(bytes), results, request: one },
-    countMax,
-    bytesMax,
-  );
-  return { heard, frames };
+  await sendQueryBatch({ queries: queries.map(bytes), results, request }, countMax, bytesMax);
+  return { outcomes, frames };
 }
 
-const twice = (question: Uint8Array): Uint8Array => bytes(`${text(question)}${text(question)}`);
+const twice = (query: Uint8Array): Uint8Array => bytes(`${text(query)}${text(query)}`);
 
-test('answers come one by one, also from the same bytes each time', async () => {
+test('copies each result, so the state machine may reuse its buffer', async () => {
   const scratch = new Uint8Array(1);
-  const length = (question: Uint8Array): Uint8Array => {
-    scratch[0] = 48 + question.length;
+  const length = (query: Uint8Array): Uint8Array => {
+    scratch[0] = 48 + query.length;
     return scratch;
   };
-  const { frames, heard } = await asked(['', 'a', 'bcd'], (all) =>
-    executeQueryBatch(all, length, 99),
+  const { frames, outcomes } = await runBatch(['', 'a', 'bcd'], (buffer) =>
+    executeQueryBatch(buffer, length, 99),
   );
-  expect([frames, heard]).toEqual([1, ['0', '1', '3']]);
+  expect([frames, outcomes]).toEqual([1, ['0', '1', '3']]);
 });
 
-test('a frame has so many questions and so many bytes of them; a large one is alone', async () => {
-  const ask = (all: Uint8Array): Uint8Array => executeQueryBatch(all, twice, 99);
-  expect(await asked(['a', 'b', 'c', 'd', 'e'], ask, [2, 99])).toMatchObject({ frames: 3 });
-  const { frames, heard } = await asked(['aa', 'b', 'cccc', 'd'], ask, [9, 3]);
-  expect([frames, heard]).toEqual([3, ['aaaa', 'bb', 'cccccccc', 'dd']]);
+test('splits a batch by count and size, and sends a large query by itself', async () => {
+  const respond = (buffer: Uint8Array): Uint8Array => executeQueryBatch(buffer, twice, 99);
+  expect(await runBatch(['a', 'b', 'c', 'd', 'e'], respond, [2, 99])).toMatchObject({ frames: 3 });
+  const { frames, outcomes } = await runBatch(['aa', 'b', 'cccc', 'd'], respond, [9, 3]);
+  expect([frames, outcomes]).toEqual([3, ['aaaa', 'bb', 'cccccccc', 'dd']]);
 });
 
-test('what finds no room in an answer is asked again, and only that', async () => {
+test('resends only the queries whose results did not fit in the response', async () => {
   const large = 'x'.repeat(50_000);
-  const questions = Array.from({ length: 20 }, (_, i) => `${i} ${large}`);
-  const { frames, heard } = await asked(questions, (all) => executeQueryBatch(all, twice, 200_000));
-  expect(heard).toEqual(questions.map((question) => question + question));
+  const queries = Array.from({ length: 20 }, (_, i) => `${i} ${large}`);
+  const { frames, outcomes } = await runBatch(queries, (buffer) =>
+    executeQueryBatch(buffer, twice, 200_000),
+  );
+  expect(outcomes).toEqual(queries.map((query) => query + query));
   expect(frames).toBeGreaterThan(5);
 });
 
-test('an answer that is too large fails alone', async () => {
-  const { frames, heard } = await asked(['a', 'abc', 'b', 'def'], (all) =>
-    executeQueryBatch(all, twice, 5),
+test('fails only the query whose result is too large', async () => {
+  const { frames, outcomes } = await runBatch(['a', 'abc', 'b', 'def'], (buffer) =>
+    executeQueryBatch(buffer, twice, 5),
   );
-  expect([frames, heard]).toEqual([1, ['aa', 'RSL_QUERY_FAILED', 'bb', 'RSL_QUERY_FAILED']]);
+  expect([frames, outcomes]).toEqual([1, ['aa', 'RSL_QUERY_FAILED', 'bb', 'RSL_QUERY_FAILED']]);
 });
 
 test.each([
-  ['no segment', () => bytes('wrong'), 'RSL_FRAME_INVALID'],
-  ['more answers than questions', () => executeQueryBatch(three(), twice, 99), 'RSL_FRAME_INVALID'],
-  ['nobody answers', () => Promise.reject(new Error('gone')) as never, 'RSL_QUERY_FAILED'],
-])('%s: each question hears of it once', async (_, ask, code) => {
-  const { heard } = await asked(['a', 'b'], ask);
-  expect(heard).toEqual([code, code]);
+  ['a malformed response', () => bytes('wrong'), 'RSL_FRAME_INVALID'],
+  ['too many results', () => executeQueryBatch(threeQueries(), twice, 99), 'RSL_FRAME_INVALID'],
+  ['a failed request', () => Promise.reject(new Error('closed')) as never, 'RSL_QUERY_FAILED'],
+])('fails each query once after %s', async (_, respond, code) => {
+  const { outcomes } = await runBatch(['a', 'b'], respond);
+  expect(outcomes).toEqual([code, code]);
 });
 
-test('no question at all is no question', () => {
-  expect(() => executeQueryBatch(questionsOf([]), twice, 99)).toThrow('asks nothing');
+test('rejects an empty batch', () => {
+  expect(() => executeQueryBatch(encodeQueries([]), twice, 99)).toThrow('empty query batch');
 });
 
-const three = (): Uint8Array => questionsOf(['a', 'b', 'c']);
+const threeQueries = (): Uint8Array => encodeQueries(['a', 'b', 'c']);
 
-function questionsOf(texts: readonly string[]): Uint8Array {
+function encodeQueries(texts: readonly string[]): Uint8Array {
   return encodeSegment({ origin: 0, epoch: 0, firstSequence: 0 }, texts.map(bytes));
 }

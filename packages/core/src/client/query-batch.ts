@@ -1,7 +1,6 @@
 /**
- * Many questions in one frame, and their answers in another: each a segment that is nobody's. A
- * question that the state machine could not answer has nothing in that segment; why is told in a
- * second one behind it.
+ * Sends many queries in one frame and their results in another, each packed as a segment. A failed
+ * query has an empty result, and its error is in a second segment that follows the results.
  */
 import type { ResultListener } from '../api.ts';
 import {
@@ -16,72 +15,66 @@ import { FrameError, QueryFailedError, RslError } from '../errors/errors.ts';
 import { parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-const nobodys = { origin: 0, epoch: 0, firstSequence: 0 } as const;
-const nothing = new Uint8Array(0);
+const noOrigin = { origin: 0, epoch: 0, firstSequence: 0 } as const;
+const emptyBytes = new Uint8Array(0);
 
-/** A replica answers so much of a frame at a time; the rest is asked again. */
-const answersMax = 4_096;
-const answerBytesMax = 256 * 1024;
+/** Bounds on one response. The client resends the queries that were not answered. */
+const resultsMax = 4_096;
+const responseBytesMax = 256 * 1024;
 const messageLengthMax = 1_000;
 
-interface Failure {
-  readonly at: number;
-  readonly message: string;
-}
-
-const encodeQuestions = (questions: readonly Uint8Array[]): Uint8Array =>
-  encodeSegment(nobodys, questions);
-
-/** What `query` gives is copied before it is called again. FrameError for what are no questions. */
+/**
+ * Runs the queries in a segment, copying each result before the next call to `query`. Throws
+ * FrameError if the segment is malformed or empty.
+ */
 export function executeQueryBatch(
-  questions: Uint8Array,
-  query: (question: Uint8Array) => Uint8Array,
-  oneBytesMax: number,
+  queries: Uint8Array,
+  query: (bytes: Uint8Array) => Uint8Array,
+  resultBytesMax: number,
 ): Uint8Array {
-  const header = checkSegment(questions);
-  if (header.count === 0) throw new FrameError('a question that asks nothing');
-  const answers = new SegmentBuilder();
+  const header = checkSegment(queries);
+  if (header.count === 0) throw new FrameError('empty query batch');
+  const results = new SegmentBuilder();
   const failures = new SegmentBuilder();
-  const places = commandOffsetsOf(questions, header);
+  const offsets = commandOffsetsOf(queries, header);
   for (let i = 0; i < header.count; i += 1) {
-    const bytes = answers.usedBytes + failures.usedBytes;
-    if (answers.count >= answersMax || bytes >= answerBytesMax) break;
+    const usedBytes = results.usedBytes + failures.usedBytes;
+    if (results.count >= resultsMax || usedBytes >= responseBytesMax) break;
     try {
-      const answer = query(questions.subarray(places[i], places[i + 1]));
-      if (answer.length > oneBytesMax) throw new RangeError(tooLarge(answer, oneBytesMax));
-      answers.add(answer, 0, answer.length);
+      const result = query(queries.subarray(offsets[i], offsets[i + 1]));
+      if (result.length > resultBytesMax) throw tooLargeError(result.length, resultBytesMax);
+      results.add(result, 0, result.length);
     } catch (error) {
       const message = String(error).slice(0, messageLengthMax);
-      const failure = Buffer.from(JSON.stringify({ at: answers.count, message }));
+      const failure = Buffer.from(JSON.stringify({ at: results.count, message }));
       failures.add(failure, 0, failure.length);
-      answers.add(nothing, 0, 0);
+      results.add(emptyBytes, 0, 0);
     }
   }
-  const encoded = answers.encode(nobodys);
-  return failures.count === 0 ? encoded : Buffer.concat([encoded, failures.encode(nobodys)]);
+  const encoded = results.encode(noOrigin);
+  return failures.count === 0 ? encoded : Buffer.concat([encoded, failures.encode(noOrigin)]);
 }
 
-const tooLarge = ({ length }: Uint8Array, max: number): string =>
-  `the answer has ${length} bytes, more than the ${max} of one among many; ask it alone`;
+const tooLargeError = (bytes: number, max: number): RangeError =>
+  new RangeError(`result of ${bytes} bytes exceeds the limit of ${max}; send the query by itself`);
 
-/** Many questions of one call. */
 export interface QueryBatch {
   readonly queries: readonly Uint8Array[];
   readonly results: Required<ResultListener>;
-  /** Of one frame. */
-  readonly request: (questions: Uint8Array) => Promise<Uint8Array>;
+  /** Sends one frame of queries and resolves with the response. */
+  readonly request: (queries: Uint8Array) => Promise<Uint8Array>;
 }
 
 /**
- * Asks them all, so many and so many bytes of them in a frame; a large one goes alone. Resolves
- * once each has its answer, and never rejects.
+ * Splits the queries into frames of at most `countMax` queries and `bytesMax` bytes; a larger query
+ * gets its own frame. Resolves once every query has a result or an error, and never rejects.
  */
 export async function sendQueryBatch(
-  asked: QueryBatch,
+  batch: QueryBatch,
   countMax: number,
   bytesMax: number,
 ): Promise<void> {
-  const { queries } = asked;
+  const { queries } = batch;
   const frames: Promise<void>[] = [];
   for (let from = 0; from < queries.length; ) {
     let to = from + 1;
@@ -90,14 +83,14 @@ export async function sendQueryBatch(
       bytes += queries[to]?.length ?? 0;
       if (bytes > bytesMax) break;
     }
-    frames.push(askSome(asked, from, to));
+    frames.push(sendRange(batch, from, to));
     from = to;
   }
   await Promise.all(frames);
 }
 
-/** Those from `from` up to `to`; again for what had no room in the answer. */
-async function askSome(
+/** Sends queries `[from, to)`, and resends any that did not fit in the response. */
+async function sendRange(
   { request, queries, results }: QueryBatch,
   from: number,
   to: number,
@@ -105,43 +98,40 @@ async function askSome(
   let next = from;
   try {
     while (next < to) {
-      const answers = await request(encodeQuestions(queries.slice(next, to)));
-      next += readAnswers(answers, to - next, next, results);
+      const response = await request(encodeSegment(noOrigin, queries.slice(next, to)));
+      next += readResults(response, to - next, next, results);
     }
   } catch (error) {
-    const why = error instanceof RslError ? error : new QueryFailedError(String(error));
-    for (; next < to; next += 1) results.error(next, why);
+    const failure = error instanceof RslError ? error : new QueryFailedError(String(error));
+    for (; next < to; next += 1) results.error(next, failure);
   }
 }
 
-/** Tells `results` of each answer, the first as `first`; how many there are, of `countMax`. */
-function readAnswers(
+/** Delivers the results in a response, numbered from `first`, and returns their count. */
+function readResults(
   bytes: Uint8Array,
   countMax: number,
   first: number,
   results: Required<ResultListener>,
 ): number {
-  const [answers, why] = checkSegments(bytes);
-  if (answers === undefined || answers.count === 0 || answers.count > countMax) {
-    throw new FrameError('not as many answers as questions');
+  const [header, failuresHeader] = checkSegments(bytes);
+  if (header === undefined || header.count === 0 || header.count > countMax) {
+    throw new FrameError(`expected 1 to ${countMax} query results`);
   }
   const failures = new Map<number, string>();
-  if (why !== undefined) {
-    for (const failure of iterateCommands(bytes.subarray(answers.bytes), why)) {
-      const { at, message } = failureIn(failure);
-      failures.set(at, message);
+  if (failuresHeader !== undefined) {
+    for (const failure of iterateCommands(bytes.subarray(header.bytes), failuresHeader)) {
+      const { at: index, message } = parseJsonObject(failure);
+      if (typeof index !== 'number' || typeof message !== 'string') {
+        throw new FrameError('malformed query failure: expected an index and a message');
+      }
+      failures.set(index, message);
     }
   }
-  visitCommands(bytes, answers, (i, start, end) => {
+  visitCommands(bytes, header, (i, start, end) => {
     const message = failures.get(i);
     if (message === undefined) results.resultRange(first + i, bytes, start, end);
     else results.error(first + i, new QueryFailedError(message));
   });
-  return answers.count;
-}
-
-function failureIn(bytes: Uint8Array): Failure {
-  const { at, message } = parseJsonObject(bytes);
-  if (typeof at === 'number' && typeof message === 'string') return { at, message };
-  throw new FrameError('a failure that does not say of what');
+  return header.count;
 }

@@ -1,3 +1,4 @@
+/** Tests the handshake, reconnect backoff and leader following of ReplicaConnection. */
 import { expect, test } from 'vitest';
 import { readFrame } from '../codec/frame.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
@@ -9,35 +10,35 @@ import { ReplicaConnection } from './replica-connection.ts';
 
 const { cooldownMsMax, cooldownMsMin } = defaultClientTimings;
 
-interface Dialed {
+interface DialedConnection {
   readonly address: string;
   readonly on: ClientConnectionEvents & { open(): void };
-  readonly heard: ClientMessage[];
+  readonly received: ClientMessage[];
   isClosed: boolean;
 }
 
-/** A link whose other side the test plays. */
-function stage(addresses: readonly string[] = ['a', 'b', 'c']) {
-  const dialed: Dialed[] = [];
-  const said: string[] = [];
+/** Creates a connection whose remote side is scripted by the test. */
+function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
+  const dialed: DialedConnection[] = [];
+  const events: string[] = [];
   let nowMs = 1_000;
   const clock = { nowMs: () => nowMs } as Clock;
-  const connect = (address: string, on: Dialed['on']): ClientConnection => {
-    const one: Dialed = { address, on, heard: [], isClosed: false };
-    dialed.push(one);
+  const connect = (address: string, on: DialedConnection['on']): ClientConnection => {
+    const entry: DialedConnection = { address, on, received: [], isClosed: false };
+    dialed.push(entry);
     return {
       remote: address,
       queuedBytes: 0,
       send: (parts) => {
-        one.heard.push(readClientMessage(readFrame(Buffer.concat(parts))));
+        entry.received.push(readClientMessage(readFrame(Buffer.concat(parts))));
         return true;
       },
       pause: () => undefined,
       resume: () => undefined,
-      close: () => void (one.isClosed = true),
+      close: () => void (entry.isClosed = true),
     };
   };
-  const link = new ReplicaConnection({
+  const connection = new ReplicaConnection({
     group: 'tested',
     addresses,
     connector: { connect },
@@ -46,38 +47,38 @@ function stage(addresses: readonly string[] = ['a', 'b', 'c']) {
     clock,
     random: new SeededRandom(1),
     on: {
-      up: ({ replica }) => void said.push(`up ${replica}`),
-      down: (why) => void said.push(`down: ${why}`),
-      message: (message) => void said.push(message.kind),
-      drain: () => void said.push('drain'),
+      up: ({ replica }) => void events.push(`up ${replica}`),
+      down: (reason) => void events.push(`down: ${reason}`),
+      message: (message) => void events.push(message.kind),
+      drain: () => void events.push('drain'),
     },
   });
   const wait = (ms: number): void => {
     nowMs += ms;
-    link.onTick();
+    connection.onTick();
   };
-  const last = (): Dialed => dialed.at(-1) as Dialed;
-  const hear = (message: ClientMessage): void =>
+  const last = (): DialedConnection => dialed.at(-1) as DialedConnection;
+  const receive = (message: ClientMessage): void =>
     last().on.frame(Buffer.concat(encodeClientMessage(message)));
   const welcome = (leader = ''): void => {
     last().on.open();
-    hear({ kind: 'welcome', replica: 7, leader, commandBytesMax: 9 });
+    receive({ kind: 'welcome', replica: 7, leader, commandBytesMax: 9 });
   };
-  return { dialed, hear, last, link, said, wait, welcome };
+  return { dialed, receive, last, connection, events, wait, welcome };
 }
 
-test('it says which group it wants, and is up once it is welcome', () => {
-  const { last, link, said, wait, welcome } = stage();
+test('sends hello with the group name and is up after the welcome', () => {
+  const { last, connection, events, wait, welcome } = createFixture();
   wait(0);
-  expect(link.isUp).toBe(false);
-  expect(link.send({ kind: 'hello', version: 1, group: 'x' })).toBe(false);
+  expect(connection.isUp).toBe(false);
+  expect(connection.send({ kind: 'hello', version: 1, group: 'x' })).toBe(false);
   welcome();
-  expect(last().heard).toEqual([{ kind: 'hello', version: 1, group: 'tested' }]);
-  expect([link.isUp, link.address, said]).toEqual([true, last().address, ['up 7']]);
+  expect(last().received).toEqual([{ kind: 'hello', version: 1, group: 'tested' }]);
+  expect([connection.isUp, connection.address, events]).toEqual([true, last().address, ['up 7']]);
 });
 
-test('it tries one address after the other, with growing waits', () => {
-  const { dialed, last, wait } = stage();
+test('tries the addresses in turn with exponential backoff', () => {
+  const { dialed, last, wait } = createFixture();
   wait(0);
   const first = last().address;
   const waits: number[] = [];
@@ -95,43 +96,43 @@ test('it tries one address after the other, with growing waits', () => {
   expect(Math.max(...waits)).toBeLessThanOrEqual(2_000);
 });
 
-test('a welcome that does not come in time is not waited for', () => {
-  const { dialed, last, said, wait } = stage();
+test('abandons a handshake that times out', () => {
+  const { dialed, last, events, wait } = createFixture();
   wait(0);
   const silent = last();
   silent.on.open();
   wait(defaultClientTimings.connectTimeoutMs - 1);
   expect(silent.isClosed).toBe(false);
   wait(1);
-  expect([silent.isClosed, said]).toEqual([true, []]);
+  expect([silent.isClosed, events]).toEqual([true, []]);
   wait(100);
   expect(dialed).toHaveLength(2);
 });
 
-test('it goes to where the leader is said to be, but not to and fro', () => {
-  const { dialed, hear, last, link, said, wait, welcome } = stage(['a']);
+test('follows leader hints but does not return to an address during its cooldown', () => {
+  const { dialed, receive, last, connection, events, wait, welcome } = createFixture(['a']);
   wait(0);
   welcome('z');
   expect(last().address).toBe('z');
   expect(dialed[0]?.isClosed).toBe(true);
   welcome('a');
-  expect([link.address, dialed.length]).toEqual(['z', 2]);
+  expect([connection.address, dialed.length]).toEqual(['z', 2]);
   wait(cooldownMsMin - 1);
-  link.onLeaderHint('a');
-  expect([link.address, dialed.length]).toEqual(['z', 2]);
-  // Nobody has to say it again.
+  connection.onLeaderHint('a');
+  expect([connection.address, dialed.length]).toEqual(['z', 2]);
+  // The hint is remembered, so the replica need not repeat it.
   wait(1);
   expect(last().address).toBe('a');
   welcome();
-  link.onLeaderHint('');
-  link.onLeaderHint('a');
-  hear({ kind: 'leader', address: 'elsewhere' });
+  connection.onLeaderHint('');
+  connection.onLeaderHint('a');
+  receive({ kind: 'leader', address: 'elsewhere' });
   expect(dialed).toHaveLength(3);
-  expect(said.at(-1)).toBe('leader');
+  expect(events.at(-1)).toBe('leader');
 });
 
-test('a leader that cannot be reached is given up for the addresses that it was given', () => {
-  const { last, wait, welcome } = stage(['a']);
+test('falls back to the configured addresses if the leader is unreachable', () => {
+  const { last, wait, welcome } = createFixture(['a']);
   wait(0);
   welcome('z');
   last().on.closed(new Error('unreachable'));
@@ -139,11 +140,11 @@ test('a leader that cannot be reached is given up for the addresses that it was 
   expect(last().address).toBe('a');
 });
 
-/** At a replica that goes on to name a leader where nobody answers: when it is tried. */
-function attemptsAt(leader: string, forMs: number): number[] {
-  const { dialed, last, wait, welcome } = stage(['a']);
+/** Returns the times of attempts to reach an unresponsive leader that a replica keeps naming. */
+function attemptsAt(leader: string, durationMs: number): number[] {
+  const { dialed, last, wait, welcome } = createFixture(['a']);
   const attempts: number[] = [];
-  for (let atMs = 0; atMs < forMs; atMs += 10) {
+  for (let atMs = 0; atMs < durationMs; atMs += 10) {
     const before = dialed.length;
     wait(10);
     if (dialed.length === before) continue;
@@ -154,21 +155,21 @@ function attemptsAt(leader: string, forMs: number): number[] {
   return attempts;
 }
 
-test('a leader that only this client cannot reach is tried ever more rarely', () => {
+test('backs off from a leader that only this client cannot reach', () => {
   const attempts = attemptsAt('z', 600_000);
   const waits = attempts.slice(1).map((atMs, i) => atMs - (attempts[i] as number));
   const { connectTimeoutMs } = defaultClientTimings;
   for (const [i, waited] of waits.entries()) {
-    const restMs = Math.min(cooldownMsMax, cooldownMsMin * 2 ** i) + connectTimeoutMs;
-    expect(waited).toBeGreaterThanOrEqual(restMs);
-    expect(waited).toBeLessThan(restMs + 100);
+    const expectedMs = Math.min(cooldownMsMax, cooldownMsMin * 2 ** i) + connectTimeoutMs;
+    expect(waited).toBeGreaterThanOrEqual(expectedMs);
+    expect(waited).toBeLessThan(expectedMs + 100);
   }
   expect(waits.length).toBeGreaterThan(10);
   expect(waits.at(-1)).toBeGreaterThanOrEqual(cooldownMsMax);
 });
 
-test('between two replicas that name each other it moves ever more rarely', () => {
-  const { dialed, last, wait, welcome } = stage(['a']);
+test('backs off when two replicas name each other as leader', () => {
+  const { dialed, last, wait, welcome } = createFixture(['a']);
   const other = { a: 'z', z: 'a' } as const;
   const moves: number[] = [];
   wait(0);
@@ -185,13 +186,13 @@ test('between two replicas that name each other it moves ever more rarely', () =
   expect(late.length).toBeLessThanOrEqual(300_000 / cooldownMsMax);
 });
 
-test('a leader that was left after a long stay has to rest no longer than the first time', () => {
-  const { last, wait, welcome } = stage(['a']);
+test('resets the cooldown after a long-lived connection', () => {
+  const { last, wait, welcome } = createFixture(['a']);
   wait(0);
   welcome('z');
-  for (const stayMs of [4 * cooldownMsMin + 1, 10 * cooldownMsMin]) {
+  for (const connectedMs of [4 * cooldownMsMin + 1, 10 * cooldownMsMin]) {
     welcome();
-    wait(stayMs);
+    wait(connectedMs);
     last().on.closed(undefined);
     wait(100);
     expect(last().address).toBe('a');
@@ -203,49 +204,49 @@ test('a leader that was left after a long stay has to rest no longer than the fi
   }
 });
 
-test('why there is no connection can be told', () => {
-  const { last, link, wait, welcome } = stage(['a']);
-  expect(link.disconnectReason).toBeUndefined();
+test('reports the reason for being disconnected', () => {
+  const { last, connection, wait, welcome } = createFixture(['a']);
+  expect(connection.disconnectReason).toBeUndefined();
   wait(0);
-  last().on.closed(new Error('nobody is there'));
-  expect(link.disconnectReason?.message).toBe('a: nobody is there');
+  last().on.closed(new Error('host unreachable'));
+  expect(connection.disconnectReason?.message).toBe('a: host unreachable');
   wait(100);
   welcome();
-  expect(link.disconnectReason).toBeUndefined();
+  expect(connection.disconnectReason).toBeUndefined();
 });
 
-test('what an old connection still says is not heard', () => {
-  const { dialed, link, said, wait, welcome } = stage();
+test('ignores events from a previous connection', () => {
+  const { dialed, connection, events, wait, welcome } = createFixture();
   wait(0);
-  const [old] = dialed as [Dialed];
+  const [old] = dialed as [DialedConnection];
   welcome();
   old.on.closed(undefined);
   wait(100);
   welcome();
-  const before = [...said];
+  const before = [...events];
   old.on.closed(new Error('again'));
   old.on.drain();
   old.on.frame(Buffer.concat(encodeClientMessage({ kind: 'leader', address: 'x' })));
-  expect([said, link.isUp]).toEqual([before, true]);
+  expect([events, connection.isUp]).toEqual([before, true]);
 });
 
-test('a refusal ends the connection; anything but a welcome first is an error', () => {
-  const { dialed, hear, last, wait } = stage();
+test('disconnects on a refusal and rejects any other message before the welcome', () => {
+  const { dialed, receive, last, wait } = createFixture();
   wait(0);
   last().on.open();
-  hear({ kind: 'refused', reason: 'another group' });
+  receive({ kind: 'refused', reason: 'another group' });
   expect(dialed[0]?.isClosed).toBe(true);
   wait(100);
   last().on.open();
-  expect(() => hear({ kind: 'leader', address: 'x' })).toThrow('before a welcome');
+  expect(() => receive({ kind: 'leader', address: 'x' })).toThrow('before a welcome');
 });
 
-test('once closed it dials no more', () => {
-  const { dialed, link, said, wait, welcome } = stage();
+test('stops dialing after close', () => {
+  const { dialed, connection, events, wait, welcome } = createFixture();
   wait(0);
   welcome();
-  link.close();
+  connection.close();
   wait(10_000);
-  expect([dialed.length, dialed[0]?.isClosed, link.isUp]).toEqual([1, true, false]);
-  expect(said).toEqual(['up 7']);
+  expect([dialed.length, dialed[0]?.isClosed, connection.isUp]).toEqual([1, true, false]);
+  expect(events).toEqual(['up 7']);
 });

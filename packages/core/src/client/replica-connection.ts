@@ -1,3 +1,4 @@
+/** Keeps a client connected to one replica at a time, preferably the leader. */
 import { readFrame } from '../codec/frame.ts';
 import { FrameError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnector } from '../ports/client-transport.ts';
@@ -14,12 +15,12 @@ import type { ClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
 
 export interface ReplicaConnectionEvents {
-  /** A replica has let it in. */
+  /** The handshake completed. */
   up(welcome: Welcome): void;
-  /** What was sent and not answered may never be. */
-  down(why: string): void;
+  /** The connection was lost. Outstanding requests will get no response. */
+  down(reason: string): void;
   message(message: ClientMessage): void;
-  /** There is room to send again. */
+  /** The send queue has space again. */
   drain(): void;
 }
 
@@ -27,7 +28,6 @@ export interface ReplicaConnectionOptions {
   readonly group: string;
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
-  /** `any`: it goes to no leader. */
   readonly connectTo: 'leader' | 'any';
   readonly timings: ClientTimings;
   readonly clock: Clock;
@@ -35,32 +35,30 @@ export interface ReplicaConnectionOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
-/** One connection at a time, with whichever replica lets this client in; the leader, if it can. */
 export class ReplicaConnection {
   readonly #options: ReplicaConnectionOptions;
   #connection: ClientConnection | undefined;
   #isUp = false;
-  #isEnded = false;
+  #isClosed = false;
   #address = '';
-  /** Where to go next, if somebody has said so. */
-  #hint = '';
-  #next: number;
+  /** If not empty, the address to dial next instead of a configured one. */
+  #redirect = '';
+  #nextIndex: number;
   #failures = 0;
-  #dueMs = 0;
-  #giveUpMs = Infinity;
-  #upMs = 0;
-  /** Where the leader is, as the replica says that it is connected to. */
+  #retryAtMs = 0;
+  #handshakeDeadlineMs = Infinity;
+  #upSinceMs = 0;
+  /** The leader's address, according to the connected replica. */
   #leader = '';
-  readonly #rests: AddressBackoff;
-  #whyDown: Error | undefined;
+  readonly #backoff: AddressBackoff;
+  #lastError: Error | undefined;
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
-    this.#next = options.random.nextInt(options.addresses.length);
-    this.#rests = new AddressBackoff(options.timings);
+    this.#nextIndex = options.random.nextInt(options.addresses.length);
+    this.#backoff = new AddressBackoff(options.timings);
   }
 
-  /** Where it is connected, if it is. */
   get address(): string | undefined {
     return this.#isUp ? this.#address : undefined;
   }
@@ -69,120 +67,107 @@ export class ReplicaConnection {
     return this.#isUp;
   }
 
-  /** Why there is no connection, as far as that is known. */
   get disconnectReason(): Error | undefined {
-    return this.#isUp ? undefined : this.#whyDown;
+    return this.#isUp ? undefined : this.#lastError;
   }
 
-  /** False: nothing was sent; `drain` or `down` follows. */
+  /** Returns false if nothing was sent; `drain` or `down` follows. */
   send(message: ClientMessage): boolean {
-    return this.sendParts(encodeClientMessage(message));
+    return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
   }
 
-  sendParts(parts: readonly Uint8Array[]): boolean {
-    return this.#isUp && (this.#connection?.send(parts) ?? false);
-  }
-
-  /** Connects, gives up what takes too long, goes to the leader once that has rested. */
+  /** Reconnects, times out the handshake, or moves to the leader once its cooldown has ended. */
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (this.#isEnded) return;
+    if (this.#isClosed) return;
     if (this.#connection === undefined) {
-      if (nowMs >= this.#dueMs) this.#dial(nowMs);
-    } else if (nowMs >= this.#giveUpMs) {
-      this.#drop('no welcome in time');
+      if (nowMs >= this.#retryAtMs) this.#dial(nowMs);
+    } else if (nowMs >= this.#handshakeDeadlineMs) {
+      this.disconnect('handshake timed out');
     } else if (this.#isUp) {
-      this.#follow(nowMs);
+      this.#followLeader(nowMs);
     }
   }
 
-  /** The leader takes clients in there, or nobody knows where: goes there, if that has rested. */
+  /** `address` is empty if the leader is unknown. */
   onLeaderHint(address: string): void {
     this.#leader = address;
-    this.#follow(this.#options.clock.nowMs());
+    this.#followLeader(this.#options.clock.nowMs());
   }
 
-  #follow(nowMs: number): void {
+  #followLeader(nowMs: number): void {
     const leader = this.#leader;
     if (this.#options.connectTo === 'any') return;
-    if (leader === '' || leader === this.#address || !this.#rests.isAvailable(leader, nowMs))
+    if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
-    this.#hint = leader;
-    this.#drop('the leader is elsewhere');
-    this.#dueMs = nowMs;
+    this.#redirect = leader;
+    this.disconnect('moving to the leader');
+    this.#retryAtMs = nowMs;
     this.#dial(nowMs);
   }
 
-  /** Of no use: tries another replica. */
-  disconnect(why: string): void {
-    this.#drop(why);
-  }
-
   close(): void {
-    this.#isEnded = true;
+    this.#isClosed = true;
     this.#connection?.close();
     this.#connection = undefined;
     this.#isUp = false;
   }
 
   #dial(nowMs: number): void {
-    const { addresses, connector, timings } = this.#options;
-    this.#address = this.#hint === '' ? (addresses[this.#next] as string) : this.#hint;
-    if (this.#hint === '') this.#next = (this.#next + 1) % addresses.length;
-    this.#hint = '';
-    this.#giveUpMs = nowMs + timings.connectTimeoutMs;
-    let isOver = false;
-    const only = (run: () => void): void => {
-      if (!isOver && this.#connection === connection) run();
+    const { addresses, connector, group, timings } = this.#options;
+    this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
+    if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    this.#redirect = '';
+    this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
+    const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
+    let hasClosed = false;
+    const ifCurrent = (run: () => void): void => {
+      if (!hasClosed && this.#connection === connection) run();
     };
     const connection = connector.connect(this.#address, {
-      open: () => only(() => this.#greet(connection)),
-      frame: (bytes) => only(() => this.#onFrame(bytes)),
-      drain: () => only(() => this.#options.on.drain()),
+      open: () => ifCurrent(() => connection.send(encodeClientMessage(hello))),
+      frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
+      drain: () => ifCurrent(() => this.#options.on.drain()),
       closed: (error) =>
-        only(() => {
-          isOver = true;
-          this.#drop(error?.message ?? 'the replica closed the connection');
+        ifCurrent(() => {
+          hasClosed = true;
+          this.disconnect(error?.message ?? 'the replica closed the connection');
         }),
     });
     this.#connection = connection;
   }
 
-  #greet(connection: ClientConnection): void {
-    const { group } = this.#options;
-    connection.send(encodeClientMessage({ kind: 'hello', group, version: clientProtocolVersion }));
-  }
-
   #onFrame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
-    if (message.kind === 'refused') return this.#drop(`refused: ${message.reason}`);
+    if (message.kind === 'refused') return this.disconnect(`refused: ${message.reason}`);
     if (message.kind !== 'welcome') {
-      if (!this.#isUp) throw new FrameError(`${message.kind} before a welcome`);
+      if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
       return this.#options.on.message(message);
     }
     this.#isUp = true;
-    this.#upMs = this.#options.clock.nowMs();
-    this.#giveUpMs = Infinity;
+    this.#upSinceMs = this.#options.clock.nowMs();
+    this.#handshakeDeadlineMs = Infinity;
     this.#failures = 0;
     this.#options.on.up(message);
-    // The leader may be the one to ask; if it is not, its commands are forwarded there.
+    // Until the client reaches the leader, this replica forwards its commands.
     this.onLeaderHint(message.leader);
   }
 
-  #drop(why: string): void {
+  /** Closes the connection and schedules the next attempt, with backoff. */
+  disconnect(reason: string): void {
     const { clock, on, random, timings } = this.#options;
     const nowMs = clock.nowMs();
     const wasUp = this.#isUp;
-    this.#rests.onDisconnect(this.#address, wasUp ? nowMs - this.#upMs : 0, nowMs);
-    this.#whyDown = new Error(`${this.#address}: ${why}`);
+    this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
+    this.#lastError = new Error(`${this.#address}: ${reason}`);
     this.#leader = '';
     this.#connection?.close();
     this.#connection = undefined;
     this.#isUp = false;
-    this.#giveUpMs = Infinity;
+    this.#handshakeDeadlineMs = Infinity;
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** this.#failures);
     this.#failures = Math.min(16, this.#failures + 1);
-    this.#dueMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
-    if (wasUp) on.down(why);
+    this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
+    if (wasUp) on.down(reason);
   }
 }

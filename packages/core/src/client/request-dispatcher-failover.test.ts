@@ -1,3 +1,4 @@
+/** Tests how RequestDispatcher handles unresponsive replicas and oversized commands. */
 import { expect, test } from 'vitest';
 import { defaultClientTimings } from './client-options.ts';
 import {
@@ -12,7 +13,7 @@ import {
 
 const { responseTimeoutMsMax, responseTimeoutMsMin } = defaultClientTimings;
 
-test('a replica that owes an answer is left for another, after ever longer waits', async () => {
+test('leaves an unresponsive replica, doubling the timeout each time', async () => {
   const { outcomes, propose, replicas, turn, wait } = createFixture(['a', 'b', 'c'], 60_000);
   await turn();
   replicas.last.acceptConnection();
@@ -20,23 +21,23 @@ test('a replica that owes an answer is left for another, after ever longer waits
   await turn();
   await openSession(replicas.last, turn);
   const waits: number[] = [];
-  const given: string[] = [];
+  const visited: string[] = [];
   for (let moves = 0; moves < 5; moves += 1) {
-    const here = replicas.last;
-    given.push(here.address);
+    const current = replicas.last;
+    visited.push(current.address);
     let waited = 0;
-    // Whoever only says how it is, or where the leader is not, has not answered.
-    for (; !here.isClosed && waited <= 2 * responseTimeoutMsMax; waited += 20) {
-      here.send({ kind: 'status', bytes: bytes('well') });
+    // Status messages do not count as responses.
+    for (; !current.isClosed && waited <= 2 * responseTimeoutMsMax; waited += 20) {
+      current.send({ kind: 'status', bytes: bytes('well') });
       await wait(20);
     }
     waits.push(waited);
-    for (let i = 0; replicas.last === here && i < 100; i += 1) await wait(20);
+    for (let i = 0; replicas.last === current && i < 100; i += 1) await wait(20);
     replicas.last.acceptConnection();
     await wait(0);
     expect(replicas.last.takeReceived('commands')).toHaveLength(1);
     if (moves === 3) {
-      // One answer, and the next replica that is silent is left as soon as the first one was.
+      // A single response resets the timeout to its minimum.
       sendResults(replicas.last, 1, 'done');
       propose('y');
       await turn();
@@ -53,18 +54,18 @@ test('a replica that owes an answer is left for another, after ever longer waits
     expect(waits[i]).toBeGreaterThanOrEqual(ms);
     expect(waits[i]).toBeLessThanOrEqual(ms + 40);
   }
-  expect(given[3]).toBe(given[0]);
-  expect(new Set(given.slice(0, 3)).size).toBe(3);
+  expect(visited[3]).toBe(visited[0]);
+  expect(new Set(visited.slice(0, 3)).size).toBe(3);
   expect(outcomes.filter((text) => text.startsWith('x'))).toEqual(['x: done']);
 });
 
-test('a replica that owes nothing, or answers now and then, is not left', async () => {
+test('stays with a replica that has nothing outstanding or keeps responding', async () => {
   const { propose, replicas, turn, wait } = await createConnectedFixture('x');
-  const here = replicas.last;
-  sendResults(here, 1, '1');
+  const current = replicas.last;
+  sendResults(current, 1, '1');
   for (let i = 0; i < 20; i += 1) {
-    here.takeReceived('request').map(({ number }) => {
-      here.send({ kind: 'response', number, slot: 0, bytes: new Uint8Array(0) });
+    current.takeReceived('request').map(({ number }) => {
+      current.send({ kind: 'response', number, slot: 0, bytes: new Uint8Array(0) });
     });
     await wait(responseTimeoutMsMin / 2);
   }
@@ -72,31 +73,31 @@ test('a replica that owes nothing, or answers now and then, is not left', async 
   await turn();
   for (const sequence of [2, 3]) {
     await wait(responseTimeoutMsMin - 1);
-    sendResults(here, sequence, 'done');
+    sendResults(current, sequence, 'done');
   }
   await wait(responseTimeoutMsMin - 1);
-  expect(here.isClosed).toBe(false);
+  expect(current.isClosed).toBe(false);
 });
 
-test('a question that nobody answers is asked elsewhere', async () => {
-  const { courier, replicas, turn, wait } = await createConnectedFixtureAt(['a', 'b']);
-  const asked = courier.request({ what: 'status' }, bytes(''), 9_000);
+test('resends an unanswered request to another replica', async () => {
+  const { dispatcher, replicas, turn, wait } = await createConnectedFixtureAt(['a', 'b']);
+  const response = dispatcher.request({ what: 'status' }, bytes(''), 9_000);
   await turn();
   const silent = replicas.last;
   for (let i = 0; replicas.last === silent && i < 500; i += 1) await wait(20);
   replicas.last.acceptConnection();
   await wait(0);
-  const [again] = replicas.last.takeReceived('request');
+  const [resent] = replicas.last.takeReceived('request');
   replicas.last.send({
     kind: 'response',
-    number: again?.number ?? 0,
+    number: resent?.number ?? 0,
     slot: 3,
     bytes: bytes('yes'),
   });
-  expect(await asked).toMatchObject({ slot: 3 });
+  expect(await response).toMatchObject({ slot: 3 });
 });
 
-test('a command that the replica would refuse is refused before it is sent', async () => {
+test("rejects a command above the replica's size limit without sending it", async () => {
   const { outcomes, propose, replicas, turn } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   expect(() => propose('y'.repeat(1_001))).toThrow(/1001 bytes .* commandBytesMax, 1000/);
@@ -106,8 +107,8 @@ test('a command that the replica would refuse is refused before it is sent', asy
   expect(outcomes).toEqual([]);
 });
 
-test('what no frame of the connection can hold ends, and harms nothing else', async () => {
-  const { courier, outcomes, propose, replicas, turn, wait } = await createConnectedFixture('x');
+test('fails only the command or request that does not fit in a frame', async () => {
+  const { dispatcher, outcomes, propose, replicas, turn, wait } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   replicas.last.frameBytesMax = 200;
   propose('y'.repeat(300));
@@ -116,13 +117,13 @@ test('what no frame of the connection can hold ends, and harms nothing else', as
   await turn();
   expect(outcomes).toEqual([`${'y'.repeat(300)}: RSL_COMMAND_TOO_LARGE`]);
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 3: z']);
-  const asked = courier.request({ what: 'status' }, bytes('?'.repeat(300)), 9_000);
-  const refused = expect(asked).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
+  const response = dispatcher.request({ what: 'status' }, bytes('?'.repeat(300)), 9_000);
+  const refused = expect(response).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
   await wait(0);
   await refused;
 });
 
-test('what an earlier connection may have had a frame for is of unknown outcome', async () => {
+test('reports an unknown outcome if a resent command does not fit in a frame', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x'.repeat(300));
   takeCommands(replicas.last);
   replicas.last.on.closed(undefined);
@@ -133,18 +134,18 @@ test('what an earlier connection may have had a frame for is of unknown outcome'
   expect(outcomes).toEqual([`${'x'.repeat(300)}: RSL_OUTCOME_UNKNOWN`]);
 });
 
-test('who hears that nobody answered hears why', async () => {
-  const { courier, propose, replicas, turn, wait } = createFixture();
+test('attaches the connection error as the cause of a timeout', async () => {
+  const { dispatcher, propose, replicas, turn, wait } = createFixture();
   await turn();
   const errors: unknown[] = [];
-  const asked = courier.request({ what: 'status' }, bytes(''), 2_000).catch((e: unknown) => {
+  const response = dispatcher.request({ what: 'status' }, bytes(''), 2_000).catch((e: unknown) => {
     errors.push(e);
   });
   propose('x');
-  replicas.last.on.closed(new Error('refused by the machine'));
+  replicas.last.on.closed(new Error('connection refused'));
   await wait(1_000);
-  await asked;
+  await response;
   expect(errors).toMatchObject([
-    { code: 'RSL_NOT_LEADER', cause: { message: 'a: refused by the machine' } },
+    { code: 'RSL_NOT_LEADER', cause: { message: 'a: connection refused' } },
   ]);
 });

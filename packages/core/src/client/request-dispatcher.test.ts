@@ -1,3 +1,4 @@
+/** Tests sessions, resending and error handling in RequestDispatcher, against fake replicas. */
 import { expect, test } from 'vitest';
 import type { Outcome } from '../errors/errors.ts';
 import {
@@ -10,15 +11,15 @@ import {
   ttlMs,
 } from '../../test/request-dispatcher-fixture.ts';
 
-test('it opens a session for the first command, and sends all that wait in one frame', async () => {
-  const { courier, outcomes, replicas } = await createConnectedFixture('x', 'y');
-  expect(courier.session).toBe('5.2');
+test('opens a session for the first command and sends pending commands in one frame', async () => {
+  const { dispatcher, outcomes, replicas } = await createConnectedFixture('x', 'y');
+  expect(dispatcher.session).toBe('5.2');
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 1: x,y']);
   sendResults(replicas.last, 1, '10', '20');
   expect(outcomes).toEqual(['x: 10', 'y: 20']);
 });
 
-test('it acknowledges what it has results of, and nothing else', async () => {
+test('acknowledges only the prefix of commands that have results', async () => {
   const { propose, replicas, turn } = await createConnectedFixture('x', 'y', 'z');
   takeCommands(replicas.last);
   sendResults(replicas.last, 1, '1');
@@ -28,7 +29,7 @@ test('it acknowledges what it has results of, and nothing else', async () => {
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 1, 4: a']);
 });
 
-test('on another connection it sends again what was not answered', async () => {
+test('resends unanswered commands after a reconnect', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x', 'y', 'z');
   takeCommands(replicas.last);
   sendResults(replicas.last, 1, '1');
@@ -41,7 +42,7 @@ test('on another connection it sends again what was not answered', async () => {
   expect(outcomes).toEqual(['x: 1', 'y: 2', 'z: 3']);
 });
 
-test('what was sent may have been executed, also when it waits to be sent again', async () => {
+test('reports an unknown outcome for a sent command that times out awaiting a resend', async () => {
   const { outcomes, propose, replicas, wait } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   replicas.last.on.closed(undefined);
@@ -55,7 +56,7 @@ test('what was sent may have been executed, also when it waits to be sent again'
   expect(outcomes[1]).toMatch(/^y: /);
 });
 
-test('what a replica could not do it does later, or another', async () => {
+test('resends a command after a backoff if the error is retryable', async () => {
   for (const code of ['RSL_OVERLOADED', 'RSL_NOT_LEADER', 'RSL_OUTCOME_UNKNOWN', 'RSL_CLOSED']) {
     const { outcomes, replicas, wait } = await createConnectedFixture('x', 'y');
     takeCommands(replicas.last);
@@ -67,7 +68,7 @@ test('what a replica could not do it does later, or another', async () => {
   }
 });
 
-test('what will never be done its caller hears', async () => {
+test('reports a permanent error to the caller without resending', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x', 'y');
   takeCommands(replicas.last);
   sendFailure(replicas.last, 1, 'RSL_COMMAND_TOO_LARGE');
@@ -77,7 +78,7 @@ test('what will never be done its caller hears', async () => {
   expect(takeCommands(replicas.last)).toEqual([]);
 });
 
-test('what another replica does not take may have been executed by the first', async () => {
+test('reports an unknown outcome if a replica rejects a resent command', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   replicas.last.on.closed(undefined);
@@ -89,21 +90,21 @@ test('what another replica does not take may have been executed by the first', a
   expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
 });
 
-test('whoever is refused a session asks again after a while', async () => {
+test('retries opening a session after a backoff', async () => {
   const { propose, replicas, turn, wait } = await createConnectedFixture();
   propose('x');
   await turn();
-  const [ask] = replicas.last.takeReceived('request');
+  const [request] = replicas.last.takeReceived('request');
   const error = { code: 'RSL_STORAGE_FULL', outcome: 'none', message: 'full' } as const;
-  replicas.last.send({ kind: 'denied', number: ask?.number ?? 0, error });
+  replicas.last.send({ kind: 'denied', number: request?.number ?? 0, error });
   await turn();
   expect(replicas.last.takeReceived('request')).toEqual([]);
   await wait(20);
   expect(replicas.last.takeReceived('request')).toMatchObject([{ body: { what: 'open' } }]);
 });
 
-test('a session that has ended takes with it what was sent, and nothing else', async () => {
-  const { courier, outcomes, propose, replicas, turn } = await createConnectedFixture('x', 'y');
+test('fails only the commands already sent when the session expires', async () => {
+  const { dispatcher, outcomes, propose, replicas, turn } = await createConnectedFixture('x', 'y');
   takeCommands(replicas.last);
   replicas.last.isWritable = false;
   propose('z');
@@ -111,49 +112,49 @@ test('a session that has ended takes with it what was sent, and nothing else', a
   replicas.last.isWritable = true;
   await turn();
   expect(outcomes).toEqual(['x: RSL_SESSION_EXPIRED', 'y: RSL_SESSION_EXPIRED']);
-  expect(courier.session).toBeUndefined();
+  expect(dispatcher.session).toBeUndefined();
   await openSession(replicas.last, turn, { slot: 9, offset: 0 });
   expect(takeCommands(replicas.last)).toEqual(['9.0 after 2, 3: z']);
-  // An answer of the earlier session is nobody's.
+  // A result for the earlier session is ignored.
   sendResults(replicas.last, 3, 'late');
   expect(outcomes).toHaveLength(2);
 });
 
-test('an idle session is used in time', async () => {
+test('sends a keep-alive after a third of the session TTL', async () => {
   const { replicas, wait } = await createConnectedFixture('x');
   sendResults(replicas.last, 1, '1');
   await wait(ttlMs / 3 - 1);
   expect(replicas.last.takeReceived('request')).toEqual([]);
   await wait(1);
-  const [ask] = replicas.last.takeReceived('request');
-  expect(ask?.body).toEqual({ what: 'use', session: '5.2', acknowledged: 1 });
+  const [request] = replicas.last.takeReceived('request');
+  expect(request?.body).toEqual({ what: 'use', session: '5.2', acknowledged: 1 });
 });
 
-test('questions are asked again on another connection, until they are answered', async () => {
-  const { courier, replicas, turn, wait } = await createConnectedFixture();
-  const status = courier.request({ what: 'status' }, bytes(''), 9_000);
+test('resends an unanswered request after a reconnect', async () => {
+  const { dispatcher, replicas, turn, wait } = await createConnectedFixture();
+  const status = dispatcher.request({ what: 'status' }, bytes(''), 9_000);
   await turn();
   expect(replicas.last.takeReceived('request')).toHaveLength(1);
   replicas.last.on.closed(undefined);
   await wait(100);
   replicas.last.acceptConnection();
   await wait(0);
-  const again = replicas.last.takeReceived('request');
-  expect(again).toHaveLength(1);
-  const number = again[0]?.number ?? 0;
+  const resent = replicas.last.takeReceived('request');
+  expect(resent).toHaveLength(1);
+  const number = resent[0]?.number ?? 0;
   replicas.last.send({ kind: 'response', number, slot: 3, bytes: bytes('yes') });
   expect(await status).toMatchObject({ slot: 3 });
 });
 
-test('a question that is denied fails, unless another replica may know', async () => {
-  const { courier, replicas, turn, wait } = await createConnectedFixture();
-  const asked = courier.request({ what: 'query', level: 'linearizable' }, bytes(''), 9_000);
-  const failed = expect(asked).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
+test('fails a denied request unless the error is retryable', async () => {
+  const { dispatcher, replicas, turn, wait } = await createConnectedFixture();
+  const response = dispatcher.request({ what: 'query', level: 'linearizable' }, bytes(''), 9_000);
+  const failed = expect(response).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
   await turn();
   const deny = (code: string): void => {
-    const [ask] = replicas.last.takeReceived('request');
+    const [request] = replicas.last.takeReceived('request');
     const error = { code, outcome: 'none' as Outcome, message: 'no' };
-    replicas.last.send({ kind: 'denied', number: ask?.number ?? 0, error });
+    replicas.last.send({ kind: 'denied', number: request?.number ?? 0, error });
   };
   deny('RSL_NOT_LEADER');
   await wait(20);
@@ -161,7 +162,7 @@ test('a question that is denied fails, unless another replica may know', async (
   await failed;
 });
 
-test('it goes to where the leader is, with what waits', async () => {
+test('follows a leader hint and resends pending commands there', async () => {
   const { replicas, turn, wait } = await createConnectedFixture('x');
   await wait(200);
   takeCommands(replicas.last);
@@ -172,7 +173,7 @@ test('it goes to where the leader is, with what waits', async () => {
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 1: x']);
 });
 
-test('what finds no room waits, and is sent once', async () => {
+test('holds a command under backpressure and then sends it once', async () => {
   const { propose, replicas, turn } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   replicas.last.isWritable = false;
@@ -184,9 +185,9 @@ test('what finds no room waits, and is sent once', async () => {
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 2: y']);
 });
 
-test('whoever watches goes on watching elsewhere', async () => {
-  const { courier, outcomes, replicas, turn, wait } = await createConnectedFixture();
-  courier.setWatching(true);
+test('resumes watching the status after a reconnect', async () => {
+  const { dispatcher, outcomes, replicas, turn, wait } = await createConnectedFixture();
+  dispatcher.setWatching(true);
   await turn();
   expect(replicas.last.takeReceived('request').map(({ body }) => body)).toEqual([
     { what: 'watch', on: true },
@@ -200,16 +201,16 @@ test('whoever watches goes on watching elsewhere', async () => {
   expect(replicas.last.takeReceived('request').length).toBeGreaterThan(0);
 });
 
-test('once closed it takes nothing, and what waits ends', async () => {
-  const { courier, outcomes, propose, replicas } = await createConnectedFixture('x');
+test('fails pending commands on close and rejects new calls', async () => {
+  const { dispatcher, outcomes, propose, replicas } = await createConnectedFixture('x');
   takeCommands(replicas.last);
-  courier.close();
+  dispatcher.close();
   expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
   expect(() => propose('y')).toThrow('closed');
-  await expect(courier.request({ what: 'status' }, bytes(''), 9_000)).rejects.toThrow('closed');
+  await expect(dispatcher.request({ what: 'status' }, bytes(''), 9_000)).rejects.toThrow('closed');
 });
 
-test('a replica that answers what was not sent is not believed', async () => {
+test('rejects a response to a command that was not sent', async () => {
   const { outcomes, propose, replicas } = await createConnectedFixture('x');
   propose('y');
   expect(() => sendResults(replicas.last, 1, '1', '2')).toThrow('not sent');

@@ -1,3 +1,8 @@
+/**
+ * Sends a client's commands within its session, and resends unanswered ones after a reconnect. It
+ * reuses a replica's ProposalQueue: the queue's sequences are the session's, and the connection
+ * number plays the role of the ballot.
+ */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
 import { checkSegment, visitCommands } from '../codec/segment.ts';
@@ -21,8 +26,8 @@ import type {
 import {
   type ClientLimits,
   type ClientOptions,
-  type ClientTimings,
   relayTimeoutMs,
+  type ResolvedClientOptions,
 } from './client-options.ts';
 import { ReplicaConnection } from './replica-connection.ts';
 import { ResponseTimeout } from './response-timeout.ts';
@@ -30,24 +35,21 @@ import { fromWireError } from './wire-error.ts';
 import { PendingRequests } from './pending-requests.ts';
 
 export interface RequestDispatcherOptions
-  extends Pick<ClientOptions, 'addresses' | 'connector' | 'group'> {
-  readonly limits: ClientLimits;
-  readonly timings: ClientTimings;
-  readonly ttlMs: number;
-  readonly connectTo: 'leader' | 'any';
+  extends ResolvedClientOptions,
+    Pick<ClientOptions, 'addresses' | 'connector' | 'group'> {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The JSON of a ReplicaStatus. */
+  /** Receives a ReplicaStatus as JSON. */
   readonly onStatus: (bytes: Uint8Array) => void;
 }
 
 const pauseMsMin = 10;
 const pauseMsMax = 1_000;
-const nothing = new Uint8Array(0);
+const emptyBytes = new Uint8Array(0);
 
-/** A command that ended so is sent again: to this replica after a while, or to another. */
-const passing: ReadonlySet<string> = new Set([
+/** A command that fails with one of these codes is resent after a backoff. */
+const retryableCodes: ReadonlySet<string> = new Set([
   'RSL_NOT_LEADER',
   'RSL_OVERLOADED',
   'RSL_OUTCOME_UNKNOWN',
@@ -56,64 +58,58 @@ const passing: ReadonlySet<string> = new Set([
   'RSL_STORAGE_FULL',
 ]);
 
-/**
- * Brings a client's commands to a replica, each under the client's session, and again whatever was
- * not answered when a connection ends (P9). The sequences of its ring are those of the session; the
- * number of a connection is to the ring what a ballot is to a replica's.
- */
 export class RequestDispatcher implements ProposalSink {
   readonly #options: RequestDispatcherOptions;
-  readonly #link: ReplicaConnection;
+  readonly #connection: ReplicaConnection;
   readonly #proposals: ProposalQueue;
-  readonly #questions: PendingRequests;
-  readonly #patience: ResponseTimeout;
-  /** Of one command: what this client allows, or the replica, if that is less. */
-  readonly #bounds: { commandBytesMax: number };
-  /** Slot 0 while there is no session. */
-  readonly #under: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
-  #connections = 0;
+  readonly #requests: PendingRequests;
+  readonly #responseTimeout: ResponseTimeout;
+  /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
+  readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
+  /** `slot` is 0 while there is no session. */
+  readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
+  #connectionCount = 0;
   #isOpening = false;
   #isWatching = false;
   #unsent: ClientCommands | undefined;
-  #usedMs = 0;
+  #lastUsedMs = 0;
   #pausedUntilMs = 0;
   #pauseMs = pauseMsMin;
-  #turnDue = false;
+  #isPumpScheduled = false;
   #isClosed = false;
 
   constructor(options: RequestDispatcherOptions) {
     this.#options = options;
     const { clock, limits, logger } = options;
-    const bounds = { ...limits };
-    this.#bounds = bounds;
-    this.#patience = new ResponseTimeout(options.timings);
-    this.#proposals = new ProposalQueue({ self: 0, epoch: 0, limits: bounds });
-    this.#questions = new PendingRequests(limits.pendingRequestsMax);
+    this.#effectiveLimits = { ...limits };
+    this.#responseTimeout = new ResponseTimeout(options.timings);
+    this.#proposals = new ProposalQueue({ self: 0, epoch: 0, limits: this.#effectiveLimits });
+    this.#requests = new PendingRequests(limits.pendingRequestsMax);
     const on = {
       up: (welcome: Welcome) => this.#onUp(welcome),
-      down: (why: string) => logger.debug({ why }, 'the connection to a replica has ended'),
+      down: (reason: string) => logger.debug({ reason }, 'disconnected from replica'),
       message: (message: ClientMessage) => this.#onMessage(message),
-      drain: () => this.#schedule(),
+      drain: () => this.#schedulePump(),
     };
-    this.#link = new ReplicaConnection({ ...options, on });
-    clock.defer(() => this.#link.onTick());
+    this.#connection = new ReplicaConnection({ ...options, on });
+    clock.defer(() => this.#connection.onTick());
   }
 
   get connectedTo(): string | undefined {
-    return this.#link.address;
+    return this.#connection.address;
   }
 
   get session(): SessionId | undefined {
-    return this.#under.slot === 0 ? undefined : sessionIdOf(this.#under);
+    return this.#sessionRef.slot === 0 ? undefined : sessionIdOf(this.#sessionRef);
   }
 
-  // ---- callers
+  // ---- calls from the client
 
   propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
     if (this.#isClosed) throw new ClosedError('the client was closed');
     const { nextSequence } = this.#proposals;
-    const first = this.#proposals.add(commands, sink, deadlineMs, this.#under, nextSequence);
-    this.#schedule();
+    const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
+    this.#schedulePump();
     return first;
   }
 
@@ -122,61 +118,63 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   async request(
-    question: RequestBody,
+    body: RequestBody,
     bytes: Uint8Array,
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
     if (this.#isClosed) throw new ClosedError('the client was closed');
-    const answer = this.#questions.add(question, bytes, deadlineMs, signal);
-    this.#schedule();
-    return answer;
+    const response = this.#requests.add(body, bytes, deadlineMs, signal);
+    this.#schedulePump();
+    return response;
   }
 
   setWatching(on: boolean): void {
     this.#isWatching = on;
-    this.#sayWatch();
+    this.#sendWatch();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#link.close();
-    this.#questions.closeAll(new ClosedError('the client was closed'));
+    this.#connection.close();
+    this.#requests.closeAll(new ClosedError('the client was closed'));
     this.#proposals.closeAll(undefined);
   }
 
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (this.#patience.checkExpired(this.#isOwed, nowMs))
-      this.#link.disconnect('it owes an answer');
-    this.#link.onTick();
-    const { disconnectReason } = this.#link;
+    const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
+    if (isOverdue) this.#connection.disconnect('response timed out');
+    this.#connection.onTick();
+    const { disconnectReason } = this.#connection;
     this.#proposals.expire(nowMs, disconnectReason);
-    this.#questions.expire(nowMs, disconnectReason);
-    if (this.session !== undefined && nowMs - this.#usedMs >= this.#options.ttlMs / 3) this.#use();
+    this.#requests.expire(nowMs, disconnectReason);
+    if (nowMs - this.#lastUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();
     this.#pump();
   }
 
   // ---- the connection
 
-  /** The replica has been given something, and has not answered. */
-  get #isOwed(): boolean {
+  get #isAwaitingResponse(): boolean {
     const { pendingCount, queuedCount } = this.#proposals;
-    return this.#link.isUp && (pendingCount > queuedCount || this.#questions.hasInFlight);
+    return this.#connection.isUp && (pendingCount > queuedCount || this.#requests.hasInFlight);
   }
 
   #onUp({ commandBytesMax }: Welcome): void {
-    this.#connections += 1;
-    this.#bounds.commandBytesMax = Math.min(this.#options.limits.commandBytesMax, commandBytesMax);
+    this.#connectionCount += 1;
+    this.#effectiveLimits.commandBytesMax = Math.min(
+      this.#options.limits.commandBytesMax,
+      commandBytesMax,
+    );
     this.#unsent = undefined;
-    this.#proposals.resendBelow(this.#connection);
-    this.#questions.requeueAll();
-    if (this.#isWatching) this.#sayWatch();
-    this.#schedule();
+    this.#proposals.resendBelow(this.#ballot);
+    this.#requests.requeueAll();
+    if (this.#isWatching) this.#sendWatch();
+    this.#schedulePump();
   }
 
-  get #connection(): { configuration: number; round: number; proposer: number } {
-    return { configuration: 1, round: this.#connections, proposer: 0 };
+  get #ballot(): { configuration: number; round: number; proposer: number } {
+    return { configuration: 1, round: this.#connectionCount, proposer: 0 };
   }
 
   #onMessage(message: ClientMessage): void {
@@ -186,184 +184,181 @@ export class RequestDispatcher implements ProposalSink {
       case 'failed':
         return this.#onFailed(message);
       case 'response':
-        this.#patience.onResponse();
-        return this.#questions.onResponse(message);
+        this.#responseTimeout.onResponse();
+        return this.#requests.onResponse(message);
       case 'denied':
-        if (this.#questions.onDenied(message)) this.#pause();
-        else this.#patience.onResponse();
+        if (this.#requests.onDenied(message)) this.#backOff();
+        else this.#responseTimeout.onResponse();
         return;
       case 'leader':
-        return this.#link.onLeaderHint(message.address);
+        return this.#connection.onLeaderHint(message.address);
       case 'status':
         return this.#options.onStatus(message.bytes);
       default:
-        throw new FrameError(`a replica says ${message.kind}`);
+        throw new FrameError(`unexpected ${message.kind} message from a replica`);
     }
   }
 
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
-    if (session === undefined) throw new FrameError('results of no session');
-    // An answer to what was sent under an earlier session: it was given up.
-    if (!this.#isOurs(session)) return;
+    if (session === undefined) throw new FrameError('received results without a session');
+    // Commands of an earlier session have already been failed.
+    if (!this.#isCurrentSession(session)) return;
     this.#pauseMs = pauseMsMin;
-    this.#patience.onResponse();
+    this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     visitCommands(segment, header, (i, start, end) => {
-      this.#mustBeSent(firstSequence + i);
+      this.#checkSent(firstSequence + i);
       this.#proposals.resolve(firstSequence + i, segment, start, end);
     });
-    this.#schedule();
+    this.#schedulePump();
   }
 
   #onFailed(message: CommandFailed): void {
-    if (!this.#isOurs(message)) return;
-    this.#mustBeSent(message.sequence);
+    if (!this.#isCurrentSession(message)) return;
+    this.#checkSent(message.sequence);
     const error = fromWireError(message.error);
-    if (error.code === 'RSL_SESSION_EXPIRED') return this.#onEnded(error);
-    if (!passing.has(error.code)) {
-      this.#patience.onResponse();
-      return this.#proposals.reject(message.sequence, this.#asKnown(error));
+    if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
+    if (!retryableCodes.has(error.code)) {
+      this.#responseTimeout.onResponse();
+      return this.#proposals.reject(message.sequence, this.#adjustOutcome(error));
     }
     this.#proposals.resend(message.sequence);
-    this.#pause();
+    this.#backOff();
   }
 
-  /** What this replica does not take in, one before it may have executed. */
-  #asKnown(error: RslError): RslError {
-    const isKnown = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
-    if (isKnown || this.#connections === 1) return error;
-    const why = 'an earlier replica may have executed it, and this one refuses it';
-    return new OutcomeUnknownError(`${why}: ${error.message}`, { cause: error });
+  /** After a reconnect, `not-executed` is unreliable: an earlier attempt may have executed. */
+  #adjustOutcome(error: RslError): RslError {
+    const isReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
+    if (isReliable || this.#connectionCount === 1) return error;
+    const reason = 'this replica rejected the command, but an earlier attempt may have executed';
+    return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }
 
-  #mustBeSent(sequence: number): void {
-    if (this.#proposals.isUnsent(sequence)) throw new FrameError('an answer to what was not sent');
+  #checkSent(sequence: number): void {
+    if (!this.#proposals.isUnsent(sequence)) return;
+    throw new FrameError(`received a response for command ${sequence}, which was not sent`);
   }
 
-  #isOurs({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
-    return slot === this.#under.slot && offset === this.#under.offset;
+  #isCurrentSession({ slot, offset }: { readonly slot: number; readonly offset: number }): boolean {
+    return slot === this.#sessionRef.slot && offset === this.#sessionRef.offset;
   }
 
   // ---- the session
 
-  #open(): void {
+  #openSession(): void {
     if (this.#isOpening) return;
     this.#isOpening = true;
     const { clock, ttlMs } = this.#options;
     const deadlineMs = clock.nowMs() + relayTimeoutMs;
-    this.#questions.add({ what: 'open', ttlMs }, nothing, deadlineMs).then(
+    this.#requests.add({ what: 'open', ttlMs }, emptyBytes, deadlineMs).then(
       ({ bytes }) => {
         this.#isOpening = false;
         const { slot, offset } = decodeSessionKey(bytes);
-        this.#under.slot = slot;
-        this.#under.offset = offset;
-        this.#usedMs = clock.nowMs();
-        this.#schedule();
+        this.#sessionRef.slot = slot;
+        this.#sessionRef.offset = offset;
+        this.#lastUsedMs = clock.nowMs();
+        this.#schedulePump();
       },
       () => {
         this.#isOpening = false;
-        // Asked again at a tick: a group without room would hear of nothing else (L6).
-        this.#pause();
+        // Back off, or a group with a full disk would be flooded with requests to open a session.
+        this.#backOff();
       },
     );
   }
 
-  #use(): void {
+  #keepAlive(): void {
     const { session } = this;
     if (session === undefined) return;
     const { clock, ttlMs } = this.#options;
-    this.#usedMs = clock.nowMs();
+    this.#lastUsedMs = clock.nowMs();
     const acknowledged = this.#proposals.doneThrough;
-    const question = { what: 'use', session, acknowledged } as const;
-    this.#questions.add(question, nothing, this.#usedMs + ttlMs).catch((error: unknown) => {
+    const body = { what: 'use', session, acknowledged } as const;
+    this.#requests.add(body, emptyBytes, this.#lastUsedMs + ttlMs).catch((error: unknown) => {
       const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
-      if (isExpired && this.session === session) this.#onEnded(error);
+      if (isExpired && this.session === session) this.#onSessionExpired(error);
     });
   }
 
-  /** What was sent under it may have been executed, and nobody will ever know. */
-  #onEnded(error: RslError): void {
-    this.#under.slot = 0;
+  /** Fails the commands sent in the expired session; their outcome can never be determined. */
+  #onSessionExpired(error: RslError): void {
+    this.#sessionRef.slot = 0;
     this.#unsent = undefined;
     this.#proposals.rejectSent(error);
-    this.#schedule();
+    this.#schedulePump();
   }
 
   // ---- sending
 
-  #schedule(): void {
-    if (this.#turnDue || this.#isClosed) return;
-    this.#turnDue = true;
+  #schedulePump(): void {
+    if (this.#isPumpScheduled || this.#isClosed) return;
+    this.#isPumpScheduled = true;
     this.#options.clock.defer(() => {
-      this.#turnDue = false;
+      this.#isPumpScheduled = false;
       this.#pump();
     });
   }
 
   #pump(): void {
     const nowMs = this.#options.clock.nowMs();
-    if (!this.#link.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
-    if (this.session === undefined && this.#proposals.pendingCount > 0) this.#open();
-    this.#questions.pump(nowMs, (ask) => this.#link.send(ask));
+    if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
+    if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
+    this.#requests.pump(nowMs, (request) => this.#connection.send(request));
     if (this.session !== undefined) this.#sendCommands(nowMs);
   }
 
   #sendCommands(nowMs: number): void {
-    const { frameCommandBytesMax, frameCommandsMax } = this.#options.limits;
+    const { frameCommandBytesMax: bytesMax, frameCommandsMax: countMax } = this.#options.limits;
     for (;;) {
       if (this.#unsent !== undefined) {
-        if (!this.#sendOrRefuse(this.#unsent)) return;
+        if (!this.#sendOrReject(this.#unsent)) return;
         this.#unsent = undefined;
       }
-      this.#under.acknowledged = this.#proposals.doneThrough;
-      const segment = this.#proposals.takeSegment(
-        this.#connection,
-        frameCommandsMax,
-        frameCommandBytesMax,
-      );
+      this.#sessionRef.acknowledged = this.#proposals.doneThrough;
+      const segment = this.#proposals.takeSegment(this.#ballot, countMax, bytesMax);
       if (segment === undefined) return;
-      this.#usedMs = nowMs;
+      this.#lastUsedMs = nowMs;
       this.#unsent = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
     }
   }
 
-  /** False: not now. What the connection has no frame for its caller hears of. */
-  #sendOrRefuse(message: ClientCommands): boolean {
+  /** Returns false under backpressure. Rejects the commands if they do not fit in a frame. */
+  #sendOrReject(message: ClientCommands): boolean {
     try {
-      return this.#link.send(message);
+      return this.#connection.send(message);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       const { count, firstSequence } = checkSegment(message.segment);
-      const tooLarge = this.#tooLarge(error.message);
+      const tooLarge = this.#tooLargeError(error.message);
       for (let i = 0; i < count; i += 1) this.#proposals.reject(firstSequence + i, tooLarge);
       return true;
     }
   }
 
-  /** An earlier connection may have had a frame for it. */
-  #tooLarge(what: string): RslError {
-    const why = `no frame of this connection holds the command: ${what}`;
-    if (this.#connections > 1) return new OutcomeUnknownError(why);
-    return new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', why);
+  /** After a reconnect the outcome is unknown: an earlier connection may have had larger frames. */
+  #tooLargeError(detail: string): RslError {
+    const reason = `the command is too large for this connection: ${detail}`;
+    if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);
+    return new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', reason);
   }
 
-  #sayWatch(): void {
-    if (!this.#link.isUp) return;
-    const on = this.#isWatching;
+  #sendWatch(): void {
+    if (!this.#connection.isUp) return;
+    const body = { what: 'watch', on: this.#isWatching } as const;
     const deadlineMs = this.#options.clock.nowMs() + relayTimeoutMs;
-    this.#questions.add({ what: 'watch', on }, nothing, deadlineMs).catch(() => undefined);
-    this.#schedule();
+    this.#requests.add(body, emptyBytes, deadlineMs).catch(() => undefined);
+    this.#schedulePump();
   }
 
-  /** Whoever is refused for now comes back after a while, and each time a longer one (L6). */
-  #pause(): void {
+  /** Pauses sending, with exponential backoff and jitter. */
+  #backOff(): void {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs < this.#pausedUntilMs) return;
     const half = Math.ceil(this.#pauseMs / 2);
     this.#pausedUntilMs = nowMs + half + this.#options.random.nextInt(half);
     this.#pauseMs = Math.min(pauseMsMax, 2 * this.#pauseMs);
-    requires(() => this.#pausedUntilMs > nowMs, 'courier-1 a pause passes (L6)');
+    requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1 a backoff ends in the future (L6)');
   }
 }

@@ -1,27 +1,27 @@
+/** Decides when a client gives up on an unresponsive replica and tries another. */
 import type { ClientTimings } from './client-options.ts';
 
-/** How long a client waits for a replica that owes it an answer, before it tries another (L6). */
 export class ResponseTimeout {
   readonly #timings: ClientTimings;
-  #sinceMs = Infinity;
-  #waitMs: number;
+  #waitingSinceMs = Infinity;
+  #timeoutMs: number;
 
   constructor(timings: ClientTimings) {
     this.#timings = timings;
-    this.#waitMs = timings.responseTimeoutMsMin;
+    this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
   onResponse(): void {
-    this.#sinceMs = Infinity;
-    this.#waitMs = this.#timings.responseTimeoutMsMin;
+    this.#waitingSinceMs = Infinity;
+    this.#timeoutMs = this.#timings.responseTimeoutMsMin;
   }
 
-  /** At every tick; true once it has been owed something, and told nothing, for too long. */
-  checkExpired(isOwed: boolean, nowMs: number): boolean {
-    this.#sinceMs = isOwed ? Math.min(this.#sinceMs, nowMs) : Infinity;
-    if (nowMs - this.#sinceMs < this.#waitMs) return false;
-    this.#sinceMs = Infinity;
-    this.#waitMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#waitMs);
+  /** Call on every tick. Returns true, and doubles the timeout, if a response is overdue. */
+  checkExpired(isAwaitingResponse: boolean, nowMs: number): boolean {
+    this.#waitingSinceMs = isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : Infinity;
+    if (nowMs - this.#waitingSinceMs < this.#timeoutMs) return false;
+    this.#waitingSinceMs = Infinity;
+    this.#timeoutMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#timeoutMs);
     return true;
   }
 }

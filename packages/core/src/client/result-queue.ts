@@ -1,12 +1,12 @@
-import type { SegmentSession } from '../codec/segment.ts';
-import type { SessionKey } from '../sessions/session-key.ts';
+/** Buffers the results for one client, and packs consecutive ones into a single frame. */
+import type { SegmentSession, SessionKey } from '../codec/segment.ts';
 import { encodeClientMessage } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-/** Results in one frame, but for a single large one. */
+/** A single large result may exceed this. */
 const frameResultBytesMax = 256 * 1024;
 
-/** Results of consecutive sequences of one session, in the order in which they came. */
+/** The results for consecutive sequences of one session. */
 class Run extends SegmentBuilder {
   readonly session: SegmentSession;
 
@@ -15,32 +15,30 @@ class Run extends SegmentBuilder {
     this.session = { slot, offset, firstSequence, acknowledged: 0 };
   }
 
-  /** Whether that one comes right behind it. */
   isFollowedBy({ slot, offset }: SessionKey, sequence: number): boolean {
     const { session } = this;
     const next = session.firstSequence + this.count;
     return session.slot === slot && session.offset === offset && next === sequence;
   }
 
-  frame(): readonly Uint8Array[] {
+  toFrame(): readonly Uint8Array[] {
     const { session } = this;
     const header = { origin: 0, epoch: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }
 
-  halves(): readonly Run[] {
+  split(): readonly Run[] {
     const middle = this.count >> 1;
-    return [this.#part(0, middle), this.#part(middle, this.count)];
+    return [this.#slice(0, middle), this.#slice(middle, this.count)];
   }
 
-  #part(from: number, to: number): Run {
+  #slice(from: number, to: number): Run {
     const part = new Run(this.session, this.session.firstSequence + from);
     this.copyInto(part, from, to);
     return part;
   }
 }
 
-/** Results for one client, from when they are there until they have left: many in a frame. */
 export class ResultQueue {
   #runs: Run[] = [];
 
@@ -48,7 +46,7 @@ export class ResultQueue {
     return this.#runs.length === 0;
   }
 
-  /** A copy is taken of what lies from `start` up to `end`. */
+  /** Copies `bytes[start, end)`. */
   add(
     session: SessionKey,
     sequence: number,
@@ -66,25 +64,25 @@ export class ResultQueue {
   }
 
   /**
-   * Gives frame after frame to `send`, until it takes no more; that one comes again. Of what is too
-   * large for it, a RangeError, each half comes alone; a single result that is has `gone`.
+   * Sends frames until `send` returns false. If `send` throws RangeError, the frame is too large
+   * and is split in half; a single result that is too large is reported to `onTooLarge`.
    */
   flush(
     send: (parts: readonly Uint8Array[]) => boolean,
-    gone: (session: SegmentSession) => void,
+    onTooLarge: (session: SegmentSession) => void,
   ): void {
     let sent = 0;
     for (let run = this.#runs[0]; run !== undefined; run = this.#runs[sent]) {
       try {
-        if (!send(run.frame())) break;
+        if (!send(run.toFrame())) break;
         sent += 1;
       } catch (error) {
         if (!(error instanceof RangeError)) throw error;
         if (run.count > 1) {
-          this.#runs.splice(sent, 1, ...run.halves());
+          this.#runs.splice(sent, 1, ...run.split());
           continue;
         }
-        gone(run.session);
+        onTooLarge(run.session);
         sent += 1;
       }
     }

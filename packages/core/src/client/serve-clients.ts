@@ -1,3 +1,4 @@
+/** Accepts client connections on behalf of a replica. */
 import type { Replica } from '../api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
@@ -9,33 +10,33 @@ import type { Port } from '../ports/port.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 
-/** What `serveClients` is given beside the replica. */
+/** Options for `serveClients`. */
 export interface ServeClientsOptions {
   readonly listen: Port<ClientListener>;
-  /** Answers queries; the state machine given to `startReplica`. Without it there are none. */
+  /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query'>;
-  /** Commands of one connection that wait for their results; 1 … 1,048,576, 16,384 unless given. */
+  /** Pending commands at which a connection is paused: 1 to 1,048,576. Defaults to 16,384. */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
 }
 
-/** What takes clients in for one replica. */
+/** A listener that serves the clients of one replica. */
 export interface ClientServer {
-  /** Where clients reach it. */
+  /** The address that clients connect to. */
   readonly address: string;
-  /** Connections that stand. */
+  /** The number of open connections. */
   readonly connections: number;
-  /** Closes all connections. Their clients go on elsewhere. A second call waits too. */
+  /** Closes the listener and all connections; clients fail over to other replicas. Idempotent. */
   close(): Promise<void>;
 }
 
 const statusIntervalMs = 500;
 
 /**
- * Takes clients in for a replica that runs here: their sessions, commands and queries, by its
- * public calls. Ends with the replica. Members tell clients where to go by the address named
- * `client` in `bootstrap`.
+ * Serves client sessions, commands and queries through the public API of a local replica, until
+ * that replica stops. Clients are redirected to the leader's address named `client`, so include one
+ * for each member in `bootstrap`. Rejects with RSL_INVALID_OPTION or with the listener's error.
  */
 export async function serveClients<C, R>(
   replica: Replica<C, R>,
@@ -44,64 +45,46 @@ export async function serveClients<C, R>(
   const { clock = systemClock, connectionCommandsMax = 16_384, logger = silentLogger } = options;
   checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
   const { group } = replica.status();
-  const listener = await options.listen.open({
-    group,
-    self: replica.id,
-    limits: replica.limits,
-    clock,
-    random: systemRandom,
-    logger,
-  });
-  return new Gateway(replica, listener, options, clock, logger);
+  const { id: self, limits } = replica;
+  const context = { group, self, limits, clock, random: systemRandom, logger };
+  const listener = await options.listen.open(context);
+  return new Gateway(replica, listener, { ...options, clock, connectionCommandsMax, logger });
 }
+
+type GatewayOptions = ServeClientsOptions & Required<Omit<ServeClientsOptions, 'stateMachine'>>;
 
 class Gateway<C, R> implements ClientServer {
   readonly #connections = new Set<GatewayConnection>();
   readonly #listener: ClientListener;
   readonly #replica: Replica<C, R>;
-  readonly #stop: () => void;
+  readonly #unsubscribe: () => void;
   #closing: Promise<void> | undefined;
 
-  constructor(
-    replica: Replica<C, R>,
-    listener: ClientListener,
-    options: ServeClientsOptions,
-    clock: Clock,
-    logger: Logger,
-  ) {
+  constructor(replica: Replica<C, R>, listener: ClientListener, options: GatewayOptions) {
     this.#replica = replica;
     this.#listener = listener;
-    const { connectionCommandsMax: commandsMax = 16_384, stateMachine } = options;
+    const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
     const query = stateMachine?.query?.bind(stateMachine);
-    const leader = (): string => this.#leaderAddress();
-    const soon = (run: () => void): void => clock.defer(run);
+    const leaderAddress = (): string => this.#leaderAddress();
+    const defer = (run: () => void): void => clock.defer(run);
+    const shared = { replica, query, leaderAddress, commandsMax, logger, defer };
     listener.serve((connection: ClientConnection) => {
-      const ended = (): void => void this.#connections.delete(taken);
-      const parts = {
-        replica,
-        connection,
-        query,
-        leaderAddress: leader,
-        commandsMax,
-        logger,
-        soon,
-        onClosed: ended,
-      };
-      const taken = new GatewayConnection(parts);
-      this.#connections.add(taken);
-      return taken;
+      const onClosed = (): void => void this.#connections.delete(accepted);
+      const accepted = new GatewayConnection({ ...shared, connection, onClosed });
+      this.#connections.add(accepted);
+      return accepted;
     });
-    const changed = (): void => this.#onLeader();
-    replica.on('leading', changed);
-    replica.on('following', changed);
-    replica.on('configuration', changed);
+    const onChange = (): void => this.#sendLeaderHints();
+    replica.on('leading', onChange);
+    replica.on('following', onChange);
+    replica.on('configuration', onChange);
     replica.on('stopped', () => void this.close());
     const stopTicks = clock.everyMs(statusIntervalMs, () => this.#onTick());
-    this.#stop = () => {
+    this.#unsubscribe = () => {
       stopTicks();
-      replica.off('leading', changed);
-      replica.off('following', changed);
-      replica.off('configuration', changed);
+      replica.off('leading', onChange);
+      replica.off('following', onChange);
+      replica.off('configuration', onChange);
     };
   }
 
@@ -119,7 +102,7 @@ class Gateway<C, R> implements ClientServer {
   }
 
   async #close(): Promise<void> {
-    this.#stop();
+    this.#unsubscribe();
     for (const connection of this.#connections) connection.end();
     await this.#listener.close();
   }
@@ -129,7 +112,7 @@ class Gateway<C, R> implements ClientServer {
     return members.find(({ id }) => id === leader)?.addresses.client ?? '';
   }
 
-  #onLeader(): void {
+  #sendLeaderHints(): void {
     const address = this.#leaderAddress();
     for (const connection of this.#connections) connection.sendLeaderHint(address);
   }

@@ -1,7 +1,7 @@
+/** Converts errors to and from the form that is sent to clients. */
 import { errorCodes, RslError, type RslErrorCode } from '../errors/errors.ts';
 import type { WireError } from './client-messages.ts';
 
-/** What goes over the wire of an error. */
 export function toWireError(error: unknown): WireError {
   if (error instanceof RslError) {
     const { code, outcome, message } = error;
@@ -10,8 +10,8 @@ export function toWireError(error: unknown): WireError {
   return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
 }
 
-/** The error again; a code of a later version is an internal error here. */
+/** An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
 export function fromWireError({ code, outcome, message }: WireError): RslError {
-  const known = code in errorCodes ? (code as RslErrorCode) : 'RSL_INTERNAL';
-  return new RslError(known, outcome, message);
+  const knownCode = code in errorCodes ? (code as RslErrorCode) : 'RSL_INTERNAL';
+  return new RslError(knownCode, outcome, message);
 }

@@ -1,15 +1,15 @@
 /**
- * The bytes of a batch: a header, then segments. A leader puts segments together and touches no
- * command. Little-endian.
+ * Encodes batches: a header followed by segments. The leader concatenates segments without parsing
+ * their commands. All fields are little-endian.
  *
- *    0  u8   1 (a value of kind batch)
+ *    0  u8   value kind, 1 (batch)
  *    1  u8   format, 1
- *    2  u16  number of segments
- *    4  u32  number of commands
- *    8  u64  stamp, ms since 1970 UTC
- *   16       ballot it was sealed in: u32, u32, u16
+ *    2  u16  segment count
+ *    4  u32  command count
+ *    8  u64  timestamp, ms since the Unix epoch
+ *   16       ballot in which the batch was sealed: u32, u32, u16
  *   26  u16  0
- *   28  u32  led time: for how many ms its leader could propose since its batch before this one
+ *   28  u32  leader time: ms during which the leader could propose since its previous batch
  *   32  …    segments
  */
 import { FrameError } from '../errors/errors.ts';
@@ -22,7 +22,7 @@ import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segmen
 const format = 1;
 export const batchHeaderBytes = 32;
 
-/** Puts segments together and seals them; without any, only time passes. */
+/** Builds a batch value. A batch without segments only advances time. */
 export function sealBatch(
   stampMs: number,
   ballot: Ballot,
@@ -33,11 +33,11 @@ export function sealBatch(
   for (const segment of segments) size += segment.length;
   const bytes = new Uint8Array(size);
   let count = 0;
-  let at = batchHeaderBytes;
+  let offset = batchHeaderBytes;
   for (const segment of segments) {
-    bytes.set(segment, at);
+    bytes.set(segment, offset);
     count += u32At(segment, 4);
-    at += segment.length;
+    offset += segment.length;
   }
   bytes[0] = batchByte;
   bytes[1] = format;
@@ -51,7 +51,7 @@ export function sealBatch(
   return sealValue(bytes);
 }
 
-/** A batch taken apart. The arrays are used again by the next `open`. */
+/** A reusable view of one batch, valid until the next `open`. */
 export class BatchReader {
   segments: SegmentHeader[] = [];
   count = 0;
@@ -62,33 +62,34 @@ export class BatchReader {
   #starts = new Uint32Array(1_024);
   #ends = new Uint32Array(1_024);
 
-  /** FrameError if the bytes are no batch, which only a bug of ours can bring about. */
+  /** Throws FrameError if the value is not a valid batch, which indicates a bug. */
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('no batch');
+    if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('not a batch');
     const segments = reader.u16();
     const count = reader.u32();
     this.stampMs = reader.u64();
     this.ballot = reader.ballot();
     reader.u16();
     this.leaderTimeMs = reader.u32();
-    if (4 * count > reader.remaining) throw new FrameError('fewer commands than it says');
+    if (4 * count > reader.remaining) throw new FrameError('batch command count is too high');
     this.bytes = bytes;
     this.count = count;
     this.#grow(count);
     this.segments = [];
-    let at = batchHeaderBytes;
+    let offset = batchHeaderBytes;
     let i = 0;
     for (let s = 0; s < segments; s += 1) {
-      const header = checkSegment(bytes, at);
-      if (i + header.count > count) throw new FrameError('more commands than it says');
-      this.#place(at, header, i);
+      const header = checkSegment(bytes, offset);
+      if (i + header.count > count) throw new FrameError('batch command count is too low');
+      this.#indexCommands(offset, header, i);
       this.segments.push(header);
       i += header.count;
-      at += header.bytes;
+      offset += header.bytes;
     }
-    if (i !== count || at !== bytes.length) throw new FrameError('a batch that does not add up');
+    if (i !== count || offset !== bytes.length)
+      throw new FrameError('batch does not match its header');
   }
 
   start(i: number): number {
@@ -99,15 +100,15 @@ export class BatchReader {
     return this.#ends[i] as number;
   }
 
-  #place(at: number, header: SegmentHeader, first: number): void {
-    const ends = at + segmentHeaderBytesOf(header);
-    const start = ends + 4 * header.count;
-    let before = start;
+  #indexCommands(segmentOffset: number, header: SegmentHeader, firstIndex: number): void {
+    const endOffsets = segmentOffset + segmentHeaderBytesOf(header);
+    const start = endOffsets + 4 * header.count;
+    let previousEnd = start;
     for (let i = 0; i < header.count; i += 1) {
-      const end = start + u32At(this.bytes, ends + 4 * i);
-      this.#starts[first + i] = before;
-      this.#ends[first + i] = end;
-      before = end;
+      const end = start + u32At(this.bytes, endOffsets + 4 * i);
+      this.#starts[firstIndex + i] = previousEnd;
+      this.#ends[firstIndex + i] = end;
+      previousEnd = end;
     }
   }
 

@@ -1,3 +1,4 @@
+/** Tests ByteWriter, ByteReader and copyBytes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
@@ -12,44 +13,44 @@ const widths: readonly (readonly [Field, number])[] = [
   ['big64', 8],
 ];
 const samples = { u8: 0xfe, u16: 0xfedc, u32: 0xfedcba98, u64: 2 ** 53 - 2 };
-const write = (to: ByteWriter, field: Field): void =>
-  field === 'big64' ? to.big64(0xfedc_ba98_7654_3210n) : to[field](samples[field]);
+const write = (writer: ByteWriter, field: Field): void =>
+  field === 'big64' ? writer.big64(0xfedc_ba98_7654_3210n) : writer[field](samples[field]);
 
-test.each(widths)('%s is whole wherever the bytes have to grow', (field, width) => {
-  // The first room is 512 bytes. A view taken before the growth would write to the old memory.
-  for (let before = 512 - width - 1; before <= 513; before += 1) {
+test.each(widths)('writes %s correctly across a buffer resize', (field, width) => {
+  // The initial capacity is 512 bytes. A view taken before the resize would use the old buffer.
+  for (let prefixBytes = 512 - width - 1; prefixBytes <= 513; prefixBytes += 1) {
     const writer = new ByteWriter();
-    for (let i = 0; i < before; i += 1) writer.u8(i & 0xff);
+    for (let i = 0; i < prefixBytes; i += 1) writer.u8(i & 0xff);
     write(writer, field);
     writer.u8(0x77);
     const reader = new ByteReader(writer.copy());
-    for (let i = 0; i < before; i += 1) expect(reader.u8()).toBe(i & 0xff);
+    for (let i = 0; i < prefixBytes; i += 1) expect(reader.u8()).toBe(i & 0xff);
     const expected = field === 'big64' ? 0xfedc_ba98_7654_3210n : samples[field];
-    expect(reader[field](), `${field} after ${before} bytes`).toBe(expected);
+    expect(reader[field](), `${field} after ${prefixBytes} bytes`).toBe(expected);
     expect(reader.u8()).toBe(0x77);
     reader.end();
   }
 });
 
-test('bytes and ballots are whole wherever the bytes have to grow', () => {
+test('writes raw bytes and ballots correctly across a buffer resize', () => {
   const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 2, proposer: 65_534 };
   const raw = Uint8Array.from({ length: 2_000 }, (_, i) => i % 251);
-  for (let before = 500; before <= 513; before += 1) {
+  for (let prefixBytes = 500; prefixBytes <= 513; prefixBytes += 1) {
     const writer = new ByteWriter();
-    writer.raw(new Uint8Array(before));
+    writer.raw(new Uint8Array(prefixBytes));
     writer.ballot(ballot);
     writer.raw(raw);
     writer.patch32(0, 0x01020304);
     const reader = new ByteReader(writer.peek());
     expect(reader.u32()).toBe(0x01020304);
-    reader.raw(before - 4);
+    reader.raw(prefixBytes - 4);
     expect(reader.ballot()).toEqual(ballot);
     expect(reader.raw(raw.length)).toEqual(raw);
     reader.end();
   }
 });
 
-test('a writer that is used again begins anew', () => {
+test('reset empties the writer without affecting earlier copies', () => {
   const writer = new ByteWriter();
   writer.u32(1);
   const first = writer.copy();
@@ -59,8 +60,8 @@ test('a writer that is used again begins anew', () => {
   expect([...first]).toEqual([1, 0, 0, 0]);
 });
 
-test('a copy of a Buffer is a copy', () => {
-  // The `slice` of a Buffer is a view: a value taken from a frame that way would change with it.
+test('copyBytes copies a Buffer instead of returning a view', () => {
+  // `Buffer.slice` returns a view, so a value sliced from a frame would change with the frame.
   const input = Buffer.from([1, 2, 3, 4]);
   const copies = [copyBytes(input), copyBytes(input, 1, 3)];
   input.fill(9);
@@ -70,25 +71,26 @@ test('a copy of a Buffer is a copy', () => {
   ]);
 });
 
-test('a copy is of the kind of the original, however long, and nothing else is copied', () => {
+test('copyBytes preserves the class at any length and rejects other types', () => {
   for (const length of [0, 4, 32, 33, 1_000, 5_000]) {
     expect(copyBytes(Buffer.alloc(length, 7))).toBeInstanceOf(Buffer);
     expect(copyBytes(new Uint8Array(length).fill(7)).constructor).toBe(Uint8Array);
     expect([...copyBytes(new Uint8Array(length).fill(7))]).toEqual(Array(length).fill(7));
   }
-  for (const none of ['OK', 4, [1, 2]]) expect(() => copyBytes(none as never)).toThrow(TypeError);
+  for (const invalid of ['OK', 4, [1, 2]])
+    expect(() => copyBytes(invalid as never)).toThrow(TypeError);
 });
 
-test('a long copy has its memory for itself, and no byte from beyond the end', () => {
+test('a large copy has its own buffer and stops at the end of the input', () => {
   const input = Uint8Array.from({ length: 9_000 }, (_, i) => i);
-  const wanted = input.slice(7, 8_000);
+  const expected = input.slice(7, 8_000);
   const copy = copyBytes(input.subarray(0, 8_000), 7, 8_500);
   input.fill(0);
-  expect(copy).toEqual(wanted);
-  expect(copy.buffer.byteLength).toBe(wanted.length);
+  expect(copy).toEqual(expected);
+  expect(copy.buffer.byteLength).toBe(expected.length);
 });
 
-test('safe integers survive as 64 bits, larger ones are refused', () => {
+test('round-trips safe integers as 64 bits and rejects larger ones', () => {
   fc.assert(
     fc.property(fc.nat({ max: Number.MAX_SAFE_INTEGER }), (value) => {
       const writer = new ByteWriter();
@@ -100,7 +102,7 @@ test('safe integers survive as 64 bits, larger ones are refused', () => {
   expect(() => new ByteReader(large).u64()).toThrow(FrameError);
 });
 
-test('reading past the end is a FrameError, wherever it ends', () => {
+test('throws FrameError when any field runs past the end', () => {
   const reads = ['u8', 'u16', 'u32', 'u64', 'big64', 'slot', 'ballot'] as const;
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), fc.constantFrom(...reads), (bytes, field) => {

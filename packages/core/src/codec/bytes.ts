@@ -1,23 +1,24 @@
+/** Low-level helpers for copying bytes and for reading and writing little-endian fields. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
 const two32 = 2 ** 32;
 
-/** Fewer bytes are copied here: to call somebody who does takes longer. */
-const bytesCopiedHereMax = 32;
-/** `slice` writes zeros first, the constructor does not: for more than this it is worth a view. */
-const bytesSlicedMax = 4_096;
+/** Up to this size, a loop is faster than a native call. */
+const loopCopyBytesMax = 32;
+/** `slice` zero-fills first; above this size, copying from a view is faster. */
+const sliceCopyBytesMax = 4_096;
 
 /**
- * A copy, also of a Buffer, whose own `slice` makes none (P12). Of the same kind as the original,
- * however long; TypeError for what has no bytes.
+ * Copies a range. Unlike `Buffer.slice`, which returns a view, this always copies. The result has
+ * the same class as the input. Throws TypeError if the input is not a typed array.
  */
 export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uint8Array {
-  if (end - start > bytesSlicedMax && bytes.constructor === Uint8Array) {
+  if (end - start > sliceCopyBytesMax && bytes.constructor === Uint8Array) {
     return new Uint8Array(bytes.subarray(start, end));
   }
-  if (end - start > bytesCopiedHereMax || bytes.constructor !== Uint8Array) {
+  if (end - start > loopCopyBytesMax || bytes.constructor !== Uint8Array) {
     return Uint8Array.prototype.slice.call(bytes, start, end);
   }
   const copy = new Uint8Array(Math.max(0, end - start));
@@ -25,20 +26,21 @@ export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uin
   return copy;
 }
 
-/** Copies what lies from `start` up to `end` to another place. */
+/** Copies `bytes[start, end)` into `target` at `offset`. */
 export function copyTo(
-  to: Uint8Array,
-  at: number,
+  target: Uint8Array,
+  offset: number,
   bytes: Uint8Array,
   start = 0,
   end = bytes.length,
 ): void {
-  if (end - start <= bytesCopiedHereMax) {
-    for (let i = start; i < end; i += 1) to[at + i - start] = bytes[i] as number;
-  } else to.set(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), at);
+  if (end - start <= loopCopyBytesMax) {
+    for (let i = start; i < end; i += 1) target[offset + i - start] = bytes[i] as number;
+  } else
+    target.set(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), offset);
 }
 
-/** Writes little-endian fields one after the other into bytes that grow. */
+/** Appends little-endian fields to a growable buffer. */
 export class ByteWriter {
   #bytes = new Uint8Array(512);
   #view = new DataView(this.#bytes.buffer);
@@ -48,36 +50,36 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Forgets everything written so far; the memory is used again. */
+  /** Discards the contents and keeps the buffer. */
   reset(): void {
     this.#length = 0;
   }
 
   u8(value: number): void {
-    const at = this.#room(1);
-    this.#view.setUint8(at, value);
+    const offset = this.#reserve(1);
+    this.#view.setUint8(offset, value);
   }
 
   u16(value: number): void {
-    const at = this.#room(2);
-    this.#view.setUint16(at, value, true);
+    const offset = this.#reserve(2);
+    this.#view.setUint16(offset, value, true);
   }
 
   u32(value: number): void {
-    const at = this.#room(4);
-    this.#view.setUint32(at, value, true);
+    const offset = this.#reserve(4);
+    this.#view.setUint32(offset, value, true);
   }
 
-  /** A safe integer as 64 bits. */
+  /** Writes a non-negative safe integer as 64 bits. */
   u64(value: number): void {
-    const at = this.#room(8);
-    this.#view.setUint32(at, value >>> 0, true);
-    this.#view.setUint32(at + 4, Math.floor(value / two32), true);
+    const offset = this.#reserve(8);
+    this.#view.setUint32(offset, value >>> 0, true);
+    this.#view.setUint32(offset + 4, Math.floor(value / two32), true);
   }
 
   big64(value: bigint): void {
-    const at = this.#room(8);
-    this.#view.setBigUint64(at, value, true);
+    const offset = this.#reserve(8);
+    this.#view.setBigUint64(offset, value, true);
   }
 
   ballot({ configuration, round, proposer }: Ballot): void {
@@ -87,116 +89,110 @@ export class ByteWriter {
   }
 
   raw(bytes: Uint8Array): void {
-    const at = this.#room(bytes.length);
-    this.#bytes.set(bytes, at);
+    const offset = this.#reserve(bytes.length);
+    this.#bytes.set(bytes, offset);
   }
 
-  /** Overwrites four bytes that were written before. */
-  patch32(at: number, value: number): void {
-    this.#view.setUint32(at, value, true);
+  patch32(offset: number, value: number): void {
+    this.#view.setUint32(offset, value, true);
   }
 
-  /** What was written, valid until the next write. */
+  /** Returns a view of the contents, valid until the next write. */
   peek(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** A copy of what was written. */
   copy(): Uint8Array {
     return this.#bytes.slice(0, this.#length);
   }
 
-  #room(count: number): number {
-    const at = this.#length;
-    this.#length = at + count;
+  #reserve(count: number): number {
+    const offset = this.#length;
+    this.#length = offset + count;
     if (this.#length > this.#bytes.length) {
       const bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#length));
       bytes.set(this.#bytes);
       this.#bytes = bytes;
       this.#view = new DataView(bytes.buffer);
     }
-    return at;
+    return offset;
   }
 }
 
-// For the few fields of one small piece, a view of its bytes costs more to make than to use.
+// These helpers avoid a DataView, which costs more to create than it saves on a few fields.
 
-/** Puts a value below 2^16 into two bytes. */
-export function put16(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value;
-  bytes[at + 1] = value >>> 8;
+export function put16(bytes: Uint8Array, offset: number, value: number): void {
+  bytes[offset] = value;
+  bytes[offset + 1] = value >>> 8;
 }
 
-/** Puts a value below 2^32 into four bytes. */
-export function put32(bytes: Uint8Array, at: number, value: number): void {
-  put16(bytes, at, value);
-  put16(bytes, at + 2, value >>> 16);
+export function put32(bytes: Uint8Array, offset: number, value: number): void {
+  put16(bytes, offset, value);
+  put16(bytes, offset + 2, value >>> 16);
 }
 
-/** Puts a safe integer into eight bytes. */
-export function put64(bytes: Uint8Array, at: number, value: number): void {
-  put32(bytes, at, value >>> 0);
-  put32(bytes, at + 4, Math.floor(value / two32));
+export function put64(bytes: Uint8Array, offset: number, value: number): void {
+  put32(bytes, offset, value >>> 0);
+  put32(bytes, offset + 4, Math.floor(value / two32));
 }
 
-const eightBytes = new DataView(new ArrayBuffer(8));
+const scratchView = new DataView(new ArrayBuffer(8));
 
-const u16At = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+const u16At = (bytes: Uint8Array, offset: number): number =>
+  (bytes[offset] as number) | ((bytes[offset + 1] as number) << 8);
 
-/** Reads what `put32` has put. */
-export const u32At = (bytes: Uint8Array, at: number): number =>
-  (u16At(bytes, at) | (u16At(bytes, at + 2) << 16)) >>> 0;
+export const u32At = (bytes: Uint8Array, offset: number): number =>
+  (u16At(bytes, offset) | (u16At(bytes, offset + 2) << 16)) >>> 0;
 
-/** Reads what a Writer wrote, from bytes that nobody vouches for: FrameError past the end. */
+/** Reads little-endian fields from untrusted bytes. Reading past the end throws FrameError. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
-  #at: number;
+  #offset: number;
   readonly #end: number;
 
-  constructor(bytes: Uint8Array, at = 0, end = bytes.length) {
+  constructor(bytes: Uint8Array, offset = 0, end = bytes.length) {
     this.#bytes = bytes;
-    this.#at = at;
+    this.#offset = offset;
     this.#end = end;
   }
 
   get offset(): number {
-    return this.#at;
+    return this.#offset;
   }
 
   get remaining(): number {
-    return this.#end - this.#at;
+    return this.#end - this.#offset;
   }
 
   u8(): number {
-    return this.#bytes[this.#take(1)] as number;
+    return this.#bytes[this.skip(1)] as number;
   }
 
   u16(): number {
-    return u16At(this.#bytes, this.#take(2));
+    return u16At(this.#bytes, this.skip(2));
   }
 
   u32(): number {
-    return u32At(this.#bytes, this.#take(4));
+    return u32At(this.#bytes, this.skip(4));
   }
 
   u64(): number {
-    const at = this.#take(8);
-    const value = u32At(this.#bytes, at) + u32At(this.#bytes, at + 4) * two32;
-    if (!Number.isSafeInteger(value)) throw new FrameError('an integer of more than 53 bits');
+    const offset = this.skip(8);
+    const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * two32;
+    if (!Number.isSafeInteger(value)) throw new FrameError('integer exceeds 53 bits');
     return value;
   }
 
   big64(): bigint {
-    const at = this.#take(8);
-    eightBytes.setUint32(0, u32At(this.#bytes, at), true);
-    eightBytes.setUint32(4, u32At(this.#bytes, at + 4), true);
-    return eightBytes.getBigUint64(0, true);
+    const offset = this.skip(8);
+    scratchView.setUint32(0, u32At(this.#bytes, offset), true);
+    scratchView.setUint32(4, u32At(this.#bytes, offset + 4), true);
+    return scratchView.getBigUint64(0, true);
   }
 
   slot(): Slot {
     const slot = this.u64();
-    if (!isSlot(slot)) throw new FrameError('not a slot');
+    if (!isSlot(slot)) throw new FrameError('invalid slot number');
     return slot;
   }
 
@@ -206,32 +202,27 @@ export class ByteReader {
     return { configuration, round, proposer: this.u16() };
   }
 
-  /** A copy of its own (P12). */
   copy(count: number): Uint8Array {
-    const at = this.#take(count);
-    return copyBytes(this.#bytes, at, at + count);
+    const offset = this.skip(count);
+    return copyBytes(this.#bytes, offset, offset + count);
   }
 
-  /** Passes over so many bytes, and says where they begin. */
-  skip(count: number): number {
-    return this.#take(count);
-  }
-
-  /** A view, not a copy. */
+  /** Returns a view, not a copy. */
   raw(count: number): Uint8Array {
-    const at = this.#take(count);
-    return this.#bytes.subarray(at, at + count);
+    const offset = this.skip(count);
+    return this.#bytes.subarray(offset, offset + count);
   }
 
-  /** FrameError if something is left over. */
+  /** Throws FrameError if unread bytes remain. */
   end(): void {
-    if (this.#at !== this.#end) throw new FrameError(`${this.remaining} bytes too many`);
+    if (this.#offset !== this.#end) throw new FrameError(`${this.remaining} trailing bytes`);
   }
 
-  #take(count: number): number {
-    const at = this.#at;
-    if (count > this.#end - at) throw new FrameError('shorter than its fields');
-    this.#at = at + count;
-    return at;
+  /** Skips `count` bytes and returns the offset at which they start. */
+  skip(count: number): number {
+    const offset = this.#offset;
+    if (count > this.#end - offset) throw new FrameError('unexpected end of data');
+    this.#offset = offset + count;
+    return offset;
   }
 }

@@ -1,3 +1,4 @@
+/** Checksums for values, and the hash used for group IDs. */
 import { createHash } from 'node:crypto';
 import { FrameError } from '../errors/errors.ts';
 import { batchByte, noOpByte, stopByte, type Value } from '../paxos/value.ts';
@@ -5,16 +6,16 @@ import { crc32 } from './crc32.ts';
 
 export { crc32 };
 
-/** Seals bytes as a value: they are never written again (P12). */
+/** Turns bytes into a value. The bytes must never be modified afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
-/** A value from outside: its kind and checksum are checked before anybody believes it. */
+/** Validates the kind and checksum of an untrusted value. Throws FrameError. */
 export function verifyValue(bytes: Uint8Array, checksum: number): Value {
   const first = bytes[0];
   if (first !== batchByte && first !== stopByte && first !== noOpByte) {
-    throw new FrameError('a value of no known kind');
+    throw new FrameError(`unknown value kind ${first}`);
   }
-  if (crc32(bytes) !== checksum) throw new FrameError('a value whose checksum does not fit');
+  if (crc32(bytes) !== checksum) throw new FrameError('value checksum mismatch');
   return { bytes, checksum };
 }
 

@@ -1,25 +1,24 @@
-/** What hosts say to each other beside the protocol: forwarding commands, and forming a group. */
+/** Engine messages outside Paxos: forwarding, quiescence, bootstrap and rollback detection. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
-import { crc32 } from './checksum.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
-import { channels, type Frame, type FrameWriter } from './frame.ts';
+import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 
-/** Commands for the leader of `ballot`, numbered 1, 2, 3 … for that ballot and this start. */
+/** Commands for the leader of `ballot`. Numbered from 1 per ballot and sender epoch. */
 export interface ForwardMessage {
   readonly kind: 'forward';
   readonly ballot: Ballot;
   readonly number: number;
-  /** One or more, one after the other, all of one start of the sender. */
+  /** One or more concatenated segments, all from the same epoch. */
   readonly segments: Uint8Array;
 }
 
-/** "I have every forward of yours up to this number." */
+/** The leader has received every forward up to and including number `received`. */
 export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
@@ -27,69 +26,69 @@ export interface ForwardAck {
   readonly received: number;
 }
 
-/** A leader with nothing to do: may it, and whoever it says this to, go without ticks? */
+/** An idle leader asks the recipient to suspend its ticks. */
 export interface QuiesceRequest {
   readonly kind: 'quiesce';
   readonly ballot: Ballot;
-  /** Of this leader's ballot; the answer carries it back. */
+  /** Counts requests within the ballot. The ack echoes it. */
   readonly round: number;
-  /** Nothing was proposed beyond. */
+  /** The leader has proposed nothing after this slot. */
   readonly decidedThrough: Slot;
 }
 
-/** "I have executed that much, and sleep from now on." */
+/** The sender has executed through the requested slot and is quiescent. */
 export interface QuiesceAck {
   readonly kind: 'quiesce-ack';
   readonly ballot: Ballot;
   readonly round: number;
 }
 
-/** "I follow this ballot, and am awake again": whoever leads in it is to be awake too. */
+/** A follower of `ballot` has woken up, and its leader must wake up too. */
 export interface WakeMessage {
   readonly kind: 'wake';
   readonly ballot: Ballot;
 }
 
-/** Where is the group? Asked by whoever knows no configuration. */
+/** Sent by a replica without a configuration to ask for one. */
 export interface DiscoverRequest {
   readonly kind: 'discover';
 }
 
-/** Will you form this group? Asked of every member before anybody votes (S10). */
+/** Proposes the initial membership. Every member must accept before any of them votes. */
 export interface BootstrapRequest {
   readonly kind: 'bootstrap-request';
   readonly membership: Membership;
 }
 
-/** Durably agreed to form the group of this id, and no other ever. */
+/** The sender has durably agreed to bootstrap this group, and will never accept another. */
 export interface BootstrapAccepted {
   readonly kind: 'bootstrap-accepted';
   readonly group: string;
 }
 
-/** Agreed to another set before; or is not in this one. */
+/** The sender has already agreed to a different membership, or is not in this one. */
 export interface BootstrapRefused {
   readonly kind: 'bootstrap-refused';
   readonly group: string;
   readonly reason: string;
 }
 
-/** The group is formed, and this is its configuration. */
+/** The group is bootstrapped and has this configuration. */
 export interface BootstrappedMessage {
   readonly kind: 'bootstrapped';
   readonly membership: Membership;
 }
 
-/** The same, and nobody needs the configuration before it any more (R5). */
+/** Like `bootstrapped`, and the previous configuration is obsolete. */
 export interface SettledMessage {
   readonly kind: 'settled';
   readonly membership: Membership;
 }
 
-/** "My store is in this start, and at this position; this is how the start found it" (S2a). */
+/** The sender's current store version, and the version that it found at startup. */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
-  /** Wants to hear what is remembered of it. */
+  /** Asks the recipient to compare `atStartup` with the version it has on record. */
   readonly wantsReply: boolean;
   readonly count: number;
   readonly nonce: number;
@@ -97,11 +96,11 @@ export interface StoreVersionMessage {
   readonly atStartup: Omit<StoreVersion, 'store'>;
 }
 
-/** What is remembered of the store of whoever asked in the start of this nonce. */
+/** Reports the recorded version of the requester's store. `nonce` identifies the request. */
 export interface StoreVersionReply {
   readonly kind: 'store-version-reply';
   readonly nonce: number;
-  /** More than the store was found with: it is an older copy. */
+  /** The recorded version is later than the store's version at startup. */
   readonly isRollback: boolean;
   readonly position: number;
 }
@@ -122,10 +121,8 @@ export type EngineMessage =
   | StoreVersionReply;
 export type EngineMessageKind = EngineMessage['kind'];
 
-/** Never renumbered. */
-export const engineMessageKinds: Readonly<
-  Record<EngineMessageKind, readonly [channel: number, kind: number]>
-> = {
+/** These codes are part of the wire format and must never change. */
+export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> = {
   forward: [channels.requests, 16],
   'forward-ack': [channels.requests, 17],
   quiesce: [channels.requests, 18],
@@ -141,12 +138,7 @@ export const engineMessageKinds: Readonly<
   settled: [channels.bootstrap, 8],
 };
 
-const kindOfCode = new Map(
-  Object.entries(engineMessageKinds).map(([kind, [channel, code]]) => [
-    channel * 256 + code,
-    kind as EngineMessageKind,
-  ]),
-);
+const kindOfCode = indexByWireCode(engineMessageKinds);
 
 export function writeEngineMessage(message: EngineMessage, out: FrameWriter): void {
   const { fields } = out;
@@ -154,7 +146,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'forward':
       fields.ballot(message.ballot);
       fields.u64(message.number);
-      return out.value({ bytes: message.segments, checksum: crc32(message.segments) });
+      return out.bytes(message.segments);
     case 'forward-ack':
       fields.ballot(message.ballot);
       fields.u64(message.epoch);
@@ -172,21 +164,17 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return;
     case 'bootstrap-request':
     case 'settled':
-    case 'bootstrapped': {
-      const bytes = encodeMembership(message.membership);
-      return out.value({ bytes, checksum: crc32(bytes) });
-    }
+    case 'bootstrapped':
+      return out.bytes(encodeMembership(message.membership));
     case 'bootstrap-accepted':
       return fields.raw(Buffer.from(message.group, 'hex'));
-    case 'bootstrap-refused': {
+    case 'bootstrap-refused':
       fields.raw(Buffer.from(message.group, 'hex'));
-      const reason = Buffer.from(message.reason.slice(0, 500));
-      return out.value({ bytes: reason, checksum: crc32(reason) });
-    }
+      return out.bytes(Buffer.from(message.reason.slice(0, 500)));
     case 'store-version':
       fields.u8(message.wantsReply ? 1 : 0);
-      writeStanding(message, fields);
-      return writeStanding(message.atStartup, fields);
+      writeVersion(message, fields);
+      return writeVersion(message.atStartup, fields);
     case 'store-version-reply':
       fields.u64(message.nonce);
       fields.u8(message.isRollback ? 1 : 0);
@@ -196,7 +184,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
   }
 }
 
-/** FrameError for anything that is no message; undefined for a kind that is not a host's. */
+/** Returns undefined if the frame is not an engine message. Throws FrameError if malformed. */
 export function readEngineMessage(frame: Frame, membersMax: number): EngineMessage | undefined {
   const kind = kindOfCode.get(frame.channel * 256 + frame.kind);
   if (kind === undefined) return undefined;
@@ -234,12 +222,12 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
     case 'bootstrap-refused': {
       const group = Buffer.from(fields.raw(8)).toString('hex');
       const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
-      if (reason.length > 500) throw new FrameError('a reason of more than 500 characters');
+      if (reason.length > 500) throw new FrameError('refusal reason exceeds 500 characters');
       return { kind, group, reason };
     }
     case 'store-version': {
       const wantsReply = fields.u8() === 1;
-      return { kind, wantsReply, ...readStanding(fields), atStartup: readStanding(fields) };
+      return { kind, wantsReply, ...readVersion(fields), atStartup: readVersion(fields) };
     }
     case 'store-version-reply': {
       const nonce = fields.u64();
@@ -250,13 +238,13 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
   }
 }
 
-function writeStanding(standing: Omit<StoreVersion, 'store'>, fields: ByteWriter): void {
-  fields.u64(standing.count);
-  fields.u64(standing.nonce);
-  fields.u64(standing.position);
+function writeVersion(version: Omit<StoreVersion, 'store'>, fields: ByteWriter): void {
+  fields.u64(version.count);
+  fields.u64(version.nonce);
+  fields.u64(version.position);
 }
 
-const readStanding = (fields: ByteReader): Omit<StoreVersion, 'store'> => ({
+const readVersion = (fields: ByteReader): Omit<StoreVersion, 'store'> => ({
   count: fields.u64(),
   nonce: fields.u64(),
   position: fields.u64(),

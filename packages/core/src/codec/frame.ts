@@ -1,20 +1,19 @@
 /**
- * The frame: what core puts on a transport. Little-endian.
+ * Encodes frames, the unit that is sent over a transport. All fields are little-endian.
  *
  *   offset  bytes
  *        0      1  'R' (0x52)
  *        1      1  version, 1
- *        2      1  channel: 0 paxos, 1 learning, 2 requests, 3 forming, 4 clients; 16 and up are
- *                  layers'
+ *        2      1  channel: 0 paxos, 1 learning, 2 requests, 3 bootstrap, 4 clients, 16+ layers
  *        3      1  kind, within the channel
- *        4      4  CRC-32 of the head without this field
- *        8      8  group id; zero while no group is formed
- *       16      4  number of the sender's configuration
+ *        4      4  CRC-32 of the head, excluding this field
+ *        8      8  group ID; zero before bootstrap
+ *       16      4  the sender's configuration number
  *       20      4  fingerprint of that configuration
- *       24      4  length of the head, this header included
+ *       24      4  length of the head: this header plus the message fields
  *       28      4  length of the frame
- *       32      …  the head's fields: see message-codec.ts
- *        …      …  the bytes of the values that the head describes, each with a checksum of its own
+ *       32      …  message fields; see message-codec.ts
+ *        …      …  value bytes; the length and checksum of each value are message fields
  */
 import { FrameError } from '../errors/errors.ts';
 import { type GroupId, noGroup } from '../paxos/membership.ts';
@@ -30,32 +29,41 @@ const magic = 0x52;
 export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3, clients: 4 } as const;
 export type Channel = (typeof channels)[keyof typeof channels];
 
-/** What every frame of a replica says of the group and configuration it is in. */
+export type WireCode = readonly [channel: number, kind: number];
+
+/** Inverts a table of wire codes. The keys of the result are `channel * 256 + kind`. */
+export function indexByWireCode<K extends string>(codes: Record<K, WireCode>): Map<number, K> {
+  const entries = Object.entries(codes) as [K, WireCode][];
+  return new Map(entries.map(([name, [channel, kind]]) => [channel * 256 + kind, name]));
+}
+
+/** The sender's group and configuration, included in every frame. */
 export interface Envelope {
   readonly group: GroupId;
   readonly configuration: number;
   readonly fingerprint: number;
 }
 
+/** A received frame whose head has been validated. */
 export interface Frame extends Envelope {
   readonly channel: number;
   readonly kind: number;
-  /** The head's fields, to be read in order. */
+  /** The message fields, to be read in order. */
   readonly fields: ByteReader;
-  /** Reads the values' bytes, in the order in which the head describes them; copies them. */
+  /** The values, to be read in the order of their fields. Each is returned as a copy. */
   readonly values: ValueReader;
 }
 
-/** Builds frames, one at a time. */
+/** Builds one frame at a time: call `begin`, write fields and values, then call `end`. */
 export class FrameWriter {
   readonly fields = new ByteWriter();
   #values: Uint8Array[] = [];
   #valueBytes = 0;
-  /** Of most frames the same. */
+  /** Caches the encoded group ID, which rarely changes. */
   #group: GroupId = '';
-  #groupBytes = idBytes('');
+  #groupBytes = encodeGroupId('');
 
-  /** A new frame; what was not ended is dropped. */
+  /** Starts a new frame, discarding any unfinished one. */
   begin(channel: number, kind: number, { group, configuration, fingerprint }: Envelope): void {
     this.fields.reset();
     if (this.#values.length > 0) this.#values = [];
@@ -67,7 +75,7 @@ export class FrameWriter {
     this.fields.u32(0);
     if (group !== this.#group) {
       this.#group = group;
-      this.#groupBytes = idBytes(group);
+      this.#groupBytes = encodeGroupId(group);
     }
     this.fields.raw(this.#groupBytes);
     this.fields.u32(configuration);
@@ -76,7 +84,7 @@ export class FrameWriter {
     this.fields.u32(0);
   }
 
-  /** Length and checksum go into the head, the bytes behind it, uncopied. */
+  /** Writes the length and checksum as fields, and appends the bytes without copying them. */
   value(value: Pick<Value, 'bytes' | 'checksum'>): void {
     this.fields.u32(value.bytes.length);
     this.fields.u32(value.checksum);
@@ -84,12 +92,12 @@ export class FrameWriter {
     this.#valueBytes += value.bytes.length;
   }
 
-  /** The same for bytes that are no value. */
+  /** Like `value`, but computes the checksum. */
   bytes(bytes: Uint8Array): void {
     this.value({ bytes, checksum: crc32(bytes) });
   }
 
-  /** The whole frame: its head, and the values as they were given. Its own, not reused. */
+  /** Returns the head followed by the values. The writer does not reuse any of these buffers. */
   end(): readonly Uint8Array[] {
     this.fields.patch32(24, this.fields.length);
     this.fields.patch32(28, this.fields.length + this.#valueBytes);
@@ -103,23 +111,23 @@ export class FrameWriter {
   }
 }
 
-/** FrameError for anything that is not a whole, undamaged frame of this version. */
+/** Validates the head of a frame. Throws FrameError if it is truncated, corrupt or unsupported. */
 export function readFrame(bytes: Uint8Array): Frame {
-  if (bytes.length < frameHeaderBytes) throw new FrameError('shorter than a header');
-  if (bytes[0] !== magic) throw new FrameError('no frame');
-  if (bytes[1] !== frameVersion) throw new FrameError(`version ${bytes[1]}, not ${frameVersion}`);
+  if (bytes.length < frameHeaderBytes) throw new FrameError('frame is shorter than its header');
+  if (bytes[0] !== magic) throw new FrameError('not a frame: wrong magic byte');
+  if (bytes[1] !== frameVersion) throw new FrameError(`unsupported frame version ${bytes[1]}`);
   const header = new ByteReader(bytes, 2, frameHeaderBytes);
   const channel = header.u8();
   const kind = header.u8();
   const checksum = header.u32();
-  const group = idTexts.at(bytes, header.skip(8));
+  const group = groupIdDecoder.decode(bytes, header.skip(8));
   const configuration = header.u32();
   const fingerprint = header.u32();
   const headBytes = header.u32();
   if (headBytes < frameHeaderBytes || headBytes > bytes.length)
-    throw new FrameError('a head too long');
-  if (header.u32() !== bytes.length) throw new FrameError('not as long as it says');
-  if (checksumOf(bytes, headBytes) !== checksum) throw new FrameError('a damaged head');
+    throw new FrameError(`invalid frame head length ${headBytes}`);
+  if (header.u32() !== bytes.length) throw new FrameError('frame length mismatch');
+  if (checksumOf(bytes, headBytes) !== checksum) throw new FrameError('frame head is corrupt');
   const fields = new ByteReader(bytes, frameHeaderBytes, headBytes);
   const values = new ValueReader(bytes, headBytes);
   return { channel, kind, group, configuration, fingerprint, fields, values };
@@ -127,49 +135,49 @@ export function readFrame(bytes: Uint8Array): Frame {
 
 class ValueReader {
   readonly #bytes: Uint8Array;
-  #at: number;
+  #offset: number;
 
-  constructor(bytes: Uint8Array, at: number) {
+  constructor(bytes: Uint8Array, offset: number) {
     this.#bytes = bytes;
-    this.#at = at;
+    this.#offset = offset;
   }
 
-  /** The value that the next two fields describe, as a copy of its own (P12). */
+  /** Reads a length and a checksum from `fields`, and returns a verified copy of the value. */
   next(fields: ByteReader): Value {
     const bytes = this.#copy(fields.u32());
     return verifyValue(bytes, fields.u32());
   }
 
-  /** The same for bytes that are no value. */
+  /** Like `next`, for bytes written with `FrameWriter.bytes`. */
   nextBytes(fields: ByteReader): Uint8Array {
     const bytes = this.#copy(fields.u32());
-    if (crc32(bytes) !== fields.u32()) throw new FrameError('bytes whose checksum does not fit');
+    if (crc32(bytes) !== fields.u32()) throw new FrameError('payload checksum mismatch');
     return bytes;
   }
 
   #copy(length: number): Uint8Array {
-    if (length > this.#bytes.length - this.#at) throw new FrameError('a value past the end');
-    const bytes = copyBytes(this.#bytes, this.#at, this.#at + length);
-    this.#at += length;
+    if (length > this.#bytes.length - this.#offset) throw new FrameError('value is truncated');
+    const bytes = copyBytes(this.#bytes, this.#offset, this.#offset + length);
+    this.#offset += length;
     return bytes;
   }
 
   end(): void {
-    if (this.#at !== this.#bytes.length) throw new FrameError('bytes after the last value');
+    if (this.#offset !== this.#bytes.length) throw new FrameError('trailing bytes in frame');
   }
 }
 
 const checksumOf = (frame: Uint8Array, headBytes: number): number =>
   crc32(frame, crc32(frame, 0, 0, 4), 8, headBytes);
 
-const idBytes = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');
+const encodeGroupId = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');
 
-/** Most frames are of the same group as the one before: its text is made once. */
-class IdTexts {
+/** Caches the last decoded group ID, because consecutive frames usually have the same one. */
+class GroupIdDecoder {
   readonly #bytes = Buffer.from(noGroup, 'hex');
   #text: GroupId = noGroup;
 
-  at(bytes: Uint8Array, start: number): GroupId {
+  decode(bytes: Uint8Array, start: number): GroupId {
     let isSame = true;
     for (let i = 0; i < this.#bytes.length; i += 1) {
       const byte = bytes[start + i] as number;
@@ -182,4 +190,4 @@ class IdTexts {
   }
 }
 
-const idTexts = new IdTexts();
+const groupIdDecoder = new GroupIdDecoder();

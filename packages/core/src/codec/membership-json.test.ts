@@ -1,3 +1,4 @@
+/** Tests the JSON form of a membership. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { membershipFromJson, membershipToJson } from './membership-json.ts';
@@ -13,25 +14,25 @@ const membership = {
 const digest = 'ab'.repeat(32);
 const decode = (value: unknown) => membershipFromJson(Buffer.from(JSON.stringify(value)));
 
-test('what was encoded is decoded', () => {
-  const given = membership as unknown as Parameters<typeof membershipToJson>[0];
-  expect(membershipFromJson(membershipToJson(given))).toEqual(membership);
-  const founding = { slot: 7, digest };
+test('round-trips a membership, with and without an initial state', () => {
+  const input = membership as unknown as Parameters<typeof membershipToJson>[0];
+  expect(membershipFromJson(membershipToJson(input))).toEqual(membership);
+  const initialState = { slot: 7, digest };
   for (const from of [{}, { from: '00112233aabbccdd' }]) {
-    const founded = { ...given, initialState: { ...founding, ...from } };
-    expect(membershipFromJson(membershipToJson(founded))).toEqual(founded);
+    const withState = { ...input, initialState: { ...initialState, ...from } };
+    expect(membershipFromJson(membershipToJson(withState))).toEqual(withState);
   }
 });
 
 test('the initial state keeps the key that existing logs and snapshots use', () => {
   const initialState = { slot: 7, digest };
-  const given = { ...membership, initialState } as Parameters<typeof membershipToJson>[0];
+  const input = { ...membership, initialState } as Parameters<typeof membershipToJson>[0];
   const stored = JSON.stringify({ ...membership, founding: initialState });
-  expect(Buffer.from(membershipToJson(given)).toString()).toBe(stored);
+  expect(Buffer.from(membershipToJson(input)).toString()).toBe(stored);
 });
 
-test('anything else is refused', () => {
-  const wrong: unknown[] = [
+test('rejects anything that is not a valid membership', () => {
+  const invalid: unknown[] = [
     null,
     1,
     [],
@@ -42,13 +43,13 @@ test('anything else is refused', () => {
     { ...membership, members: {} },
     { ...membership, previous: [null] },
     ...[null, {}, { slot: 0, digest }, { slot: 1, digest: 'ab' }, { slot: 1, digest, from: 7 }].map(
-      (founding) => ({ ...membership, founding }),
+      (initialState) => ({ ...membership, founding: initialState }),
     ),
     ...[{ id: 65_536 }, { id: '1' }, { store: 7 }, { role: 'king' }, { addresses: { tcp: 1 } }].map(
       (change) => ({ ...membership, members: [{ ...member, ...change }] }),
     ),
   ];
-  for (const value of wrong) expect(decode(value), JSON.stringify(value)).toBeUndefined();
+  for (const value of invalid) expect(decode(value), JSON.stringify(value)).toBeUndefined();
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       expect(membershipFromJson(bytes)).toBeUndefined();

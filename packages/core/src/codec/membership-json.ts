@@ -1,4 +1,4 @@
-/** A membership as JSON, for media: rare, and readable with any tool. No medium is trusted. */
+/** Stores memberships as JSON, for readability on disk. Parsing validates every field. */
 import type { Addresses, InitialState, Member, Membership } from '../paxos/membership.ts';
 import { isDigest } from './membership-codec.ts';
 
@@ -21,7 +21,7 @@ export function membershipToJsonObject(membership: Membership): object {
   );
 }
 
-/** Undefined if the bytes are not a membership. */
+/** Decodes UTF-8 JSON. Returns undefined unless it is a valid membership. */
 export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
   let parsed: unknown;
   try {
@@ -32,21 +32,21 @@ export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
   return parseMembership(parsed);
 }
 
-/** The same for JSON that was parsed already. */
+/** Like `membershipFromJson`, for JSON that is already parsed. */
 export function parseMembership(parsed: unknown): Membership | undefined {
   if (!isObject(parsed)) return undefined;
-  const { cookie, group, number, firstSlot, members, previous } = parsed;
+  const { cookie, group, number, firstSlot } = parsed;
   if (!isName(group)) return undefined;
   if (!isCount(number) || !isCount(firstSlot)) return undefined;
-  const now = parseMembers(members);
-  const before = parseMembers(previous);
-  if (now === undefined || before === undefined) return undefined;
+  const members = parseMembers(parsed['members']);
+  const previous = parseMembers(parsed['previous']);
+  if (members === undefined || previous === undefined) return undefined;
   if (cookie !== undefined && typeof cookie !== 'string') return undefined;
-  const said = cookie === undefined ? {} : { cookie };
-  const whole = { group, number, firstSlot, members: now, previous: before, ...said };
-  if (parsed[initialStateKey] === undefined) return whole;
+  const cookieField = cookie === undefined ? {} : { cookie };
+  const membership = { group, number, firstSlot, members, previous, ...cookieField };
+  if (parsed[initialStateKey] === undefined) return membership;
   const initialState = parseInitialState(parsed[initialStateKey]);
-  return initialState && { ...whole, initialState };
+  return initialState && { ...membership, initialState };
 }
 
 function parseInitialState(value: unknown): InitialState | undefined {

@@ -1,3 +1,4 @@
+/** Property tests for frames, Paxos and engine messages, memberships and batches. */
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
@@ -41,7 +42,7 @@ const member: Arbitrary<Member> = fc.record({
 const members = fc.uniqueArray(member, { minLength: 1, maxLength: 5, selector: (m) => m.id });
 const digest = fc.tuple(hex16, hex16, hex16, hex16).map((parts) => parts.join(''));
 const positive = slot.map((s) => Math.max(1, s));
-const founding = fc.oneof(
+const initialState = fc.oneof(
   fc.record({ slot: positive, digest }),
   fc.record({ slot: positive, digest, from: hex16 }),
 );
@@ -52,11 +53,11 @@ const membership: Arbitrary<Membership> = fc
     firstSlot: positive,
     members,
     previous: members,
-    founding: fc.option(founding, { nil: undefined }),
+    state: fc.option(initialState, { nil: undefined }),
   })
-  .map(({ founding: on, ...rest }) => (on === undefined ? rest : { ...rest, initialState: on }));
-const standing = fc.record({ count: slot, nonce: slot, position: slot });
-const hostMessage: Arbitrary<EngineMessage> = fc.oneof(
+  .map(({ state, ...rest }) => (state === undefined ? rest : { ...rest, initialState: state }));
+const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
+const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
   fc.record({ kind: kind('forward-ack'), ballot, epoch: slot, received: slot }),
   fc.record({ kind: kind('discover') }),
@@ -69,8 +70,8 @@ const hostMessage: Arbitrary<EngineMessage> = fc.oneof(
   }),
   fc.record({ kind: kind('bootstrapped'), membership }),
   fc
-    .record({ kind: kind('store-version'), wantsReply: fc.boolean(), atStartup: standing })
-    .chain((rest) => standing.map((now) => ({ ...now, ...rest }))),
+    .record({ kind: kind('store-version'), wantsReply: fc.boolean(), atStartup: storeVersion })
+    .chain((rest) => storeVersion.map((current) => ({ ...current, ...rest }))),
   fc.record({
     kind: kind('store-version-reply'),
     nonce: slot,
@@ -79,32 +80,32 @@ const hostMessage: Arbitrary<EngineMessage> = fc.oneof(
   }),
 );
 
-/** One array of bytes of its own, as a transport gives it. */
-const whole = (out: FrameWriter): Uint8Array => Uint8Array.from(Buffer.concat(out.end()));
+/** Joins the frame into one buffer, as a transport delivers it. */
+const joinFrame = (out: FrameWriter): Uint8Array => Uint8Array.from(Buffer.concat(out.end()));
 
-function frameOf(one: Message): Uint8Array {
+function frameOf(original: Message): Uint8Array {
   const out = new FrameWriter();
-  const [channel, code] = messageKinds[one.kind];
+  const [channel, code] = messageKinds[original.kind];
   out.begin(channel, code, envelope);
-  writeMessage(one, out);
-  return whole(out);
+  writeMessage(original, out);
+  return joinFrame(out);
 }
 
-function frameOfHost(one: EngineMessage): Uint8Array {
+function engineFrameOf(original: EngineMessage): Uint8Array {
   const out = new FrameWriter();
-  const [channel, code] = engineMessageKinds[one.kind];
+  const [channel, code] = engineMessageKinds[original.kind];
   out.begin(channel, code, envelope);
-  writeEngineMessage(one, out);
-  return whole(out);
+  writeEngineMessage(original, out);
+  return joinFrame(out);
 }
 
-/** What a host does with a frame. */
+/** Decodes a frame the way the engine does. */
 function readAny(frame: Uint8Array): Message | EngineMessage | undefined {
-  const opened = readFrame(frame);
-  return readMessage(opened) ?? readEngineMessage(opened, membersMax);
+  const parsed = readFrame(frame);
+  return readMessage(parsed) ?? readEngineMessage(parsed, membersMax);
 }
 
-/** Undefined, or a message, or a FrameError: nothing else may come of bytes from outside. */
+/** Asserts that untrusted bytes cause no exception other than FrameError. */
 function tryReading(frame: Uint8Array): 'read' | 'refused' {
   try {
     readAny(frame);
@@ -115,81 +116,84 @@ function tryReading(frame: Uint8Array): 'read' | 'refused' {
   }
 }
 
-test('every message survives its frame', () => {
+test('round-trips every Paxos message', () => {
   fc.assert(
-    fc.property(message, (one) => {
-      expect(readMessage(readFrame(frameOf(one)))).toEqual(one);
+    fc.property(message, (original) => {
+      expect(readMessage(readFrame(frameOf(original)))).toEqual(original);
     }),
   );
 });
 
-test('every host’s message survives its frame', () => {
+test('round-trips engine messages', () => {
   fc.assert(
-    fc.property(hostMessage, (one) => {
-      expect(readEngineMessage(readFrame(frameOfHost(one)), membersMax)).toEqual(one);
+    fc.property(engineMessage, (original) => {
+      expect(readEngineMessage(readFrame(engineFrameOf(original)), membersMax)).toEqual(original);
     }),
   );
 });
 
-test('a 1b whose slots are out of order, or leave a gap untold, is refused', () => {
-  const of = { configuration: 1, round: 2, proposer: 3 };
-  const reported = (...slots: number[]): SlotReport[] =>
-    slots.map((slot) => ({ slot, state: 'lost', ballot: of }));
-  const said = (fromSlot: number, slots: number[], nextSlot: number | undefined) =>
+test('rejects a 1b with unordered slots or an invalid next slot', () => {
+  const reportBallot = { configuration: 1, round: 2, proposer: 3 };
+  const reportsFor = (...slots: number[]): SlotReport[] =>
+    slots.map((slot) => ({ slot, state: 'lost', ballot: reportBallot }));
+  const read1b = (fromSlot: number, slots: number[], nextSlot: number | undefined) =>
     tryReading(
       frameOf({
         kind: '1b',
-        ballot: of,
+        ballot: reportBallot,
         fromSlot,
         nextSlot,
         firstSlot: 1,
         decidedThrough: 0,
-        reports: reported(...slots),
+        reports: reportsFor(...slots),
       }),
     );
-  expect([said(4, [4, 6], 7), said(4, [5, 6], undefined), said(4, [], undefined)]).toEqual([
+  expect([read1b(4, [4, 6], 7), read1b(4, [5, 6], undefined), read1b(4, [], undefined)]).toEqual([
     'read',
     'read',
     'read',
   ]);
-  // Before what was asked for, twice, backwards; the rest at, or before, what was told; an empty
-  // part with a rest, which would be asked for without end.
-  for (const wrong of [
-    said(4, [3], undefined),
-    said(4, [5, 5], undefined),
-    said(4, [6, 5], undefined),
-    said(4, [4, 6], 6),
-    said(4, [4, 6], 5),
-    said(4, [], 4),
-    said(4, [], 9),
+  // In order: a slot before fromSlot, a duplicate, descending slots, nextSlot at or before the last
+  // report, and a partial 1b without reports, which the candidate would request forever.
+  for (const outcome of [
+    read1b(4, [3], undefined),
+    read1b(4, [5, 5], undefined),
+    read1b(4, [6, 5], undefined),
+    read1b(4, [4, 6], 6),
+    read1b(4, [4, 6], 5),
+    read1b(4, [], 4),
+    read1b(4, [], 9),
   ]) {
-    expect(wrong).toBe('refused');
+    expect(outcome).toBe('refused');
   }
 });
 
-test('a frame that is cut anywhere is refused', () => {
+test('rejects a frame truncated at any length', () => {
   fc.assert(
-    fc.property(message, fc.nat(), (one, at) => {
-      const frame = frameOf(one);
-      expect(tryReading(frame.subarray(0, at % frame.length))).toBe('refused');
+    fc.property(message, fc.nat(), (original, index) => {
+      const frame = frameOf(original);
+      expect(tryReading(frame.subarray(0, index % frame.length))).toBe('refused');
     }),
   );
 });
 
-test('a frame with one byte changed is refused, wherever it is', () => {
-  const changed = fc.tuple(fc.oneof(message.map(frameOf), hostMessage.map(frameOfHost)), fc.nat());
+test('rejects a frame with one corrupt byte', () => {
+  const frames = fc.tuple(
+    fc.oneof(message.map(frameOf), engineMessage.map(engineFrameOf)),
+    fc.nat(),
+  );
   fc.assert(
-    fc.property(changed, fc.integer({ min: 1, max: 255 }), ([frame, at], by) => {
-      const place = at % frame.length;
-      frame[place] = (frame[place] as number) ^ by;
-      // Channel and kind are not in the checksum: with another one the fields rarely fit.
-      if (place === 2 || place === 3) tryReading(frame);
-      else expect(tryReading(frame), `byte ${place}`).toBe('refused');
+    fc.property(frames, fc.integer({ min: 1, max: 255 }), ([frame, index], byte) => {
+      const position = index % frame.length;
+      frame[position] = (frame[position] as number) ^ byte;
+      // For the channel and kind bytes, only check that no unexpected exception is thrown.
+      if (position === 2 || position === 3) tryReading(frame);
+      else expect(tryReading(frame), `byte ${position}`).toBe('refused');
     }),
   );
 });
 
-test('any bytes give a FrameError and nothing else', () => {
+test('rejects random bytes with a FrameError', () => {
   fc.assert(
     fc.property(bytes(300), (random) => {
       expect(tryReading(random)).toBe('refused');
@@ -197,32 +201,32 @@ test('any bytes give a FrameError and nothing else', () => {
   );
 });
 
-test('any fields behind a sound header give a message, nothing, or a FrameError', () => {
-  // The checksum keeps accidents out, not a program that computes it.
+test('throws only FrameError for random fields after a valid header', () => {
+  // The checksum catches accidental corruption, but not a peer that computes it over bad fields.
   const codes = [...Object.values(messageKinds), ...Object.values(engineMessageKinds), [9, 99]];
-  const code = fc.constantFrom(...codes.map(([channel = 0, one = 0]) => ({ channel, one })));
+  const code = fc.constantFrom(...codes.map(([channel = 0, type = 0]) => ({ channel, type })));
   fc.assert(
-    fc.property(code, bytes(200), fc.option(bytes(60)), ({ channel, one }, fields, tail) => {
+    fc.property(code, bytes(200), fc.option(bytes(60)), ({ channel, type }, fields, tail) => {
       const out = new FrameWriter();
-      out.begin(channel, one, envelope);
+      out.begin(channel, type, envelope);
       out.fields.raw(fields);
       if (tail !== null) out.value({ bytes: tail, checksum: 0 });
-      tryReading(whole(out));
+      tryReading(joinFrame(out));
     }),
     { numRuns: 2_000 },
   );
 });
 
-test('any bytes as a membership give one or a FrameError', () => {
-  const nearly = membership.map((one) => Uint8Array.from(encodeMembership(one)));
-  const damaged = fc.tuple(nearly, fc.nat(), fc.nat({ max: 255 })).map(([sound, at, by]) => {
-    sound[at % sound.length] = by;
-    return sound;
+test('throws only FrameError when decoding a corrupt membership', () => {
+  const encoded = membership.map((value) => Uint8Array.from(encodeMembership(value)));
+  const corrupt = fc.tuple(encoded, fc.nat(), fc.nat({ max: 255 })).map(([valid, index, byte]) => {
+    valid[index % valid.length] = byte;
+    return valid;
   });
   fc.assert(
-    fc.property(fc.oneof(bytes(80), damaged), (some) => {
+    fc.property(fc.oneof(bytes(80), corrupt), (input) => {
       try {
-        decodeMembership(some, membersMax);
+        decodeMembership(input, membersMax);
       } catch (error) {
         expect(error).toBeInstanceOf(FrameError);
       }
@@ -231,26 +235,26 @@ test('any bytes as a membership give one or a FrameError', () => {
   );
 });
 
-test('a kind that this version lacks is no message, and no error', () => {
+test('returns undefined for an unknown message kind', () => {
   const out = new FrameWriter();
   out.begin(0, 200, envelope);
   out.fields.u64(5);
-  expect(readAny(whole(out))).toBeUndefined();
+  expect(readAny(joinFrame(out))).toBeUndefined();
 });
 
-test('what is read from a Buffer is copied: the frame may change afterwards', () => {
-  // A transport gives a view of its receive buffer, which the next chunk overwrites (P12).
+test('copies what it reads, so the frame buffer can be reused', () => {
+  // A transport passes a view of its receive buffer, which the next chunk overwrites.
   fc.assert(
-    fc.property(message, (one) => {
-      const around = Buffer.concat([Buffer.alloc(3, 1), frameOf(one), Buffer.alloc(3, 1)]);
-      const read = readMessage(readFrame(around.subarray(3, around.length - 3)));
-      around.fill(0xff);
-      expect(read && frameOf(read)).toEqual(frameOf(one));
+    fc.property(message, (original) => {
+      const padded = Buffer.concat([Buffer.alloc(3, 1), frameOf(original), Buffer.alloc(3, 1)]);
+      const read = readMessage(readFrame(padded.subarray(3, padded.length - 3)));
+      padded.fill(0xff);
+      expect(read && frameOf(read)).toEqual(frameOf(original));
     }),
   );
 });
 
-test('commands survive segment and batch, whoever sealed it', () => {
+test('round-trips commands from several origins through segments and a batch', () => {
   const commands = fc.array(bytes(40), { minLength: 1, maxLength: 20 });
   const segments = fc.array(commands, { maxLength: 5 });
   const reader = new BatchReader();
@@ -260,10 +264,10 @@ test('commands survive segment and batch, whoever sealed it', () => {
         encodeSegment({ origin: i + 1, epoch: 2 ** 41 + i, firstSequence: 1 + i }, list),
       );
       reader.open(sealBatch(stampMs, sealedIn, encoded));
-      const found = Array.from({ length: reader.count }, (_, i) =>
+      const decoded = Array.from({ length: reader.count }, (_, i) =>
         reader.bytes.subarray(reader.start(i), reader.end(i)),
       );
-      expect(found).toEqual(lists.flat());
+      expect(decoded).toEqual(lists.flat());
       expect(reader.stampMs).toBe(stampMs);
       expect(reader.ballot).toEqual(sealedIn);
       expect(reader.segments.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
@@ -271,19 +275,21 @@ test('commands survive segment and batch, whoever sealed it', () => {
   );
 });
 
-test('any bytes as a segment or a batch give one or a FrameError', () => {
+test('throws only FrameError when decoding a corrupt segment or batch', () => {
   const reader = new BatchReader();
-  const nearly = fc.tuple(bytes(60), fc.nat(), fc.nat({ max: 255 })).map(([command, at, by]) => {
-    const header = { origin: 1, epoch: 5, firstSequence: 1 };
-    const sound = sealBatch(7, { configuration: 1, round: 1, proposer: 1 }, [
-      encodeSegment(header, [command, command]),
-    ]).bytes;
-    sound[at % sound.length] = by;
-    return sound;
-  });
+  const encoded = fc
+    .tuple(bytes(60), fc.nat(), fc.nat({ max: 255 }))
+    .map(([command, index, byte]) => {
+      const header = { origin: 1, epoch: 5, firstSequence: 1 };
+      const valid = sealBatch(7, { configuration: 1, round: 1, proposer: 1 }, [
+        encodeSegment(header, [command, command]),
+      ]).bytes;
+      valid[index % valid.length] = byte;
+      return valid;
+    });
   fc.assert(
-    fc.property(fc.oneof(bytes(120), nearly), (some) => {
-      for (const read of [() => checkSegment(some), () => reader.open(sealValue(some))]) {
+    fc.property(fc.oneof(bytes(120), encoded), (input) => {
+      for (const read of [() => checkSegment(input), () => reader.open(sealValue(input))]) {
         try {
           read();
         } catch (error) {
@@ -295,7 +301,7 @@ test('any bytes as a segment or a batch give one or a FrameError', () => {
   );
 });
 
-test('a header says how long head and frame are', () => {
+test('records the head and frame lengths in the header', () => {
   const frame = frameOf({ kind: 'learn-request', fromSlot: 1, bytesMax: 2 });
   const view = new DataView(frame.buffer);
   expect(view.getUint32(24, true)).toBe(frameHeaderBytes + 12);

@@ -1,42 +1,36 @@
-/** The fields of every message between the replicas of a configuration; see docs/reference/wire-format.md. */
+/** Encodes and decodes Paxos messages; see docs/reference/wire-format.md. */
 import { FrameError } from '../errors/errors.ts';
 import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
-import { channels, type Frame, type FrameWriter } from './frame.ts';
+import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
 
-/** Never renumbered. */
-export const messageKinds: Readonly<Record<MessageKind, readonly [channel: number, kind: number]>> =
-  {
-    '1a': [channels.paxos, 1],
-    '1b': [channels.paxos, 2],
-    '2a': [channels.paxos, 3],
-    '2b': [channels.paxos, 4],
-    nack: [channels.paxos, 5],
-    heartbeat: [channels.paxos, 6],
-    'heartbeat-reply': [channels.paxos, 7],
-    decided: [channels.paxos, 8],
-    'pre-vote': [channels.paxos, 9],
-    'pre-vote-granted': [channels.paxos, 10],
-    'timeout-now': [channels.paxos, 11],
-    'lease-grant': [channels.paxos, 12],
-    'learn-request': [channels.learning, 1],
-    'learn-reply': [channels.learning, 2],
-    'read-request': [channels.requests, 1],
-    'read-reply': [channels.requests, 2],
-  };
+/** These codes are part of the wire format and must never change. */
+export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
+  '1a': [channels.paxos, 1],
+  '1b': [channels.paxos, 2],
+  '2a': [channels.paxos, 3],
+  '2b': [channels.paxos, 4],
+  nack: [channels.paxos, 5],
+  heartbeat: [channels.paxos, 6],
+  'heartbeat-reply': [channels.paxos, 7],
+  decided: [channels.paxos, 8],
+  'pre-vote': [channels.paxos, 9],
+  'pre-vote-granted': [channels.paxos, 10],
+  'timeout-now': [channels.paxos, 11],
+  'lease-grant': [channels.paxos, 12],
+  'learn-request': [channels.learning, 1],
+  'learn-reply': [channels.learning, 2],
+  'read-request': [channels.requests, 1],
+  'read-reply': [channels.requests, 2],
+};
 
-const kindOfCode = new Map(
-  Object.entries(messageKinds).map(([kind, [channel, code]]) => [
-    channel * 256 + code,
-    kind as MessageKind,
-  ]),
-);
+const kindOfCode = indexByWireCode(messageKinds);
 
-const states = ['voted', 'decided', 'lost'] as const;
+const slotStates = ['voted', 'decided', 'lost'] as const;
 
-/** After `out.begin`: the fields of `message`, and its values. */
+/** Writes the fields and values of `message`. Call `out.begin` first. */
 export function writeMessage(message: Message, out: FrameWriter): void {
   const { fields } = out;
   if ('ballot' in message) fields.ballot(message.ballot);
@@ -44,14 +38,14 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case '1a':
       fields.u64(message.fromSlot);
       fields.ballot(message.releasedLease);
-      return cookie(message.cookie, fields);
+      return writeCookie(message.cookie, fields);
     case '1b':
       return write1b(message, out);
     case '2a':
       fields.u64(message.base);
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
-      cookie(message.cookie, fields);
+      writeCookie(message.cookie, fields);
       return out.value(message.value);
     case '2b':
       fields.u64(message.through);
@@ -97,7 +91,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   }
 }
 
-/** FrameError for anything that is no message; undefined for a kind that this version lacks. */
+/** Returns undefined if the frame is not a known Paxos message. Throws FrameError if malformed. */
 export function readMessage(frame: Frame): Message | undefined {
   const kind = kindOfCode.get(frame.channel * 256 + frame.kind);
   if (kind === undefined) return undefined;
@@ -151,13 +145,13 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       const fromSlot = fields.slot();
       const firstSlot = fields.slot();
       const decidedThrough = fields.slot();
-      const list = new Array(count(fields, 8)).fill(undefined).map(() => values.next(fields));
+      const list = new Array(readCount(fields, 8)).fill(undefined).map(() => values.next(fields));
       return { kind, fromSlot, firstSlot, decidedThrough, values: list };
     }
     case 'read-request':
       return { kind, number: fields.u64() };
     case 'read-reply':
-      return readAnswer(fields);
+      return readReadReply(fields);
     default:
       return unreachable(kind);
   }
@@ -178,7 +172,7 @@ function readHeartbeat(fields: ByteReader): Message {
   return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
 }
 
-function readAnswer(fields: ByteReader): Message {
+function readReadReply(fields: ByteReader): Message {
   const number = fields.u64();
   const granted = fields.u8() === 1;
   const slot = fields.slot();
@@ -192,7 +186,7 @@ function write1b(message: Phase1b, out: FrameWriter): void {
   fields.u64(message.firstSlot);
   fields.u64(message.decidedThrough);
   fields.u32(message.reports.length);
-  for (const one of message.reports) writeReported(one, out);
+  for (const report of message.reports) writeSlotReport(report, out);
 }
 
 function read1b(fields: ByteReader, values: Frame['values']): Message {
@@ -202,54 +196,54 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   const nextSlot = next === 0 ? undefined : next;
   const firstSlot = fields.slot();
   const decidedThrough = fields.slot();
-  const reports = new Array(count(fields, 17))
+  const reports = new Array(readCount(fields, 17))
     .fill(undefined)
-    .map((): SlotReport => readReported(fields, values));
+    .map((): SlotReport => readSlotReport(fields, values));
   checkOrder(fromSlot, reports, nextSlot);
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
-/** Slots in order, from the first that was asked for to the one that is left out. */
+/** Slots must be ascending and lie in `[fromSlot, nextSlot)`. A partial 1b must not be empty. */
 function checkOrder(
   fromSlot: Slot,
-  reported: readonly SlotReport[],
+  reports: readonly SlotReport[],
   nextSlot: Slot | undefined,
 ): void {
   let last = fromSlot - 1;
-  for (const { slot } of reported) {
-    if (slot <= last) throw new FrameError(`slot ${slot} reported behind slot ${last}`);
+  for (const { slot } of reports) {
+    if (slot <= last) throw new FrameError(`1b reports slot ${slot} after slot ${last}`);
     last = slot;
   }
-  if (nextSlot !== undefined && (nextSlot <= last || reported.length === 0)) {
-    throw new FrameError(`slot ${nextSlot} left out behind slot ${last}`);
+  if (nextSlot !== undefined && (nextSlot <= last || reports.length === 0)) {
+    throw new FrameError(`1b has invalid next slot ${nextSlot} after slot ${last}`);
   }
 }
 
-function writeReported(one: SlotReport, out: FrameWriter): void {
+function writeSlotReport(report: SlotReport, out: FrameWriter): void {
   const { fields } = out;
-  fields.u8(states.indexOf(one.state));
-  fields.u64(one.slot);
-  if (one.state !== 'decided') fields.ballot(one.ballot);
-  if (one.state !== 'lost') out.value(one.value);
+  fields.u8(slotStates.indexOf(report.state));
+  fields.u64(report.slot);
+  if (report.state !== 'decided') fields.ballot(report.ballot);
+  if (report.state !== 'lost') out.value(report.value);
 }
 
-function readReported(fields: ByteReader, values: Frame['values']): SlotReport {
-  const state = states[fields.u8()];
+function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport {
+  const state = slotStates[fields.u8()];
   const slot = fields.slot();
   if (state === 'decided') return { slot, state, value: values.next(fields) };
   if (state === 'lost') return { slot, state, ballot: fields.ballot() };
-  if (state === undefined) throw new FrameError('a slot reported in no known state');
+  if (state === undefined) throw new FrameError('1b reports an unknown slot state');
   return { slot, state, ballot: fields.ballot(), value: values.next(fields) };
 }
 
-/** How many items follow; each takes at least `itemBytesMin`, so no more is ever allocated. */
-function count(fields: ByteReader, itemBytesMin: number): number {
+/** Checks an item count against the remaining bytes, so a bad count cannot exhaust memory. */
+function readCount(fields: ByteReader, itemBytesMin: number): number {
   const items = fields.u32();
-  if (items * itemBytesMin > fields.remaining) throw new FrameError('fewer items than it says');
+  if (items * itemBytesMin > fields.remaining) throw new FrameError('item count exceeds the frame');
   return items;
 }
 
-function cookie(bytes: Uint8Array, fields: ByteWriter): void {
+function writeCookie(bytes: Uint8Array, fields: ByteWriter): void {
   fields.u16(bytes.length);
   fields.raw(bytes);
 }

@@ -1,3 +1,4 @@
+/** Tests memory reuse in ScratchBuffer. */
 import { expect, test } from 'vitest';
 import { ScratchBuffer } from './scratch-buffer.ts';
 import { encodeSegment, SegmentWriter } from './segment.ts';
@@ -6,7 +7,7 @@ const session = { slot: 7, offset: 1, firstSequence: 3, acknowledged: 2 };
 const header = { origin: 1, epoch: 9, firstSequence: 5, session };
 const command = Uint8Array.of(1, 2, 3);
 
-test('a segment has the same bytes whatever was in its memory before', () => {
+test('encodes the same segment regardless of stale bytes in the buffer', () => {
   const scratch = new ScratchBuffer();
   scratch.allocate(200).fill(255);
   scratch.clear();
@@ -15,7 +16,7 @@ test('a segment has the same bytes whatever was in its memory before', () => {
   expect(segment.end()).toEqual(encodeSegment(header, [command]));
 });
 
-test('what was given stays until all is cleared; then its memory is used again', () => {
+test('preserves allocations until clear, then reuses their memory', () => {
   const scratch = new ScratchBuffer();
   const first = scratch.allocate(4).fill(1);
   scratch.allocate(1_000).fill(2);

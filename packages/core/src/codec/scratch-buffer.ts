@@ -1,22 +1,23 @@
-/** Bytes given away at a time: what is larger than this is not kept. */
-const bytesKeptMax = 4 * 1024 * 1024;
+/** A reusable buffer for bytes that the consumer copies immediately. */
 
-/** Where bytes are put that somebody copies at once: memory that is used again and again. */
+/** `clear` releases a buffer that has grown beyond this. */
+const retainedBytesMax = 4 * 1024 * 1024;
+
 export class ScratchBuffer {
   #bytes = new Uint8Array(0);
   #used = 0;
 
-  /** Whatever was given before is written over from now on. */
+  /** Invalidates all earlier allocations. */
   clear(): void {
     this.#used = 0;
-    if (this.#bytes.length > bytesKeptMax) this.#bytes = new Uint8Array(0);
+    if (this.#bytes.length > retainedBytesMax) this.#bytes = new Uint8Array(0);
   }
 
-  /** Not zero: what was there before is there still. */
+  /** The returned bytes are not zeroed. */
   allocate(bytes: number): Uint8Array {
     const start = this.#used;
     this.#used += bytes;
-    // Whoever was given some of the former memory goes on with that.
+    // Earlier allocations keep pointing into the old buffer, so nothing needs to be copied.
     if (this.#used > this.#bytes.length) {
       this.#bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#used));
     }

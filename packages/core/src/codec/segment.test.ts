@@ -1,3 +1,4 @@
+/** Tests the segment format and its validation. */
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
 import {
@@ -15,19 +16,19 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 const plain: SegmentOrigin = { origin: 0x0102, epoch: 0x0a0b0c0d0e0f, firstSequence: 2 ** 40 + 3 };
-const part = { slot: 2 ** 33 + 5, offset: 6, firstSequence: 7, acknowledged: 4 };
-const underSession: SegmentOrigin = { ...plain, session: part };
-const words: SegmentOrigin = { ...plain, isControl: true };
-const all: readonly SegmentOrigin[] = [plain, underSession, words];
+const sessionFields = { slot: 2 ** 33 + 5, offset: 6, firstSequence: 7, acknowledged: 4 };
+const withSession: SegmentOrigin = { ...plain, session: sessionFields };
+const control: SegmentOrigin = { ...plain, isControl: true };
+const origins: readonly SegmentOrigin[] = [plain, withSession, control];
 const commands = ['first', '', 'third'].map(bytesOf);
 
-const changed = (bytes: Uint8Array, change: (view: DataView) => void): Uint8Array => {
+const withEdit = (bytes: Uint8Array, edit: (view: DataView) => void): Uint8Array => {
   const copy = Uint8Array.from(bytes);
-  change(new DataView(copy.buffer));
+  edit(new DataView(copy.buffer));
   return copy;
 };
 
-test.each(all)('a segment tells what it was made of: %j', (origin) => {
+test.each(origins)('round-trips the header and commands: %j', (origin) => {
   const bytes = encodeSegment(origin, commands);
   const header = checkSegment(bytes);
   const { isControl = false, session } = origin;
@@ -35,8 +36,8 @@ test.each(all)('a segment tells what it was made of: %j', (origin) => {
   expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
 });
 
-test('of a session it says which one, from which sequence on, and what is acknowledged', () => {
-  const bytes = encodeSegment(underSession, commands);
+test('writes the session key, first sequence and acknowledgement at their offsets', () => {
+  const bytes = encodeSegment(withSession, commands);
   const view = new DataView(bytes.buffer);
   expect(view.getUint16(2, true)).toBe(1);
   expect([view.getBigUint64(32, true), view.getUint32(56, true)]).toEqual([2n ** 33n + 5n, 6]);
@@ -45,13 +46,13 @@ test('of a session it says which one, from which sequence on, and what is acknow
   expect(view.getUint32(60, true)).toBe(0);
 });
 
-test.each(all)('its length is known before it is made: %j', (origin) => {
-  const wanted = commands.reduce((sum, { length }) => sum + segmentBytesOf(length), 0);
-  expect(encodeSegment(origin, commands)).toHaveLength(segmentHeaderBytesOf(origin) + wanted);
+test.each(origins)('predicts the length of a segment before encoding: %j', (origin) => {
+  const commandBytes = commands.reduce((sum, { length }) => sum + segmentBytesOf(length), 0);
+  expect(encodeSegment(origin, commands)).toHaveLength(segmentHeaderBytesOf(origin) + commandBytes);
   expect(segmentHeaderBytesOf(origin)).toBeLessThanOrEqual(segmentHeaderBytesMax);
 });
 
-test.each(all)('one that is cut anywhere is refused: %j', (origin) => {
+test.each(origins)('rejects a segment truncated at any length: %j', (origin) => {
   const bytes = encodeSegment(origin, commands);
   for (let length = 0; length < bytes.length; length += 1) {
     expect(() => checkSegment(bytes.subarray(0, length)), `${length} bytes`).toThrowError(
@@ -60,70 +61,70 @@ test.each(all)('one that is cut anywhere is refused: %j', (origin) => {
   }
 });
 
-test('segments follow each other, of each kind, and commands stay where they belong', () => {
-  const made = all.map((origin, i) => encodeSegment(origin, [bytesOf(`command ${i}`)]));
-  const bytes = Uint8Array.from(Buffer.concat(made));
+test('splits concatenated segments of every kind', () => {
+  const segments = origins.map((origin, i) => encodeSegment(origin, [bytesOf(`command ${i}`)]));
+  const bytes = Uint8Array.from(Buffer.concat(segments));
   const headers = checkSegments(bytes);
-  let at = 0;
-  const found = headers.flatMap((header) => {
-    const segment = bytes.subarray(at, at + header.bytes);
-    at += header.bytes;
+  let offset = 0;
+  const decoded = headers.flatMap((header) => {
+    const segment = bytes.subarray(offset, offset + header.bytes);
+    offset += header.bytes;
     return [...iterateCommands(segment, header)].map(textOf);
   });
-  expect(found).toEqual(['command 0', 'command 1', 'command 2']);
+  expect(decoded).toEqual(['command 0', 'command 1', 'command 2']);
   expect(() => checkSegments(bytes.subarray(0, bytes.length - 1))).toThrowError(FrameError);
   expect(checkSegments(new Uint8Array(0))).toEqual([]);
 });
 
-test('a kind that nobody knows is refused', () => {
+test('rejects an unknown segment kind', () => {
   for (const kind of [3, 4, 65_535]) {
-    const bytes = changed(encodeSegment(plain, commands), (view) => view.setUint16(2, kind, true));
+    const bytes = withEdit(encodeSegment(plain, commands), (view) => view.setUint16(2, kind, true));
     expect(() => checkSegment(bytes)).toThrowError(FrameError);
   }
 });
 
 test.each([
-  ['sequences begin at 1', 0n],
-  ['and stay below 2^53', 2n ** 53n - 3n],
-  ['in every bit', 2n ** 63n],
-])('of a session: %s', (_, firstSequence) => {
-  // A sum that is not exact would give two commands one number.
-  const bytes = changed(encodeSegment(underSession, commands), (view) =>
+  ['zero', 0n],
+  ['a range that reaches 2^53', 2n ** 53n - 3n],
+  ['the top bit set', 2n ** 63n],
+])('rejects an invalid first session sequence: %s', (_, firstSequence) => {
+  // Above 2^53, rounding would give two commands the same sequence.
+  const bytes = withEdit(encodeSegment(withSession, commands), (view) =>
     view.setBigUint64(40, firstSequence, true),
   );
   expect(() => checkSegment(bytes)).toThrowError(FrameError);
 });
 
-test('the highest sequences that are told apart are taken', () => {
+test('accepts the highest session sequences that are safe integers', () => {
   const firstSequence = Number.MAX_SAFE_INTEGER - 3;
-  const bytes = encodeSegment({ ...plain, session: { ...part, firstSequence } }, commands);
+  const bytes = encodeSegment({ ...plain, session: { ...sessionFields, firstSequence } }, commands);
   expect(checkSegment(bytes).session?.firstSequence).toBe(firstSequence);
 });
 
-test.each([32, 48])('of a session: no more than 53 bits in the field at %d', (at) => {
-  const bytes = changed(encodeSegment(underSession, commands), (view) =>
-    view.setBigUint64(at, 2n ** 53n, true),
+test.each([32, 48])('rejects more than 53 bits in the session field at offset %d', (offset) => {
+  const bytes = withEdit(encodeSegment(withSession, commands), (view) =>
+    view.setBigUint64(offset, 2n ** 53n, true),
   );
   expect(() => checkSegment(bytes)).toThrowError(FrameError);
 });
 
-test('commands that overlap, or leave bytes between them, are refused', () => {
-  const bytes = encodeSegment(underSession, commands);
-  const ends = segmentHeaderBytesOf(underSession);
+test('rejects commands that overlap or leave a gap', () => {
+  const bytes = encodeSegment(withSession, commands);
+  const ends = segmentHeaderBytesOf(withSession);
   for (const [i, end] of [
     [0, 11],
     [1, 4],
     [2, 9],
     [2, 11],
   ] as const) {
-    const wrong = changed(bytes, (view) => view.setUint32(ends + 4 * i, end, true));
-    expect(() => checkSegment(wrong), `end ${i} at ${end}`).toThrowError(FrameError);
+    const corrupt = withEdit(bytes, (view) => view.setUint32(ends + 4 * i, end, true));
+    expect(() => checkSegment(corrupt), `end ${i} at ${end}`).toThrowError(FrameError);
   }
 });
 
-test('the same bytes may be several commands', () => {
-  const [twice, other] = [Uint8Array.of(1, 2, 3), Uint8Array.of(4)];
-  const commands = [twice, twice, other, twice];
+test('encodes the same buffer as several commands', () => {
+  const [repeated, other] = [Uint8Array.of(1, 2, 3), Uint8Array.of(4)];
+  const commands = [repeated, repeated, other, repeated];
   const segment = encodeSegment({ origin: 1, epoch: 1, firstSequence: 1 }, commands);
   expect([...iterateCommands(segment, checkSegment(segment))]).toEqual(commands);
 });

@@ -1,66 +1,65 @@
 /**
- * The bytes of a segment: consecutive commands of one replica's callers, exactly as that replica
- * has encoded them. Little-endian.
+ * Encodes segments: consecutive commands proposed on one replica. A segment is replicated exactly
+ * as that replica encoded it. All fields are little-endian.
  *
- *    0  u16  origin: the replica's id
- *    2  u16  kind: 0 commands, 1 commands of one session, 2 words about sessions
- *    4  u32  number of commands
- *    8  u64  epoch: which start of the replica
+ *    0  u16  origin replica ID
+ *    2  u16  kind: 0 commands, 1 commands of one session, 2 session control commands
+ *    4  u32  command count
+ *    8  u64  epoch of the origin
  *   16  u64  sequence of the first command
- *   24  u32  bytes of this segment
+ *   24  u32  segment length
  *   28  u32  reserved, 0
  *
- * of a session, besides:
- *   32  u64  the slot that names the session
- *   40  u64  the session's own sequence of the first command
- *   48  u64  the client has the results of all sequences of the session up to this one
- *   56  u32  the offset that names the session
+ * Only for kind 1:
+ *   32  u64  slot of the session key
+ *   40  u64  session sequence of the first command
+ *   48  u64  session sequence through which the client has all results
+ *   56  u32  offset of the session key
  *   60  u32  reserved, 0
  *
- * then, for each command, u32 where it ends, from the start of the commands; then the commands.
+ * Then a u32 end offset per command, relative to the first command, and then the commands.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { SessionKey } from '../sessions/session-key.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { ScratchBuffer } from './scratch-buffer.ts';
 import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
-/** Which commands of a session a segment holds, and what its client has the results of. */
+/** Identifies a session by the position of the command that opened it, which is unique. */
+export interface SessionKey {
+  readonly slot: Slot;
+  readonly offset: number;
+}
+
 export interface SegmentSession extends SessionKey {
   readonly firstSequence: number;
   readonly acknowledged: number;
 }
 
-/** Which commands a segment holds. */
-export interface SegmentHeader {
-  readonly origin: ReplicaId;
-  /** Random, drawn at each start: a sequence of an earlier start is somebody else's. */
-  readonly epoch: number;
-  readonly firstSequence: number;
-  /** Words about sessions (`encodeControl`), no commands of the state machine's. */
-  readonly isControl: boolean;
-  readonly session: SegmentSession | undefined;
-  readonly count: number;
-  /** Of the whole segment, its header included. */
-  readonly bytes: number;
-}
-
 export interface SegmentOrigin {
   readonly origin: ReplicaId;
+  /** Random per start of the replica, so that sequences from different starts never collide. */
   readonly epoch: number;
   readonly firstSequence: number;
+  /** The segment holds session control commands, which the state machine does not see. */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
 }
 
-const nothing = new Uint8Array(0);
+export interface SegmentHeader extends Required<SegmentOrigin> {
+  readonly count: number;
+  /** The length of the whole segment, including its header. */
+  readonly bytes: number;
+}
+
+const emptyBytes = new Uint8Array(0);
 const plainHeaderBytes = 32;
 const sessionPartBytes = 32;
 export const segmentHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
 
-/** What a segment adds to a batch for one command of this length. */
+/** The space that a command takes in a segment, including its end offset. */
 export const segmentBytesOf = (commandBytes: number): number => commandBytes + 4;
 
 export const segmentHeaderBytesOf = ({ session }: Pick<SegmentOrigin, 'session'>): number =>
@@ -73,49 +72,48 @@ export function encodeSegment(header: SegmentOrigin, commands: readonly Uint8Arr
   return segment.end();
 }
 
-/** Puts commands together; those that lie together already are copied together. */
+/** Writes a segment. Commands that are adjacent in their source buffer are copied in one call. */
 export class SegmentWriter {
   readonly #bytes: Uint8Array;
-  readonly #start: number;
-  /** Where the next command ends is said here. */
-  #ends: number;
+  readonly #commandsStart: number;
+  /** Where to write the next end offset. */
+  #endOffsetPosition: number;
   #used = 0;
-  /** What is not copied yet: of these bytes, from here up to there. */
-  #from: Uint8Array = nothing;
-  #fromStart = 0;
-  #fromEnd = 0;
+  /** The source range that has been added but not yet copied. */
+  #source: Uint8Array = emptyBytes;
+  #sourceStart = 0;
+  #sourceEnd = 0;
 
-  /** `size`: of all `count` commands. In `scratch` the segment is for whoever copies it at once. */
+  /** `size` is the total length of the commands. With `scratch`, copy the result immediately. */
   constructor(header: SegmentOrigin, count: number, size: number, scratch?: ScratchBuffer) {
-    this.#ends = segmentHeaderBytesOf(header);
-    this.#start = this.#ends + 4 * count;
-    const bytes = this.#start + size;
+    this.#endOffsetPosition = segmentHeaderBytesOf(header);
+    this.#commandsStart = this.#endOffsetPosition + 4 * count;
+    const bytes = this.#commandsStart + size;
     this.#bytes = scratch?.allocate(bytes) ?? new Uint8Array(bytes);
     writeHeader(this.#bytes, header, count);
   }
 
-  /** The command that lies from `start` up to `end`. */
   add(bytes: Uint8Array, start: number, end: number): void {
-    if (bytes !== this.#from || start !== this.#fromEnd) {
-      this.#copy();
-      this.#from = bytes;
-      this.#fromStart = start;
+    if (bytes !== this.#source || start !== this.#sourceEnd) {
+      this.#copyPending();
+      this.#source = bytes;
+      this.#sourceStart = start;
     }
-    this.#fromEnd = end;
-    put32(this.#bytes, this.#ends, this.#used + end - this.#fromStart);
-    this.#ends += 4;
+    this.#sourceEnd = end;
+    put32(this.#bytes, this.#endOffsetPosition, this.#used + end - this.#sourceStart);
+    this.#endOffsetPosition += 4;
   }
 
   end(): Uint8Array {
-    this.#copy();
+    this.#copyPending();
     return this.#bytes;
   }
 
-  #copy(): void {
-    const [start, end] = [this.#fromStart, this.#fromEnd];
-    copyTo(this.#bytes, this.#start + this.#used, this.#from, start, end);
+  #copyPending(): void {
+    const [start, end] = [this.#sourceStart, this.#sourceEnd];
+    copyTo(this.#bytes, this.#commandsStart + this.#used, this.#source, start, end);
     this.#used += end - start;
-    this.#fromStart = end;
+    this.#sourceStart = end;
   }
 }
 
@@ -141,74 +139,67 @@ function kindOf(session: SegmentSession | undefined, isControl: boolean): (typeo
   return isControl ? 'control' : 'commands';
 }
 
-/** The segment that begins at `at`; FrameError unless it is well formed to its end. */
-export function checkSegment(bytes: Uint8Array, at = 0): SegmentHeader {
-  const reader = new ByteReader(bytes, at);
+/** Validates the segment at `offset` and returns its header. Throws FrameError. */
+export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
+  const reader = new ByteReader(bytes, offset);
   const origin = reader.u16();
   const kind = kinds[reader.u16()];
-  if (kind === undefined) throw new FrameError('a segment of no known kind');
+  if (kind === undefined) throw new FrameError('unknown segment kind');
   const count = reader.u32();
   const epoch = reader.u64();
   const firstSequence = reader.u64();
   const size = reader.u32();
   reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
-  checkCommands(reader, bytes.length - at, size, count, segmentHeaderBytesOf({ session }));
-  return {
-    origin,
-    epoch,
-    firstSequence,
-    isControl: kind === 'control',
-    session,
-    count,
-    bytes: size,
-  };
+  checkCommands(reader, bytes.length - offset, size, count, segmentHeaderBytesOf({ session }));
+  const isControl = kind === 'control';
+  return { origin, epoch, firstSequence, isControl, session, count, bytes: size };
 }
 
-/** Segments one after the other, each well formed; FrameError otherwise. */
+/** Validates concatenated segments and returns their headers. Throws FrameError. */
 export function checkSegments(bytes: Uint8Array): SegmentHeader[] {
   const headers: SegmentHeader[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const header = checkSegment(bytes, at);
+  for (let offset = 0; offset < bytes.length; ) {
+    const header = checkSegment(bytes, offset);
     headers.push(header);
-    at += header.bytes;
+    offset += header.bytes;
   }
   return headers;
 }
 
-/** The commands of a segment that `checkSegment` has checked. */
+/** Yields the commands of a segment that has passed `checkSegment`. */
 export function* iterateCommands(segment: Uint8Array, header: SegmentHeader): Iterable<Uint8Array> {
-  const ends = segmentHeaderBytesOf(header);
-  const start = ends + 4 * header.count;
-  let before = start;
+  const endOffsets = segmentHeaderBytesOf(header);
+  const start = endOffsets + 4 * header.count;
+  let previousEnd = start;
   for (let i = 0; i < header.count; i += 1) {
-    const end = start + u32At(segment, ends + 4 * i);
-    yield segment.subarray(before, end);
-    before = end;
+    const end = start + u32At(segment, endOffsets + 4 * i);
+    yield segment.subarray(previousEnd, end);
+    previousEnd = end;
   }
 }
 
-/** Where they begin, and behind them where the last one ends. */
+/** Returns the start offset of each command, followed by the end offset of the last. */
 export function commandOffsetsOf(segment: Uint8Array, header: SegmentHeader): Uint32Array {
-  const places = new Uint32Array(header.count + 1);
+  const offsets = new Uint32Array(header.count + 1);
   visitCommands(segment, header, (i, start, end) => {
-    places[i] = start;
-    places[i + 1] = end;
+    offsets[i] = start;
+    offsets[i + 1] = end;
   });
-  return places;
+  return offsets;
 }
 
-/** The same without an object for each: command `i` lies from `start` up to `end`. */
+/** Calls `visit` with the byte range of each command, without allocating. */
 export function visitCommands(
   segment: Uint8Array,
   header: SegmentHeader,
   visit: (i: number, start: number, end: number) => void,
 ): void {
-  const ends = segmentHeaderBytesOf(header);
-  const first = ends + 4 * header.count;
+  const endOffsets = segmentHeaderBytesOf(header);
+  const first = endOffsets + 4 * header.count;
   let start = first;
   for (let i = 0; i < header.count; i += 1) {
-    const end = first + u32At(segment, ends + 4 * i);
+    const end = first + u32At(segment, endOffsets + 4 * i);
     visit(i, start, end);
     start = end;
   }
@@ -221,7 +212,7 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
   const offset = reader.u32();
   reader.u32();
   if (firstSequence === 0 || !Number.isSafeInteger(firstSequence + count)) {
-    throw new FrameError('sequences of a session begin at 1, and end below 2^53');
+    throw new FrameError('session sequences must be from 1 to 2^53 − 1');
   }
   return { slot, offset, firstSequence, acknowledged };
 }
@@ -234,14 +225,16 @@ function checkCommands(
   headerBytes: number,
 ): void {
   if (size > available || size < headerBytes + 4 * count) {
-    throw new FrameError('a segment that is not as long as it says');
+    throw new FrameError(`invalid segment length ${size}`);
   }
-  const room = size - headerBytes - 4 * count;
-  let before = 0;
+  const commandBytes = size - headerBytes - 4 * count;
+  let previousEnd = 0;
   for (let i = 0; i < count; i += 1) {
     const end = reader.u32();
-    if (end < before || end > room) throw new FrameError('a segment whose commands overlap');
-    before = end;
+    if (end < previousEnd || end > commandBytes)
+      throw new FrameError('invalid command offset in segment');
+    previousEnd = end;
   }
-  if (before !== room) throw new FrameError('a segment with bytes that belong to no command');
+  if (previousEnd !== commandBytes)
+    throw new FrameError('trailing bytes after the last command of a segment');
 }

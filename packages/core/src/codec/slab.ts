@@ -1,20 +1,22 @@
-/** Whoever keeps a piece keeps so much. */
+/**
+ * Allocates small, short-lived buffers from a shared slab. V8 allocates typed arrays over 64 bytes
+ * outside its heap, which costs more than encoding a frame.
+ */
+
+/** Retaining one allocation keeps its whole slab alive. */
 const slabBytes = 16 * 1024;
 
 let slab = new ArrayBuffer(slabBytes);
-let taken = 0;
+let usedBytes = 0;
 
-/**
- * Zeros that are nobody else's, for what is soon forgotten. Few of them are a piece of a slab: V8
- * gives all that is longer than 64 bytes memory outside its heap, which costs more than a frame.
- */
+/** Returns zeroed bytes that no other allocation overlaps. */
 export function allocateFromSlab(length: number): Uint8Array {
   if (length > slabBytes / 8) return new Uint8Array(length);
-  if (taken + length > slab.byteLength) {
+  if (usedBytes + length > slab.byteLength) {
     slab = new ArrayBuffer(slabBytes);
-    taken = 0;
+    usedBytes = 0;
   }
-  const bytes = new Uint8Array(slab, taken, length);
-  taken += length;
+  const bytes = new Uint8Array(slab, usedBytes, length);
+  usedBytes += length;
   return bytes;
 }

@@ -1,9 +1,36 @@
+/** The shape of a conformance case, and helpers that several suites share. */
+
 /**
- * A conformance kit is data: cases that need no test runner, so that the same ones run under any
- * runner and, from a command line, on a machine with the real device.
+ * One requirement of a port, as an executable check. Cases need no test runner, so they run under
+ * any runner, or from a script on a machine that has the real device.
  */
 export interface ConformanceCase<Open> {
+  /** The requirement, usable as a test title. */
   readonly name: string;
-  /** Rejects with an assertion error if the implementation breaks its contract. */
+  /** Rejects with an assertion error if the implementation violates the requirement. */
   run(this: void, open: Open): Promise<void>;
+}
+
+export const KiB = 1024;
+export const MiB = 1024 * KiB;
+
+/** Wraps a case so that every store it opens is closed afterwards, even if the case fails. */
+export function withClosing<Store extends { close(): Promise<void> }>(
+  testCase: ConformanceCase<() => Promise<Store>>,
+): ConformanceCase<() => Promise<Store>> {
+  return {
+    name: testCase.name,
+    async run(open) {
+      const stores: Store[] = [];
+      try {
+        await testCase.run(async () => {
+          const store = await open();
+          stores.push(store);
+          return store;
+        });
+      } finally {
+        for (const store of stores) await store.close();
+      }
+    },
+  };
 }

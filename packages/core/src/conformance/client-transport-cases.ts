@@ -1,50 +1,49 @@
+/** The conformance suite for connections between clients and replicas. */
 import assert from 'node:assert/strict';
-import type { ConformanceCase } from './case.ts';
-import { clientLifecycleCases } from './client-transport-lifecycle-cases.ts';
+import { FrameError } from '../errors/errors.ts';
+import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
   defineClientCase,
   fillSendQueue,
   type OpenClientNetwork,
-  type ConnectionProbe,
+  ConnectionProbe,
   type ClientTransportFixture,
 } from './client-transport-fixture.ts';
 import { bytesOf, numberedFrame, numberOf, until } from './transport-fixture.ts';
 
 type ClientCase = ConformanceCase<OpenClientNetwork>;
 
-const KiB = 1024;
-
-/** The first `count` numbers arrived, each once and in order. */
-function inOrder(party: ConnectionProbe, count: number): void {
-  assert.equal(party.frames.length, count);
-  for (const [i, frame] of party.frames.entries()) assert.equal(numberOf(frame), i);
+/** Asserts that frames 0 to `count - 1` arrived, each once and in order. */
+function assertInOrder(probe: ConnectionProbe, count: number): void {
+  assert.equal(probe.frames.length, count);
+  for (const [i, frame] of probe.frames.entries()) assert.equal(numberOf(frame), i);
 }
 
-/** Sends numbered frames to a side that is paused until none goes any more; gives how many. */
-async function stuffed(
-  stage: ClientTransportFixture,
+/** Sends numbered frames to a paused receiver until the sender blocks. Returns the number sent. */
+async function sendUntilBlocked(
+  fixture: ClientTransportFixture,
   from: ConnectionProbe,
   bytes: number,
 ): Promise<number> {
-  // More than any kernel keeps for one connection.
-  const bytesMax = 64 * KiB * KiB;
+  // More than any kernel buffers for one connection.
+  const bytesMax = 64 * MiB;
   const filler = new Uint8Array(bytes - 8);
   for (let sent = 0; sent * bytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
     const { drains } = from;
-    // What lies in between may take more of it yet.
-    await stage.runRoundTrips(20);
+    // Buffers along the way may still absorb more.
+    await fixture.runRoundTrips(20);
     if (from.drains === drains) return sent;
     sent -= 1;
   }
-  assert.fail(`${bytesMax} bytes went to a side that is paused`);
+  assert.fail(`sent ${bytesMax} bytes to a paused receiver without backpressure`);
 }
 
-const frames: readonly ClientCase[] = [
-  defineClientCase('a frame arrives once, whole and in order', async (stage) => {
-    const [client, replica] = await stage.connectPair();
+const frameCases: readonly ClientCase[] = [
+  defineClientCase('delivers each frame once, unchanged and in order', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
     const sizes = [1, 7, 8, 9, 64, 4_095, 16_383, 16_384, 65_527, 65_528, 65_536, 1 << 20];
-    const sent = sizes.map((size, i) => new Uint8Array(size).map((_, at) => (at * 31 + i) & 0xff));
+    const sent = sizes.map((size, i) => new Uint8Array(size).map((_, j) => (j * 31 + i) & 0xff));
     for (const [from, to] of [
       [client, replica],
       [replica, client],
@@ -55,31 +54,31 @@ const frames: readonly ClientCase[] = [
         assert.ok(Buffer.compare(to.frames[i] ?? new Uint8Array(0), frame) === 0, `frame ${i}`);
       }
     }
-    await stage.runRoundTrips();
+    await fixture.runRoundTrips();
     assert.deepEqual([client.frames.length, replica.frames.length], [sizes.length, sizes.length]);
   }),
-  defineClientCase('no frame overtakes another, whatever their sizes', async (stage) => {
-    const [client, replica] = await stage.connectPair();
+  defineClientCase('preserves the order of frames of mixed sizes', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
     const count = 3_000;
     for (let i = 0; i < count; i++) {
-      // Large ones among the small: they may take another way through the sender.
+      // Mix in large frames, which may take a different code path in the sender.
       const filler = i % 100 === 0 ? new Uint8Array(20_000) : new Uint8Array(i % 50);
       assert.equal(client.connection.send([numberedFrame(i), filler]), true);
     }
     await until(() => replica.frames.length >= count, 'all frames arrive');
-    inOrder(replica, count);
+    assertInOrder(replica, count);
   }),
-  defineClientCase('queues one frame, the parts one after the other', async (stage) => {
-    const [client, replica] = await stage.connectPair();
+  defineClientCase('send concatenates its parts into one frame', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
     const parts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
     assert.equal(client.connection.send(parts.map(bytesOf)), true);
-    await until(() => replica.frames.length > 0, 'it arrives');
+    await until(() => replica.frames.length > 0, 'the frame arrives');
     assert.deepEqual(replica.texts, [parts.join('')]);
   }),
   defineClientCase(
-    'a frame is 1 … frameBytesMax bytes long: RangeError',
-    async (stage) => {
-      const [client, replica] = await stage.connectPair();
+    'send throws a RangeError for an empty frame or one larger than frameBytesMax',
+    async (fixture) => {
+      const [client, replica] = await fixture.connectPair();
       for (const from of [client, replica]) {
         assert.throws(() => from.connection.send([new Uint8Array(300_001)]), RangeError);
         assert.throws(
@@ -89,28 +88,28 @@ const frames: readonly ClientCase[] = [
         assert.throws(() => from.connection.send([]), RangeError);
         assert.throws(() => from.connection.send([new Uint8Array(0)]), RangeError);
       }
-      const frame = new Uint8Array(300_000).map((_, at) => at % 251);
+      const frame = new Uint8Array(300_000).map((_, i) => i % 251);
       assert.equal(client.connection.send([frame]), true);
-      await until(() => replica.frames.length > 0, 'it arrives');
+      await until(() => replica.frames.length > 0, 'the frame arrives');
       assert.ok(Buffer.compare(replica.frames[0] ?? new Uint8Array(0), frame) === 0);
       assert.equal(client.isClosed, false);
     },
     { frameBytesMax: 300_000, sendQueueBytesMax: 1_000_000 },
   ),
-  defineClientCase('frames of one turn go both ways at once', async (stage) => {
-    const [client, replica] = await stage.connectPair();
+  defineClientCase('delivers frames sent in both directions at once', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
     for (let i = 0; i < 500; i++) {
       assert.ok(client.connection.send([numberedFrame(i)]));
       assert.ok(replica.connection.send([numberedFrame(i)]));
     }
     await until(() => client.frames.length + replica.frames.length >= 1_000, 'all arrive');
-    inOrder(client, 500);
-    inOrder(replica, 500);
+    assertInOrder(client, 500);
+    assertInOrder(replica, 500);
   }),
-  defineClientCase('connections are apart', async (stage) => {
-    const served = await stage.startServer();
+  defineClientCase('connections are independent of each other', async (fixture) => {
+    const server = await fixture.startServer();
     const pairs: (readonly [ConnectionProbe, ConnectionProbe])[] = [];
-    for (let i = 0; i < 5; i++) pairs.push(await stage.connect(served));
+    for (let i = 0; i < 5; i++) pairs.push(await fixture.connect(server));
     for (const [i, [client, replica]] of pairs.entries()) {
       client.send(`from ${i}`);
       replica.send(`to ${i}`);
@@ -118,8 +117,8 @@ const frames: readonly ClientCase[] = [
     await until(() => pairs.every((pair) => pair.every((p) => p.frames.length > 0)), 'all arrive');
     const [first] = pairs;
     first?.[0].connection.close();
-    await until(() => first?.[1].isClosed === true, 'one ends');
-    await stage.runRoundTrips();
+    await until(() => first?.[1].isClosed === true, 'the first connection closes');
+    await fixture.runRoundTrips();
     for (const [i, [client, replica]] of pairs.entries()) {
       assert.deepEqual([client.texts, replica.texts], [[`to ${i}`], [`from ${i}`]]);
       assert.equal(replica.isClosed, i === 0);
@@ -127,103 +126,276 @@ const frames: readonly ClientCase[] = [
   }),
 ];
 
-const bounded = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 100 * KiB };
+const smallLimits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 100 * KiB };
 
-const pressure: readonly ClientCase[] = [
+const backpressureCases: readonly ClientCase[] = [
   defineClientCase(
-    'send returns false if more than sendQueueBytesMax would wait, and nothing was queued',
-    async (stage) => {
-      const [client, replica] = await stage.connectPair();
-      let most = 0;
+    'send returns false and drops the frame if the queue would exceed sendQueueBytesMax',
+    async (fixture) => {
+      const [client, replica] = await fixture.connectPair();
+      let peakBytes = 0;
       for (let round = 0; round < 5; round++) {
         const before = replica.frames.length;
         const { drains } = client;
         const sent = fillSendQueue(client, new Uint8Array(32 * KiB));
-        most = Math.max(most, client.connection.queuedBytes);
+        peakBytes = Math.max(peakBytes, client.connection.queuedBytes);
         await until(() => client.drains > drains, 'a drain follows');
-        await until(() => replica.frames.length >= before + sent, 'what was queued arrives');
-        await until(() => client.connection.queuedBytes === 0, 'nothing waits any more');
+        await until(() => replica.frames.length >= before + sent, 'the queued frames arrive');
+        await until(() => client.connection.queuedBytes === 0, 'the queue is empty');
         assert.equal(replica.frames.length, before + sent);
       }
-      assert.ok(most <= bounded.sendQueueBytesMax, `${most} bytes waited`);
-      assert.ok(most > bounded.sendQueueBytesMax / 2, 'something waited');
-      await stage.runRoundTrips();
-      assert.equal(client.drains, 5, 'one drain for one refusal');
+      assert.ok(peakBytes <= smallLimits.sendQueueBytesMax, `${peakBytes} bytes were queued`);
+      assert.ok(peakBytes > smallLimits.sendQueueBytesMax / 2, 'the queue should have filled up');
+      await fixture.runRoundTrips();
+      assert.equal(client.drains, 5, 'expected one drain per refused send');
     },
-    bounded,
+    smallLimits,
   ),
   defineClientCase(
-    'whoever sends on at each drain loses nothing',
-    async (stage) => {
-      const [client, replica] = await stage.connectPair();
+    'a sender that continues on each drain loses no frames',
+    async (fixture) => {
+      const [client, replica] = await fixture.connectPair();
       const count = 2_000;
       const filler = new Uint8Array(5_000);
       let next = 0;
       const pump = (): void => {
         while (next < count && client.connection.send([numberedFrame(next), filler])) next += 1;
       };
-      client.onEvent = (what) => what === 'drain' && pump();
+      client.onEvent = (event) => event === 'drain' && pump();
       pump();
-      assert.ok(next < count, 'it was refused at least once');
+      assert.ok(next < count, 'expected at least one refused send');
       await until(() => replica.frames.length >= count, 'all frames arrive');
-      inOrder(replica, count);
+      assertInOrder(replica, count);
     },
-    bounded,
+    smallLimits,
   ),
   defineClientCase(
-    'a drain means room for what was refused',
-    async (stage) => {
-      const [client, replica] = await stage.connectPair(({ connection }) => connection.pause());
-      const sent = await stuffed(stage, client, 20 * KiB);
+    'emits drain only when the refused frame fits',
+    async (fixture) => {
+      const [client, replica] = await fixture.connectPair(({ connection }) => connection.pause());
+      const sent = await sendUntilBlocked(fixture, client, 20 * KiB);
       const large = new Uint8Array(100 * KiB);
-      let taken: boolean | undefined;
-      client.onEvent = (what) => {
-        if (what === 'drain') taken ??= client.connection.send([large]);
+      let isAccepted: boolean | undefined;
+      client.onEvent = (event) => {
+        if (event === 'drain') isAccepted ??= client.connection.send([large]);
       };
       assert.equal(client.connection.send([large]), false);
       replica.connection.resume();
       await until(() => replica.frames.length > sent, 'all arrive');
-      assert.equal(taken, true);
+      assert.equal(isAccepted, true);
     },
     { sendQueueBytesMax: 120 * KiB, frameBytesMax: 100 * KiB },
   ),
   defineClientCase(
-    'no more frames are taken in until resume',
-    async (stage) => {
-      const [client, replica] = await stage.connectPair(({ connection }) => connection.pause());
-      const sent = await stuffed(stage, client, 32 * KiB);
-      const taken = replica.frames.length;
-      await stage.runRoundTrips();
-      assert.equal(replica.frames.length, taken, 'it is paused');
-      assert.ok(taken < sent, 'not everything had arrived');
+    'pause stops delivery until resume',
+    async (fixture) => {
+      const [client, replica] = await fixture.connectPair(({ connection }) => connection.pause());
+      const sent = await sendUntilBlocked(fixture, client, 32 * KiB);
+      const received = replica.frames.length;
+      await fixture.runRoundTrips();
+      assert.equal(replica.frames.length, received, 'frames arrived while paused');
+      assert.ok(received < sent, 'pause held nothing back');
       assert.equal(client.connection.send([new Uint8Array(32 * KiB)]), false);
       replica.connection.resume();
       await until(() => replica.frames.length >= sent, 'all arrive');
-      inOrder(replica, sent);
+      assertInOrder(replica, sent);
     },
-    bounded,
+    smallLimits,
   ),
-  defineClientCase('pause holds up one way of one connection', async (stage) => {
-    const served = await stage.startServer();
-    const [client, replica] = await stage.connect(served);
-    const [another, itsReplica] = await stage.connect(served);
+  defineClientCase('pause affects only one direction of one connection', async (fixture) => {
+    const server = await fixture.startServer();
+    const [client, replica] = await fixture.connect(server);
+    const [otherClient, otherReplica] = await fixture.connect(server);
     replica.connection.pause();
     replica.connection.pause();
     client.send('held up');
     replica.send('the other way');
-    another.send('another connection');
-    await until(() => client.frames.length + itsReplica.frames.length === 2, 'others arrive');
+    otherClient.send('another connection');
+    await until(() => client.frames.length + otherReplica.frames.length === 2, 'others arrive');
     replica.connection.resume();
     replica.connection.resume();
-    await until(() => replica.texts.includes('held up'), 'it arrives');
+    await until(() => replica.texts.includes('held up'), 'the held frame arrives');
     client.send('after it');
-    await until(() => replica.frames.length === 2, 'it goes on');
+    await until(() => replica.frames.length === 2, 'the next frame arrives');
   }),
 ];
 
-/** Each sentence of the port of connections between clients and replicas. */
+const connectCases: readonly ClientCase[] = [
+  defineClientCase('emits open asynchronously, once connected', async (fixture) => {
+    const { listener, probes } = await fixture.startServer();
+    const client = fixture.dial(listener.address);
+    assert.deepEqual(client.events, []);
+    assert.equal(client.send('too early'), false);
+    await until(() => client.events.length > 0, 'the client gets an event');
+    assert.deepEqual(client.events, ['open']);
+    assert.equal(probes.length, 1, 'the replica should have accepted the connection');
+    await fixture.runRoundTrips();
+    assert.deepEqual(probes[0]?.events, []);
+    assert.equal(client.connection.remote, listener.address);
+    assert.notEqual(probes[0]?.connection.remote, '');
+  }),
+  defineClientCase('delivers a frame sent during accept after open', async (fixture) => {
+    const { listener } = await fixture.startServer((probe) => probe.send('welcome'));
+    const client = fixture.dial(listener.address);
+    await until(() => client.frames.length > 0, 'the frame arrives');
+    assert.deepEqual(client.events, ['open', 'frame']);
+    assert.deepEqual(client.texts, ['welcome']);
+  }),
+  defineClientCase('delivers a frame sent from the open handler', async (fixture) => {
+    const { listener, probes } = await fixture.startServer();
+    const client = new ConnectionProbe();
+    client.onEvent = (event) => event === 'open' && client.send('hello');
+    fixture.dial(listener.address, client);
+    await until(() => probes[0]?.texts[0] === 'hello', 'the frame arrives');
+  }),
+  defineClientCase('emits closed with an error if connecting fails', async (fixture) => {
+    const listener = await fixture.openListener();
+    const { address } = listener;
+    await listener.close();
+    const client = fixture.dial(address);
+    assert.deepEqual(client.events, []);
+    await until(() => client.events.length > 0, 'the client gets an event');
+    assert.deepEqual(client.events, ['closed']);
+    assert.ok(client.error instanceof Error);
+    assert.equal(client.send('undeliverable'), false);
+  }),
+  defineClientCase('emits closed with an error for an invalid address', async (fixture) => {
+    const client = fixture.dial('no address');
+    assert.deepEqual(client.events, []);
+    await until(() => client.events.length > 0, 'the client gets an event');
+    assert.deepEqual(client.events, ['closed']);
+    assert.ok(client.error instanceof Error);
+  }),
+  defineClientCase('accepts connections only after serve is called', async (fixture) => {
+    const listener = await fixture.openListener();
+    const early = fixture.dial(listener.address);
+    await until(() => early.events.length > 0, 'the early client is refused');
+    assert.deepEqual(early.lifecycleEvents, ['closed']);
+    const probes: ConnectionProbe[] = [];
+    listener.serve((connection) => {
+      const probe = new ConnectionProbe();
+      probe.connection = connection;
+      probes.push(probe);
+      return probe.on;
+    });
+    const late = fixture.dial(listener.address);
+    await until(() => late.lifecycleEvents.includes('open'), 'the late client connects');
+    assert.equal(probes.length, 1);
+    assert.throws(() => listener.serve(() => new ConnectionProbe().on));
+  }),
+  defineClientCase('a client that closes before open gets no events', async (fixture) => {
+    const { listener, probes } = await fixture.startServer();
+    const client = fixture.dial(listener.address);
+    client.connection.close();
+    client.connection.close();
+    await fixture.runRoundTrips();
+    assert.deepEqual(client.events, []);
+    await until(() => probes.every((probe) => probe.isClosed), 'the replica side closes');
+  }),
+  defineClientCase('an address in use fails with RSL_LISTEN_FAILED', async (fixture) => {
+    const listener = await fixture.openListener();
+    await assert.rejects(fixture.openListener(listener.address), { code: 'RSL_LISTEN_FAILED' });
+    await listener.close();
+    const reopened = await fixture.openListener(listener.address);
+    assert.equal(reopened.address, listener.address);
+  }),
+];
+
+const closeCases: readonly ClientCase[] = [
+  ...(['client', 'replica'] as const).map((closer) =>
+    defineClientCase(`close by the ${closer} flushes queued frames`, async (fixture) => {
+      const [client, replica] = await fixture.connectPair();
+      const [from, to] = closer === 'client' ? [client, replica] : [replica, client];
+      for (let i = 0; i < 200; i++) assert.ok(from.connection.send([numberedFrame(i)]));
+      from.connection.close();
+      await until(() => to.isClosed, 'the other side closes');
+      assert.deepEqual(to.frames.map(numberOf), [...Array.from({ length: 200 }).keys()]);
+      assert.equal(to.error, undefined);
+      assert.equal(to.events.at(-1), 'closed');
+      assert.ok(!from.isClosed, 'the side that called close must not get a closed event');
+    }),
+  ),
+  ...(['client', 'replica'] as const).map((closer) =>
+    defineClientCase(`the ${closer} gets no events after it calls close`, async (fixture) => {
+      const [client, replica] = await fixture.connectPair();
+      const [from, to] = closer === 'client' ? [replica, client] : [client, replica];
+      to.onEvent = () => to.frames.length === 3 && to.connection.close();
+      for (let i = 0; i < 100; i++) from.connection.send([numberedFrame(i)]);
+      await until(() => from.isClosed, 'the other side closes');
+      await fixture.runRoundTrips();
+      assert.deepEqual(to.frames.map(numberOf), [0, 1, 2]);
+      assert.ok(!to.isClosed);
+      assert.equal(to.send('too late'), false);
+      assert.equal(to.connection.queuedBytes, 0);
+    }),
+  ),
+  defineClientCase('emits closed once, as the last event', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
+    client.connection.close();
+    client.connection.close();
+    await until(() => replica.isClosed, 'the replica side closes');
+    assert.equal(replica.send('too late'), false);
+    replica.connection.pause();
+    replica.connection.resume();
+    replica.connection.close();
+    await fixture.runRoundTrips();
+    assert.deepEqual(replica.events, ['closed']);
+    assert.deepEqual(client.events, ['open']);
+  }),
+  defineClientCase('both sides may close at the same time', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
+    client.connection.close();
+    replica.connection.close();
+    await fixture.runRoundTrips();
+    assert.deepEqual([client.lifecycleEvents, replica.lifecycleEvents], [['open'], []]);
+  }),
+  defineClientCase('a paused connection can be closed', async (fixture) => {
+    const [client, replica] = await fixture.connectPair();
+    replica.connection.pause();
+    for (let i = 0; i < 50; i++) client.connection.send([new Uint8Array(10_000)]);
+    await fixture.runRoundTrips();
+    const received = replica.frames.length;
+    replica.connection.close();
+    await until(() => client.isClosed, 'the client side closes');
+    assert.equal(replica.frames.length, received);
+    assert.ok(!replica.isClosed);
+  }),
+  ...[new Error('the receiver failed'), new FrameError('malformed frame')].map((error) =>
+    defineClientCase(`closes if the frame handler throws ${error.name}`, async (fixture) => {
+      const server = await fixture.startServer();
+      const [client, replica] = await fixture.connect(server);
+      const [otherClient, otherReplica] = await fixture.connect(server);
+      replica.onEvent = (event) => {
+        if (event === 'frame') throw error;
+      };
+      for (let i = 0; i < 5; i++) client.connection.send([numberedFrame(i)]);
+      await until(() => replica.events.length > 1, 'the replica side closes');
+      assert.deepEqual(replica.events, ['frame', 'closed']);
+      await until(() => client.isClosed, 'the client side closes');
+      assert.equal(replica.error, error);
+      otherClient.send('still here');
+      await until(() => otherReplica.frames.length === 1, 'the other connection still works');
+    }),
+  ),
+  defineClientCase('a listener closes its connections without local events', async (fixture) => {
+    const server = await fixture.startServer();
+    const pairs = [await fixture.connect(server), await fixture.connect(server)];
+    for (const [client] of pairs) client.send('in flight');
+    const closing = server.listener.close();
+    await Promise.all([closing, server.listener.close()]);
+    await until(() => pairs.every(([client]) => client.isClosed), 'all clients close');
+    await fixture.runRoundTrips();
+    for (const [, replica] of pairs) assert.deepEqual(replica.events, []);
+    const late = fixture.dial(server.listener.address);
+    await until(() => late.isClosed, 'a new client is refused');
+    assert.deepEqual(late.lifecycleEvents, ['closed']);
+  }),
+];
+
+/** The cases that every `ClientListener` and `ClientConnector` must pass. */
 export const clientTransportCases: readonly ClientCase[] = [
-  ...frames,
-  ...pressure,
-  ...clientLifecycleCases,
+  ...frameCases,
+  ...backpressureCases,
+  ...connectCases,
+  ...closeCases,
 ];

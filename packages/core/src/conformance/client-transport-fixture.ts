@@ -1,3 +1,4 @@
+/** Fixtures for the client transport conformance suite. */
 import type {
   ClientConnection,
   ClientConnector,
@@ -7,27 +8,27 @@ import type {
 import type { ConformanceCase } from './case.ts';
 import { bytesOf, textOf, until } from './transport-fixture.ts';
 
-/** Connections between clients and replicas, for one case. */
+/** Both sides of the client transport under test, for one case. */
 export interface ClientNetworkUnderTest {
-  /** One more listener; at an address of its own, or at one that is given. */
+  /** Opens a listener at `address`, or at an unused address by default. */
   listen(address?: string): Promise<ClientListener>;
   readonly connector: ClientConnector;
 }
 
-/** What one case runs on. `limits` are those that it needs to differ from the defaults. */
+/** Creates the network for one case. `limits` overrides the transport's defaults. */
 export type OpenClientNetwork = (limits: Partial<ClientTransportLimits>) => ClientNetworkUnderTest;
 
-/** One side of a connection, and all that it was told. */
+/** One side of a connection, with a record of its events. */
 export class ConnectionProbe {
   readonly events: string[] = [];
   readonly frames: Uint8Array[] = [];
   drains = 0;
   error: Error | undefined;
-  onEvent: (what: string) => void = () => {};
+  onEvent: (event: string) => void = () => {};
   #connection: ClientConnection | undefined;
 
   get connection(): ClientConnection {
-    if (this.#connection === undefined) throw new Error('there is no connection yet');
+    if (this.#connection === undefined) throw new Error('the probe has no connection yet');
     return this.#connection;
   }
 
@@ -36,19 +37,19 @@ export class ConnectionProbe {
   }
 
   readonly on = {
-    open: () => this.#tell('open'),
-    // `slice` copies plain bytes; that of a Buffer does not, and a transport must not give one.
+    open: () => this.#record('open'),
+    // `Buffer.slice` does not copy, so this exposes a transport that wrongly passes a Buffer.
     frame: (frame: Uint8Array) => {
       this.frames.push(frame.slice());
-      this.#tell('frame');
+      this.#record('frame');
     },
     drain: () => {
       this.drains += 1;
-      this.#tell('drain');
+      this.#record('drain');
     },
     closed: (error: Error | undefined) => {
       this.error = error;
-      this.#tell('closed');
+      this.#record('closed');
     },
   };
 
@@ -64,24 +65,23 @@ export class ConnectionProbe {
     return this.connection.send([bytesOf(text)]);
   }
 
-  /** All that it was told except frames and drains. */
   get lifecycleEvents(): string[] {
-    return this.events.filter((what) => what === 'open' || what === 'closed');
+    return this.events.filter((event) => event === 'open' || event === 'closed');
   }
 
-  #tell(what: string): void {
-    this.events.push(what);
-    this.onEvent(what);
+  #record(event: string): void {
+    this.events.push(event);
+    this.onEvent(event);
   }
 }
 
-/** A replica that takes clients in. */
+/** A listener that accepts connections, with a probe for each. */
 export interface ServingListener {
   readonly listener: ClientListener;
   readonly probes: ConnectionProbe[];
 }
 
-/** What one case stands on; it is cleared away when the case ends. */
+/** Opens listeners and connections for one case, and closes them when it ends. */
 export class ClientTransportFixture {
   readonly network: ClientNetworkUnderTest;
   readonly #listeners: ClientListener[] = [];
@@ -97,16 +97,16 @@ export class ClientTransportFixture {
     return listener;
   }
 
-  /** A listener that takes connections in; `greet` is told of each while it is taken in. */
-  async startServer(greet: (party: ConnectionProbe) => void = () => {}): Promise<ServingListener> {
+  /** `onAccept` runs synchronously inside the listener's accept callback. */
+  async startServer(onAccept?: (probe: ConnectionProbe) => void): Promise<ServingListener> {
     const listener = await this.openListener();
     const probes: ConnectionProbe[] = [];
     listener.serve((connection) => {
-      const party = new ConnectionProbe();
-      party.connection = connection;
-      probes.push(party);
-      greet(party);
-      return party.on;
+      const probe = new ConnectionProbe();
+      probe.connection = connection;
+      probes.push(probe);
+      onAccept?.(probe);
+      return probe.on;
     });
     return { listener, probes };
   }
@@ -117,36 +117,33 @@ export class ClientTransportFixture {
     return client;
   }
 
-  /** A client that has connected, and its other side. */
-  async connect(served: ServingListener): Promise<readonly [ConnectionProbe, ConnectionProbe]> {
-    const before = served.probes.length;
-    const client = this.dial(served.listener.address);
-    await until(
-      () => client.lifecycleEvents.includes('open'),
-      'the client hears that it is connected',
-    );
-    const replica = served.probes[before];
-    if (replica === undefined) throw new Error('a client was told of a connection that is none');
+  /** Connects a client. Returns the client's side and the replica's side. */
+  async connect(server: ServingListener): Promise<readonly [ConnectionProbe, ConnectionProbe]> {
+    const before = server.probes.length;
+    const client = this.dial(server.listener.address);
+    await until(() => client.lifecycleEvents.includes('open'), 'the client connects');
+    const replica = server.probes[before];
+    if (replica === undefined) throw new Error('open was emitted before the replica accepted');
     return [client, replica];
   }
 
   async connectPair(
-    greet?: (party: ConnectionProbe) => void,
+    onAccept?: (probe: ConnectionProbe) => void,
   ): Promise<readonly [ConnectionProbe, ConnectionProbe]> {
-    return this.connect(await this.startServer(greet));
+    return this.connect(await this.startServer(onAccept));
   }
 
-  /** Enough turns for anything that was going to happen: two others exchange frames meanwhile. */
+  /** Lets pending events arrive, by exchanging frames on a separate connection. */
   async runRoundTrips(times = 50): Promise<void> {
-    const [one, two] = await this.connectPair();
+    const [client, replica] = await this.connectPair();
     for (let i = 1; i <= times; i++) {
-      one.send('there');
-      await until(() => two.frames.length === i, 'a frame goes there');
-      two.send('back');
-      await until(() => one.frames.length === i, 'a frame comes back');
+      client.send('ping');
+      await until(() => replica.frames.length === i, 'the ping arrives');
+      replica.send('pong');
+      await until(() => client.frames.length === i, 'the pong arrives');
     }
-    one.connection.close();
-    await until(() => two.isClosed, 'the end is heard');
+    client.connection.close();
+    await until(() => replica.isClosed, 'the replica side closes');
   }
 
   async close(): Promise<void> {
@@ -155,12 +152,9 @@ export class ClientTransportFixture {
   }
 }
 
-/** Queues frames until one is refused; gives how many were taken. */
-export function fillSendQueue(
-  from: ConnectionProbe,
-  frame: Uint8Array,
-  framesMax = 100_000,
-): number {
+/** Queues frames until one is refused. Returns the number accepted. */
+export function fillSendQueue(from: ConnectionProbe, frame: Uint8Array): number {
+  const framesMax = 100_000;
   for (let sent = 0; sent < framesMax; sent++) {
     if (!from.connection.send([frame])) return sent;
   }
@@ -169,17 +163,17 @@ export function fillSendQueue(
 
 export function defineClientCase(
   name: string,
-  play: (stage: ClientTransportFixture) => Promise<void>,
+  body: (fixture: ClientTransportFixture) => Promise<void>,
   limits: Partial<ClientTransportLimits> = {},
 ): ConformanceCase<OpenClientNetwork> {
   return {
     name,
     async run(open) {
-      const stage = new ClientTransportFixture(open(limits));
+      const fixture = new ClientTransportFixture(open(limits));
       try {
-        await play(stage);
+        await body(fixture);
       } finally {
-        await stage.close();
+        await fixture.close();
       }
     },
   };

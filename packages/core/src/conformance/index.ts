@@ -1,12 +1,13 @@
 /**
- * The kits: cases as data, one for each sentence of a port.
+ * Conformance suites: runner-independent test cases for implementations of each port.
  *
  * @module @rsl/core/conformance
  */
 export type { ConformanceCase } from './case.ts';
 export { clientTransportCases } from './client-transport-cases.ts';
 export type { OpenClientNetwork, ClientNetworkUnderTest } from './client-transport-fixture.ts';
-export { type TransportUnderTest, type OpenTransports, transportCases } from './transport-cases.ts';
+export { transportCases } from './transport-cases.ts';
+export type { TransportUnderTest, OpenTransports } from './transport-fixture.ts';
 export { failingLogStoreCases, fullLogStoreCases, logStoreCases } from './log-store-cases.ts';
 export type {
   FailingLogStore,

@@ -1,4 +1,4 @@
-/** What the cases of the LogStore kit share: how they open and use a store, and their records. */
+/** Helpers and sample records for the LogStore conformance suite. */
 import { crc32 } from 'node:zlib';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
@@ -7,33 +7,30 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogStore, StoredValue } from '../ports/log-store.ts';
 
-/** Opens the store of this case, again if it was closed; does not call `recover`. */
+/** Opens or reopens the store of the current case. Must not call `recover`. */
 export type OpenLogStore = () => Promise<LogStore>;
 
-/** A store whose medium can be made to fail at the next write. */
+/** A store whose writes can be made to fail. */
 export interface FailingLogStore {
   readonly log: LogStore;
-  /** Every write from now on fails. */
+  /** Makes every later write fail. */
   fail(this: void): void;
 }
 
-/** Opens a new store for one case, on a medium that works until it is told to fail. */
+/** Opens a new store for one case. Its disk works until `fail` is called. */
 export type OpenFailingLogStore = () => Promise<FailingLogStore>;
 
-/** A store whose medium can be made full, and given room again. */
+/** A store whose disk can be filled and freed again. */
 export interface FullLogStore {
   readonly log: LogStore;
-  /** There is no more room than what is allocated already. */
+  /** Leaves no free space beyond what the store has already allocated. */
   fill(this: void): void;
-  /** There is room again. */
+  /** Makes free space available again. */
   free(this: void): void;
 }
 
-/** Opens a new store for one case, on a medium that has room until it is filled. */
+/** Opens a new store for one case. Its disk has free space until `fill` is called. */
 export type OpenFullLogStore = () => Promise<FullLogStore>;
-
-export const KiB = 1024;
-export const MiB = 1024 * KiB;
 
 export interface RecoveredLog {
   readonly log: LogStore;
@@ -61,7 +58,7 @@ export const appendRecords = (log: LogStore, records: readonly LogRecord[]): Pro
     log.append(records, (error) => (error === undefined ? resolve() : reject(error)));
   });
 
-/** The same with plain byte arrays, whatever kind the store has. */
+/** Like `log.read`, but returns plain Uint8Arrays so that values compare equal. */
 export async function readValues(
   log: LogStore,
   from: Slot,
@@ -72,7 +69,7 @@ export async function readValues(
   return values.map((stored) => ({ ...stored, value: copyValue(stored.value) }));
 }
 
-/** A value's bytes are valid only during `visit`. */
+/** Copies a record, because a value's bytes are valid only during `visit`. */
 export function copyRecord(record: LogRecord): LogRecord {
   if (record.kind === 'decided') return { ...record, value: copyValue(record.value) };
   if (record.kind !== 'vote') return record;
@@ -102,6 +99,8 @@ export const voteRecord = (slot: Slot, round = 1, length?: number): LogRecord =>
   slot,
   vote: { ballot: ballotOf(round), value: votedValue(slot, round, length) },
 });
+export const voteRecords = (from: Slot, to: Slot, length?: number): LogRecord[] =>
+  range(from, to).map((slot) => voteRecord(slot, 1, length));
 export const decidedRecord = (slot: Slot): LogRecord => ({
   kind: 'decided',
   slot,
@@ -121,7 +120,7 @@ export const storedDecision = (slot: Slot): StoredValue => ({
 
 export const slotsOf = (values: readonly StoredValue[]): Slot[] => values.map(({ slot }) => slot);
 
-/** A store may keep the ballot of a vote that it forgets as a promise: a vote raises it (P1). */
+/** Filters out promises too: a store may turn the ballot of a truncated vote into a promise. */
 export const votesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'vote');
 

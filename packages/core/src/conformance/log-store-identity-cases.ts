@@ -1,13 +1,12 @@
-/** The LogStore kit: which store it is, where it stands, and another life. */
+/** LogStore conformance cases: store identity, position, retained records and `renew`. */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { ConformanceCase } from './case.ts';
+import { type ConformanceCase, MiB } from './case.ts';
 import {
   appendRecords,
   ballotOf,
   decidedRecord,
-  MiB,
   lastRecordOfKind,
   openTestLog,
   type OpenLogStore,
@@ -19,12 +18,12 @@ import {
   voteRecord,
 } from './log-store-fixture.ts';
 
-const promised = (records: readonly LogRecord[]): LogRecord[] =>
+const promisesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'promise');
 
 export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
-    name: 'position: counts what was ever stored, and never goes back',
+    name: 'position grows with each append and never decreases',
     async run(open) {
       const log = await openTestLog(open);
       let { position } = log.info();
@@ -41,7 +40,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'copied: no, for the files that the store made, however often they are opened',
+    name: 'does not report its original files as copied, even after a restart',
     async run(open) {
       const { info, log } = await openAndRecover(open);
       assert.equal(info.copied, 'no');
@@ -49,7 +48,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'the highest ballot voted in outlives its slot (P1)',
+    name: 'retains the highest vote ballot as a promise after truncation (P1)',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -60,34 +59,34 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
       log.truncate(3);
       await appendRecords(log, []);
       const { records } = await reopenLog(log, open);
-      const highest = promised(records).at(-1);
+      const highest = promisesOf(records).at(-1);
       assert.ok(highest?.kind === 'promise');
       assert.equal(compareBallots(highest.ballot, ballotOf(3)), 0);
     },
   },
   {
-    name: 'the newest standings stay, whatever is truncated',
+    name: 'retains the latest store versions after truncation',
     async run(open) {
       const log = await openTestLog(open);
-      const standing = { store: '00000000000000a1', count: 3, nonce: 2 ** 47, position: 2 ** 40 };
-      const standings: LogRecord = { kind: 'store-versions', storeVersions: [standing] };
+      const version = { store: '00000000000000a1', count: 3, nonce: 2 ** 47, position: 2 ** 40 };
+      const latest: LogRecord = { kind: 'store-versions', storeVersions: [version] };
       await appendRecords(log, [
         { kind: 'store-versions', storeVersions: [] },
-        standings,
+        latest,
         voteRecord(1),
       ]);
       log.truncate(2);
       await appendRecords(log, []);
       assert.deepEqual(
         lastRecordOfKind((await reopenLog(log, open)).records, 'store-versions'),
-        standings,
+        latest,
       );
     },
   },
   {
-    name: 'the longest lease stays, whatever is truncated (Q2)',
+    name: 'retains the longest lease after truncation (Q2)',
     async run(open) {
-      // Much more is appended than is kept; and the newest lease is not the longest.
+      // Append enough to force reclamation. The latest lease is deliberately not the longest.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'lease', leaseMs: 100 },
@@ -105,20 +104,20 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'renew: takes a new store id, durably before it resolves',
+    name: 'renew durably assigns a new store ID',
     async run(open) {
       const log = await openTestLog(open);
       const { store } = log.info();
-      const renewed = await log.renew();
-      assert.match(renewed, /^[0-9a-f]{16}$/);
-      assert.notEqual(renewed, store);
-      const again = await reopenLog(log, open);
-      assert.equal(again.info.store, renewed);
-      assert.equal(again.info.created, false);
+      const newStore = await log.renew();
+      assert.match(newStore, /^[0-9a-f]{16}$/);
+      assert.notEqual(newStore, store);
+      const reopened = await reopenLog(log, open);
+      assert.equal(reopened.info.store, newStore);
+      assert.equal(reopened.info.created, false);
     },
   },
   {
-    name: 'renew: of what the old one stored only what is decided stays (S2)',
+    name: 'renew retains only decided values (S2)',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -133,20 +132,23 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
         { kind: 'decided-through', slot: 2 },
       ]);
       await log.renew();
-      const again = await reopenLog(log, open);
+      const reopened = await reopenLog(log, open);
       const slots = (kind: 'vote' | 'decided'): number[] =>
-        again.records.flatMap((record) => (record.kind === kind ? [record.slot] : []));
+        reopened.records.flatMap((record) => (record.kind === kind ? [record.slot] : []));
       assert.deepEqual(slots('vote'), [1, 2]);
       assert.deepEqual(slots('decided'), [3, 6]);
-      for (const { ballot } of promised(again.records) as Extract<LogRecord, { kind: 'promise' }>[])
-        assert.ok(compareBallots(ballot, ballotOf(1)) <= 0, 'no promise but by a decided vote');
-      const values = await readValues(again.log, 1, 4, MiB);
+      for (const { ballot } of promisesOf(reopened.records) as Extract<
+        LogRecord,
+        { kind: 'promise' }
+      >[])
+        assert.ok(compareBallots(ballot, ballotOf(1)) <= 0, 'the old promise survived');
+      const values = await readValues(reopened.log, 1, 4, MiB);
       assert.deepEqual(values, [storedVote(1), storedVote(2), storedDecision(3)]);
-      assert.equal(again.info.lastSlot, 6);
+      assert.equal(reopened.info.lastSlot, 6);
     },
   },
   {
-    name: 'renew: the new store takes votes of its own, in the slots that the old one voted in',
+    name: 'after renew, stores new votes for slots that the old store voted in',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 5), voteRecord(2, 5)]);

@@ -1,10 +1,9 @@
-/** The LogStore kit: `read`, `truncate` and `close`. */
+/** LogStore conformance cases: `read`, `truncate` and `close`. */
 import assert from 'node:assert/strict';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { ConformanceCase } from './case.ts';
+import { type ConformanceCase, MiB } from './case.ts';
 import {
   type OpenLogStore,
-  MiB,
   openAndRecover,
   openTestLog,
   reopenLog,
@@ -13,6 +12,7 @@ import {
   ballotOf,
   valueOf,
   voteRecord,
+  voteRecords,
   storedVote,
   slotsOf,
   votesOf,
@@ -23,26 +23,20 @@ import {
 
 export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
-    name: 'read: the newest values of the consecutive slots from `from` up to `to`',
+    name: 'read returns the values of the slots in an inclusive range',
     async run(open) {
       const log = await openTestLog(open);
-      await appendRecords(
-        log,
-        range(1, 20).map((slot) => voteRecord(slot)),
-      );
+      await appendRecords(log, voteRecords(1, 20));
       assert.deepEqual(slotsOf(await log.read(5, 9, MiB)), [5, 6, 7, 8, 9]);
       assert.deepEqual(await readValues(log, 5, 5, MiB), [storedVote(5)]);
       assert.deepEqual(await readValues(log, 6, 5, MiB), []);
     },
   },
   {
-    name: 'at most `bytesMax` bytes of values but at least one value',
+    name: 'read respects bytesMax but returns at least one value',
     async run(open) {
       const log = await openTestLog(open);
-      await appendRecords(
-        log,
-        range(1, 9).map((slot) => voteRecord(slot, 1, 100)),
-      );
+      await appendRecords(log, voteRecords(1, 9, 100));
       assert.deepEqual(slotsOf(await log.read(1, 9, 350)), [1, 2, 3]);
       assert.deepEqual(slotsOf(await log.read(1, 9, 400)), [1, 2, 3, 4]);
       assert.deepEqual(slotsOf(await log.read(4, 9, 1)), [4]);
@@ -50,7 +44,7 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'ends before the first slot that is not stored',
+    name: 'read stops at the first missing slot',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1), voteRecord(2), voteRecord(4), voteRecord(9)]);
@@ -61,7 +55,7 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'sees every append whose `done` has run',
+    name: 'read reflects every completed append',
     async run(open) {
       const log = await openTestLog(open);
       for (const slot of range(1, 60)) {
@@ -76,22 +70,19 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'RSL_LOG_TRUNCATED below firstSlot',
+    name: 'read rejects with RSL_LOG_TRUNCATED below firstSlot',
     async run(open) {
       const log = await openTestLog(open);
-      await appendRecords(
-        log,
-        range(1, 5).map((slot) => voteRecord(slot)),
-      );
+      await appendRecords(log, voteRecords(1, 5));
       log.truncate(4);
       await assert.rejects(log.read(3, 5, MiB), { code: 'RSL_LOG_TRUNCATED', firstSlot: 4 });
       assert.deepEqual(slotsOf(await log.read(4, 5, MiB)), [4, 5]);
-      const again = (await reopenLog(log, open)).log;
-      await assert.rejects(again.read(1, 5, MiB), { code: 'RSL_LOG_TRUNCATED', firstSlot: 4 });
+      const reopened = (await reopenLog(log, open)).log;
+      await assert.rejects(reopened.read(1, 5, MiB), { code: 'RSL_LOG_TRUNCATED', firstSlot: 4 });
     },
   },
   {
-    name: 'RSL_LOG_CORRUPT where a stored value fails its checksum',
+    name: 'read rejects with RSL_LOG_CORRUPT if a value fails its checksum',
     async run(open) {
       const log = await openTestLog(open);
       const { bytes, checksum } = valueOf('not these bytes');
@@ -106,10 +97,10 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'truncate forgets slots below `before` and nothing else',
+    name: 'truncate removes only the slots below its argument',
     async run(open) {
       const log = await openTestLog(open);
-      const kept: LogRecord[] = [
+      const retained: LogRecord[] = [
         { kind: 'bootstrap', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(2) },
@@ -118,21 +109,18 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
         { kind: 'decided-through', slot: 6 },
         { kind: 'lease', leaseMs: 250 },
       ];
-      await appendRecords(log, kept);
-      await appendRecords(
-        log,
-        range(1, 8).map((slot) => voteRecord(slot)),
-      );
+      await appendRecords(log, retained);
+      await appendRecords(log, voteRecords(1, 8));
       log.truncate(7);
-      const again = await reopenLog(log, open);
-      assert.deepEqual(again.records, [...kept, voteRecord(7), voteRecord(8)]);
-      assert.deepEqual(slotsOf(await again.log.read(7, 9, MiB)), [7, 8]);
+      const reopened = await reopenLog(log, open);
+      assert.deepEqual(reopened.records, [...retained, voteRecord(7), voteRecord(8)]);
+      assert.deepEqual(slotsOf(await reopened.log.read(7, 9, MiB)), [7, 8]);
     },
   },
   {
-    name: 'promises, the newest configuration, bootstrap and start records stay',
+    name: 'truncate retains the latest record of each kind that holds no value',
     async run(open) {
-      // Much more is appended than is kept, so that the medium has to give room back.
+      // Append enough to force the store to reclaim space.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'bootstrap', membership: membershipOf(1) },
@@ -171,48 +159,47 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'firstSlot never goes back',
+    name: 'firstSlot never decreases',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1), voteRecord(2), voteRecord(3)]);
       log.truncate(3);
       log.truncate(2);
       assert.equal(log.info().firstSlot, 3);
-      const again = await reopenLog(log, open);
-      assert.equal(again.info.firstSlot, 3);
-      again.log.truncate(1);
-      assert.equal(again.log.info().firstSlot, 3);
+      const reopened = await reopenLog(log, open);
+      assert.equal(reopened.info.firstSlot, 3);
+      reopened.log.truncate(1);
+      assert.equal(reopened.log.info().firstSlot, 3);
     },
   },
   {
-    name: 'truncate past everything that is stored',
+    name: 'truncate may go past the last stored slot',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1), voteRecord(2)]);
       log.truncate(1_000);
       assert.equal(log.info().lastSlot, 0);
       await appendRecords(log, [voteRecord(1_000), voteRecord(1_001)]);
-      const again = await reopenLog(log, open);
-      assert.deepEqual(votesOf(again.records), [voteRecord(1_000), voteRecord(1_001)]);
-      assert.equal(again.info.firstSlot, 1_000);
-      assert.equal(again.info.lastSlot, 1_001);
+      const reopened = await reopenLog(log, open);
+      assert.deepEqual(votesOf(reopened.records), [voteRecord(1_000), voteRecord(1_001)]);
+      assert.equal(reopened.info.firstSlot, 1_000);
+      assert.equal(reopened.info.lastSlot, 1_001);
     },
   },
   {
-    name: 'truncate in constant time',
+    name: 'truncate takes effect at once and lets appends in flight complete',
     async run(open) {
-      // It returns at once, whatever is in flight, and what is in flight still completes.
       const log = await openTestLog(open);
-      const all = range(1, 50).map((slot) => appendRecords(log, [voteRecord(slot, 1, 30_000)]));
+      const appends = range(1, 50).map((slot) => appendRecords(log, [voteRecord(slot, 1, 30_000)]));
       for (const slot of range(1, 50)) log.truncate(slot);
       assert.equal(log.info().firstSlot, 50);
-      await Promise.all(all);
+      await Promise.all(appends);
       const { records } = await reopenLog(log, open);
       assert.deepEqual(votesOf(records), [voteRecord(50, 1, 30_000)]);
     },
   },
   {
-    name: 'close waits for every append, then gives up the lock',
+    name: 'close waits for every append, then unlocks the store',
     async run(open) {
       const log = await openTestLog(open);
       let durable = 0;
@@ -223,26 +210,26 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
       }
       await log.close();
       assert.equal(durable, 30);
-      const again = await openAndRecover(open);
-      assert.equal(again.records.length, 30);
-      await again.log.close();
+      const reopened = await openAndRecover(open);
+      assert.equal(reopened.records.length, 30);
+      await reopened.log.close();
     },
   },
   {
-    name: 'a second call of close does nothing',
+    name: 'close is idempotent',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1)]);
       await Promise.all([log.close(), log.close()]);
-      const again = await openAndRecover(open);
+      const reopened = await openAndRecover(open);
       await log.close();
-      await appendRecords(again.log, [voteRecord(2)]);
+      await appendRecords(reopened.log, [voteRecord(2)]);
       await assert.rejects(open(), { code: 'RSL_STORAGE_LOCKED' });
-      await again.log.close();
+      await reopened.log.close();
     },
   },
   {
-    name: 'a store that is opened and closed again and again stays as it is',
+    name: 'reopening a store repeatedly does not change its records',
     async run(open) {
       for (const start of range(1, 5)) {
         const { log, records } = await openAndRecover(open);

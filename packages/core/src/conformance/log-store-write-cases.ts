@@ -1,12 +1,10 @@
-/** The LogStore kit: what a store is, `recover` and `append`. */
+/** LogStore conformance cases: `info`, `recover` and `append`. */
 import assert from 'node:assert/strict';
 import { zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { ConformanceCase } from './case.ts';
+import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
   type OpenLogStore,
-  KiB,
-  MiB,
   openAndRecover,
   openTestLog,
   reopenLog,
@@ -23,7 +21,7 @@ import {
 
 export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
-    name: 'drawn at random when the store was created; never changes while it is the same store',
+    name: 'the store ID has 16 hex digits and survives a restart',
     async run(open) {
       const log = await openTestLog(open);
       const { store } = log.info();
@@ -32,7 +30,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'created: true if this opening found nothing and created the store',
+    name: 'created is true only for the open that creates the store',
     async run(open) {
       const first = await openAndRecover(open);
       assert.equal(first.info.created, true);
@@ -41,7 +39,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'firstSlot: 1 in a new store; lastSlot: 0 if there is none',
+    name: 'a new store is empty, with firstSlot 1 and lastSlot 0',
     async run(open) {
       const { log, info, records } = await openAndRecover(open);
       assert.equal(info.firstSlot, 1);
@@ -54,7 +52,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'lastSlot: the highest slot that a vote or a decided value is stored for',
+    name: 'lastSlot is the highest slot with a vote or a decided value',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -64,14 +62,14 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
         { kind: 'decided-through', slot: 50 },
       ]);
       assert.equal(log.info().lastSlot, 9);
-      const again = await reopenLog(log, open);
-      assert.equal(again.info.lastSlot, 9);
-      again.log.truncate(10);
-      assert.equal(again.log.info().lastSlot, 0);
+      const reopened = await reopenLog(log, open);
+      assert.equal(reopened.info.lastSlot, 9);
+      reopened.log.truncate(10);
+      assert.equal(reopened.log.info().lastSlot, 0);
     },
   },
   {
-    name: 'open takes the exclusive lock (S7)',
+    name: 'open takes an exclusive lock (S7)',
     async run(open) {
       const log = await openTestLog(open);
       await assert.rejects(open(), { code: 'RSL_STORAGE_LOCKED' });
@@ -80,7 +78,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'visits every stored record, and every other kind, in the order of their appends',
+    name: 'recover visits records of every kind in append order',
     async run(open) {
       const log = await openTestLog(open);
       for (const record of sampleRecords) await appendRecords(log, [record]);
@@ -89,7 +87,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'keeps the extremes of what records may hold',
+    name: 'stores the extreme values of record fields',
     async run(open) {
       const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 1, proposer: 65_535 };
       const records: LogRecord[] = [
@@ -112,7 +110,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'visits records of slots from firstSlot on',
+    name: 'recover skips slots below firstSlot',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -127,25 +125,25 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'a value’s bytes are valid during `visit`, whatever the size of the log',
+    name: 'recover passes valid value bytes to visit, even for a large log',
     async run(open) {
       const log = await openTestLog(open);
       const slots = 40;
       for (let slot = 1; slot <= slots; slot++)
         await appendRecords(log, [voteRecord(slot, 1, 128 * KiB)]);
       await log.close();
-      const again = await open();
+      const reopened = await open();
       let visited = 0;
-      await again.recover((record) => {
+      await reopened.recover((record) => {
         visited += 1;
         assert.deepEqual(record, voteRecord(visited, 1, 128 * KiB));
       });
-      await again.close();
+      await reopened.close();
       assert.equal(visited, slots);
     },
   },
   {
-    name: 'the newest record of a slot wins',
+    name: 'the latest record of a slot takes precedence',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 1), voteRecord(2, 1), voteRecord(3, 1)]);
@@ -155,24 +153,24 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
         storedVote(2, 2),
         storedVote(3, 1),
       ]);
-      const again = await reopenLog(log, open);
-      assert.deepEqual(again.records.at(-1), voteRecord(2, 2));
-      assert.deepEqual(await readValues(again.log, 2, 2, MiB), [storedVote(2, 2)]);
+      const reopened = await reopenLog(log, open);
+      assert.deepEqual(reopened.records.at(-1), voteRecord(2, 2));
+      assert.deepEqual(await readValues(reopened.log, 2, 2, MiB), [storedVote(2, 2)]);
     },
   },
   {
-    name: 'a decided value wins over any vote of the slot (P11)',
+    name: 'a decided value takes precedence over any vote for the slot (P11)',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 1), decidedRecord(2), voteRecord(3, 1)]);
       await appendRecords(log, [decidedRecord(1), voteRecord(2, 2)]);
-      const wanted = [storedDecision(1), storedDecision(2), storedVote(3, 1)];
-      assert.deepEqual(await readValues(log, 1, 3, MiB), wanted);
-      assert.deepEqual(await readValues((await reopenLog(log, open)).log, 1, 3, MiB), wanted);
+      const expected = [storedDecision(1), storedDecision(2), storedVote(3, 1)];
+      assert.deepEqual(await readValues(log, 1, 3, MiB), expected);
+      assert.deepEqual(await readValues((await reopenLog(log, open)).log, 1, 3, MiB), expected);
     },
   },
   {
-    name: 'append: all records or none',
+    name: 'append stores all records of a large batch',
     async run(open) {
       const log = await openTestLog(open);
       const records = range(1, 500).map((slot) => voteRecord(slot, 1, slot * 3));
@@ -181,23 +179,23 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: '`done` runs when they are durable, in call order',
+    name: 'append callbacks run in call order, once the records are durable',
     async run(open) {
       const log = await openTestLog(open);
       const order: number[] = [];
-      const all = range(1, 200).map((slot) =>
+      const appends = range(1, 200).map((slot) =>
         appendRecords(
           log,
           slot % 10 === 0 ? [] : [voteRecord(slot, 1, 1 + (slot % 7) * 5_000)],
         ).then(() => order.push(slot)),
       );
-      await Promise.all(all);
+      await Promise.all(appends);
       assert.deepEqual(order, range(1, 200));
       assert.equal((await reopenLog(log, open)).records.length, 180);
     },
   },
   {
-    name: '`done` never runs before `append` has returned',
+    name: 'append never calls its callback synchronously',
     async run(open) {
       const log = await openTestLog(open);
       for (const records of [[voteRecord(1)], [], [voteRecord(2)]]) {
@@ -215,7 +213,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'an append inside `done` is like any other',
+    name: 'append may be called from an append callback',
     async run(open) {
       const log = await openTestLog(open);
       const order: string[] = [];
@@ -235,7 +233,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'with no records it waits for every earlier append',
+    name: 'an empty append waits for every earlier append',
     async run(open) {
       const log = await openTestLog(open);
       let durable = 0;
@@ -251,7 +249,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'the bytes of values are taken over: nobody writes them',
+    name: 'append does not modify the bytes of values',
     async run(open) {
       const log = await openTestLog(open);
       const record = voteRecord(1, 1, 70_000);
@@ -261,7 +259,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'values of a megabyte, and many of them in one append',
+    name: 'stores several values of a megabyte or more in one append',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -270,9 +268,10 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
         voteRecord(3, 1, MiB + 1),
       ]);
       await appendRecords(log, [voteRecord(4, 1, 5)]);
-      const again = await reopenLog(log, open);
-      assert.equal(again.records.length, 4);
-      const sizes = (await again.log.read(1, 4, 64 * MiB)).map(({ value }) => value.bytes.length);
+      const reopened = await reopenLog(log, open);
+      assert.equal(reopened.records.length, 4);
+      const values = await reopened.log.read(1, 4, 64 * MiB);
+      const sizes = values.map(({ value }) => value.bytes.length);
       assert.deepEqual(sizes, [MiB, 9 * MiB, MiB + 1, 5]);
     },
   },

@@ -1,16 +1,11 @@
-/**
- * The SnapshotStore kit: one case for each sentence of the port, with its words. A case calls
- * `open` twice to mean "restart"; every case needs a medium of its own that is empty at first.
- */
+/** The SnapshotStore conformance suites. */
 import assert from 'node:assert/strict';
-import type { SnapshotStore } from '../ports/snapshot-store.ts';
-import type { ConformanceCase } from './case.ts';
+import { type ConformanceCase, withClosing } from './case.ts';
 import {
   sampleDescriptor,
   sampleContent,
   commitSnapshot,
   readContent,
-  assertRejectsWithCode,
   expectedMeta,
   type OpenFullSnapshotStore,
   type OpenSnapshotStore,
@@ -18,7 +13,7 @@ import {
   writeInChunks,
 } from './snapshot-store-fixture.ts';
 
-const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
+const createCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   {
     name: 'a new store has no snapshot',
     async run(open) {
@@ -26,7 +21,7 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'list: the committed snapshots, the newest slot first, also after a restart',
+    name: 'list returns committed snapshots, highest slot first, even after a restart',
     async run(open) {
       const store = await open();
       for (const slot of [2, 9, 4]) await commitSnapshot(store, slot, 1_000 + slot);
@@ -37,7 +32,7 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'a meta tells its slot, membership, layout, the bytes of its content and their SHA-256',
+    name: 'commit returns the slot, membership, layout, content size and SHA-256 digest',
     async run(open) {
       const store = await open();
       for (const bytes of [0, 1, 100_000]) {
@@ -47,17 +42,17 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'where: where a committed snapshot is, for people; each in its own place',
+    name: 'locationOf returns a distinct, non-empty location for each snapshot',
     async run(open) {
       const store = await open();
       const metas = [await commitSnapshot(store, 1, 10), await commitSnapshot(store, 2, 10)];
-      const places = metas.map((meta) => store.locationOf(meta));
-      assert.ok(places.every((place) => place.length > 0));
-      assert.equal(new Set(places).size, 2);
+      const locations = metas.map((meta) => store.locationOf(meta));
+      assert.ok(locations.every((location) => location.length > 0));
+      assert.equal(new Set(locations).size, 2);
     },
   },
   {
-    name: 'create: visible once it is committed, and not before',
+    name: 'a new snapshot is listed only after commit',
     async run(open) {
       const store = await open();
       const writer = await store.create(sampleDescriptor(3));
@@ -68,7 +63,7 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'create: takes the place of one of the same slot',
+    name: 'a new snapshot replaces an existing one for the same slot',
     async run(open) {
       const store = await open();
       await commitSnapshot(store, 3, 100);
@@ -78,17 +73,17 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'create: one at a time, RSL_INVALID_OPTION while another is being written',
+    name: 'create rejects with RSL_INVALID_OPTION while another snapshot is being created',
     async run(open) {
       const store = await open();
       const writer = await store.create(sampleDescriptor(1));
-      await assertRejectsWithCode('RSL_INVALID_OPTION', store.create(sampleDescriptor(2)));
+      await assert.rejects(store.create(sampleDescriptor(2)), { code: 'RSL_INVALID_OPTION' });
       await writer.abort();
       await commitSnapshot(store, 2, 10);
     },
   },
   {
-    name: 'abort: nothing of it stays; after commit, and a second time, it does nothing',
+    name: 'abort discards the snapshot, is idempotent, and does nothing after commit',
     async run(open) {
       const store = await open();
       const writer = await store.create(sampleDescriptor(5));
@@ -103,29 +98,29 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'leave: of a new one, as abort',
+    name: 'suspend acts like abort on a snapshot that is not a copy',
     async run(open) {
       const store = await open();
       const writer = await store.create(sampleDescriptor(5));
       await writeInChunks(writer, sampleContent(5_000));
       await writer.suspend();
       assert.deepEqual(await store.list(), []);
-      const again = await store.create(sampleDescriptor(5));
-      assert.equal(again.bytes, 0);
-      await again.abort();
+      const retry = await store.create(sampleDescriptor(5));
+      assert.equal(retry.bytes, 0);
+      await retry.abort();
     },
   },
   {
-    name: 'write: any number of bytes at a time',
+    name: 'write accepts chunks of any size',
     async run(open) {
       const store = await open();
       const content = sampleContent(300_000);
       const writer = await store.create(sampleDescriptor(1));
-      let at = 0;
+      let offset = 0;
       for (const length of [0, 1, 65_535, 65_536, 1, 100_000, 300_000]) {
-        assert.equal(writer.bytes, at);
-        await writer.write(content.slice(at, at + length));
-        at = Math.min(content.length, at + length);
+        assert.equal(writer.bytes, offset);
+        await writer.write(content.slice(offset, offset + length));
+        offset = Math.min(content.length, offset + length);
       }
       const meta = await writer.commit();
       assert.equal(meta.bytes, content.length);
@@ -136,7 +131,7 @@ const newCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
 
 const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   {
-    name: 'copy: becomes the snapshot that somebody else has',
+    name: "copy stores another replica's snapshot under the same metadata",
     async run(open) {
       const store = await open();
       const meta = expectedMeta(7, 200_000);
@@ -149,7 +144,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'copy: goes on after the verified bytes that an earlier one of the very same left',
+    name: 'copy resumes a suspended copy of the same snapshot after a restart',
     async run(open) {
       const meta = expectedMeta(7, 3_000_000);
       const content = sampleContent(3_000_000);
@@ -167,7 +162,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'left: of which one a copy has left bytes for a later one to go on with',
+    name: 'findPartialCopy reports a suspended copy until it is aborted',
     async run(open) {
       const meta = expectedMeta(7, 3_000_000);
       let store = await open();
@@ -183,32 +178,32 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'copy: what another one left is removed',
+    name: 'copy deletes a partial copy of a different snapshot',
     async run(open) {
       const store = await open();
       const first = await store.copy(expectedMeta(7, 3_000_000));
       await writeInChunks(first, sampleContent(2_500_000));
       await first.suspend();
       await (await store.copy(expectedMeta(8, 10))).abort();
-      const again = await store.copy(expectedMeta(7, 3_000_000));
-      assert.equal(again.bytes, 0);
-      await again.abort();
+      const retry = await store.copy(expectedMeta(7, 3_000_000));
+      assert.equal(retry.bytes, 0);
+      await retry.abort();
     },
   },
   {
-    name: 'copy: one at a time, beside one of create',
+    name: 'allows one copy at a time, concurrently with one create',
     async run(open) {
       const store = await open();
       const created = await store.create(sampleDescriptor(2));
       const copied = await store.copy(expectedMeta(3, 10));
-      await assertRejectsWithCode('RSL_INVALID_OPTION', store.copy(expectedMeta(4, 10)));
+      await assert.rejects(store.copy(expectedMeta(4, 10)), { code: 'RSL_INVALID_OPTION' });
       await copied.abort();
       await created.abort();
       await (await store.copy(expectedMeta(4, 10))).abort();
     },
   },
   {
-    name: 'commit: a copy that is not its meta’s rejects with RSL_SNAPSHOT_CORRUPT, and is removed',
+    name: 'commit rejects with RSL_SNAPSHOT_CORRUPT and deletes a copy with the wrong content',
     async run(open) {
       const store = await open();
       const meta = expectedMeta(7, 1_000);
@@ -219,7 +214,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
         const writer = await store.copy(meta);
         assert.equal(writer.bytes, 0);
         await writeInChunks(writer, wrong);
-        await assertRejectsWithCode('RSL_SNAPSHOT_CORRUPT', writer.commit());
+        await assert.rejects(writer.commit(), { code: 'RSL_SNAPSHOT_CORRUPT' });
         assert.deepEqual(await store.list(), []);
       }
       const writer = await store.copy(meta);
@@ -231,7 +226,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
 
 const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   {
-    name: 'read: at least one byte and at most bytesMax from offset on, none at the end',
+    name: 'read returns 1 to bytesMax bytes from the offset, and none at the end',
     async run(open) {
       const store = await open();
       const meta = await commitSnapshot(store, 1, 100_000);
@@ -246,7 +241,7 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
       ] as const) {
         const bytes = await reader.read(offset, bytesMax);
         assert.ok(bytes.length >= 1 && bytes.length <= bytesMax);
-        assert.deepEqual(plain(bytes), content.slice(offset, offset + bytes.length));
+        assert.deepEqual(plainCopy(bytes), content.slice(offset, offset + bytes.length));
       }
       assert.equal((await reader.read(100_000, 10)).length, 0);
       assert.equal((await reader.read(100_001, 10)).length, 0);
@@ -255,32 +250,32 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'read: the bytes are given away',
+    name: 'read returns bytes that the caller may modify or transfer',
     async run(open) {
       const store = await open();
       const reader = await store.open(await commitSnapshot(store, 1, 5_000));
-      const given = await reader.read(0, 5_000);
-      const bytes = plain(given);
-      given.fill(0);
-      structuredClone(given, { transfer: [given.buffer as ArrayBuffer] });
-      assert.deepEqual(plain(await reader.read(0, bytes.length)), bytes);
+      const returned = await reader.read(0, 5_000);
+      const bytes = plainCopy(returned);
+      returned.fill(0);
+      structuredClone(returned, { transfer: [returned.buffer as ArrayBuffer] });
+      assert.deepEqual(plainCopy(await reader.read(0, bytes.length)), bytes);
       await reader.close();
     },
   },
   {
-    name: 'open: RSL_SNAPSHOT_GONE if it is not, or not any more, among the committed ones',
+    name: 'open rejects with RSL_SNAPSHOT_GONE for an unknown, replaced or discarded snapshot',
     async run(open) {
       const store = await open();
       const first = await commitSnapshot(store, 1, 10);
-      await assertRejectsWithCode('RSL_SNAPSHOT_GONE', store.open(expectedMeta(2, 10)));
+      await assert.rejects(store.open(expectedMeta(2, 10)), { code: 'RSL_SNAPSHOT_GONE' });
       const second = await commitSnapshot(store, 1, 11);
-      await assertRejectsWithCode('RSL_SNAPSHOT_GONE', store.open(first));
+      await assert.rejects(store.open(first), { code: 'RSL_SNAPSHOT_GONE' });
       await store.discard(2);
-      await assertRejectsWithCode('RSL_SNAPSHOT_GONE', store.open(second));
+      await assert.rejects(store.open(second), { code: 'RSL_SNAPSHOT_GONE' });
     },
   },
   {
-    name: 'a reader: stays readable whatever is discarded or takes its place, until it is closed',
+    name: 'an open snapshot stays readable after it is replaced or discarded',
     async run(open) {
       const store = await open();
       const meta = await commitSnapshot(store, 1, 600_000);
@@ -291,7 +286,7 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
       assert.deepEqual(await store.list(), []);
       await reader.verify();
       assert.deepEqual(
-        plain(await reader.read(1_000, 10)),
+        plainCopy(await reader.read(1_000, 10)),
         sampleContent(600_000).slice(1_000, 1_010),
       );
       await other.verify();
@@ -301,7 +296,7 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'discard: removes the snapshots of slots below, also after a restart',
+    name: 'discard durably removes the snapshots below a slot',
     async run(open) {
       const store = await open();
       for (const slot of [1, 2, 3]) await commitSnapshot(store, slot, 10);
@@ -313,7 +308,7 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'condemn: not listed any more, not after a restart either; others stay',
+    name: 'quarantine durably hides only the matching snapshot',
     async run(open) {
       const store = await open();
       for (const slot of [1, 2, 3]) await commitSnapshot(store, slot, 10);
@@ -325,7 +320,7 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'close: aborts what is being written, closes what is read; a second call does nothing',
+    name: 'close aborts writers, closes readers and is idempotent',
     async run(open) {
       const store = await open();
       const meta = await commitSnapshot(store, 1, 10);
@@ -333,24 +328,27 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
       await writeInChunks(await store.create(sampleDescriptor(2)), sampleContent(10));
       await store.close();
       await store.close();
-      const again = await open();
-      assert.deepEqual(await again.list(), [meta]);
-      await commitSnapshot(again, 2, 10);
+      const reopened = await open();
+      assert.deepEqual(await reopened.list(), [meta]);
+      await commitSnapshot(reopened, 2, 10);
     },
   },
 ];
 
-/** One case for each sentence of the port `SnapshotStore`. */
+/**
+ * The cases that every `SnapshotStore` must pass. Each case needs its own, initially empty storage,
+ * and calls `open` again to simulate a restart.
+ */
 export const snapshotStoreCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
-  ...newCases,
+  ...createCases,
   ...copyCases,
   ...readCases,
 ].map(withClosing);
 
-/** For media that can be made full. */
+/** Additional cases for stores whose disk can be filled. */
 export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotStore>[] = [
   {
-    name: 'RSL_STORAGE_FULL: old ones stay as they were, and with room it can be written (S5)',
+    name: 'a full disk fails with RSL_STORAGE_FULL, spares old snapshots and is recoverable (S5)',
     async run(open) {
       const { fill, free, store } = await open();
       const meta = await commitSnapshot(store, 1, 1_000);
@@ -360,7 +358,7 @@ export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotSt
         await writeInChunks(writer, sampleContent(5_000_000));
         return writer.commit();
       };
-      await assertRejectsWithCode('RSL_STORAGE_FULL', write());
+      await assert.rejects(write(), { code: 'RSL_STORAGE_FULL' });
       await writer.abort();
       assert.deepEqual(await store.list(), [meta]);
       assert.deepEqual(await readContent(store, meta), sampleContent(1_000));
@@ -371,25 +369,4 @@ export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotSt
   },
 ];
 
-const plain = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);
-
-/** Closes what a case leaves open, also when it fails. */
-function withClosing(
-  theCase: ConformanceCase<OpenSnapshotStore>,
-): ConformanceCase<OpenSnapshotStore> {
-  return {
-    name: theCase.name,
-    async run(open) {
-      const stores: SnapshotStore[] = [];
-      try {
-        await theCase.run(async () => {
-          const store = await open();
-          stores.push(store);
-          return store;
-        });
-      } finally {
-        for (const store of stores) await store.close();
-      }
-    },
-  };
-}
+const plainCopy = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);

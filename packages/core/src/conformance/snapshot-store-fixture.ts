@@ -1,4 +1,4 @@
-/** What the cases of the SnapshotStore kit share. */
+/** Helpers and sample data for the SnapshotStore conformance suite. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { Membership } from '../paxos/membership.ts';
@@ -10,19 +10,19 @@ import type {
   SnapshotWriter,
 } from '../ports/snapshot-store.ts';
 
-/** Opens the store of this case, again if it was closed. */
+/** Opens or reopens the store of the current case. */
 export type OpenSnapshotStore = () => Promise<SnapshotStore>;
 
-/** A store whose medium can be made full, and given room again. */
+/** A store whose disk can be filled and freed again. */
 export interface FullSnapshotStore {
   readonly store: SnapshotStore;
-  /** There is room for a few bytes more. */
+  /** Leaves only a few bytes of free space. */
   fill(this: void): void;
-  /** There is room again for all that a case writes. */
+  /** Frees enough space for everything that a case writes. */
   free(this: void): void;
 }
 
-/** Opens a store on a medium that is about to be full. */
+/** Opens a new store for one case. Its disk has free space until `fill` is called. */
 export type OpenFullSnapshotStore = () => Promise<FullSnapshotStore>;
 
 const membership: Membership = {
@@ -39,15 +39,15 @@ export const sampleDescriptor = (slot: Slot): SnapshotDescriptor => ({
   layout: 1,
 });
 
-const contents = new Map<number, Uint8Array>();
+const contentCache = new Map<number, Uint8Array>();
 
-/** Content of so many bytes: the same each time, no two lengths alike. */
+/** Returns deterministic content whose pattern depends on its length. */
 export function sampleContent(length: number): Uint8Array {
-  let bytes = contents.get(length);
+  let bytes = contentCache.get(length);
   if (bytes === undefined) {
     bytes = new Uint8Array(length);
-    for (let at = 0; at < length; at += 1) bytes[at] = (at * 31 + (at >> 8) * 7 + length) & 0xff;
-    contents.set(length, bytes);
+    for (let i = 0; i < length; i += 1) bytes[i] = (i * 31 + (i >> 8) * 7 + length) & 0xff;
+    contentCache.set(length, bytes);
   }
   return bytes;
 }
@@ -58,10 +58,9 @@ export const expectedMeta = (slot: Slot, length: number): SnapshotMeta => ({
   digest: createHash('sha256').update(sampleContent(length)).digest('hex'),
 });
 
-/** Some at a time, as whoever saves or fetches does. */
 export async function writeInChunks(writer: SnapshotWriter, bytes: Uint8Array): Promise<void> {
   const step = 40_000;
-  for (let at = 0; at < bytes.length; at += step) await writer.write(bytes.slice(at, at + step));
+  for (let i = 0; i < bytes.length; i += step) await writer.write(bytes.slice(i, i + step));
 }
 
 export async function commitSnapshot(
@@ -77,11 +76,11 @@ export async function commitSnapshot(
 export async function readContent(store: SnapshotStore, meta: SnapshotMeta): Promise<Uint8Array> {
   const reader = await store.open(meta);
   const bytes = new Uint8Array(meta.bytes);
-  for (let at = 0; at < meta.bytes; ) {
-    const part = await reader.read(at, 70_000);
-    assert.ok(part.length > 0);
-    bytes.set(part, at);
-    at += part.length;
+  for (let offset = 0; offset < meta.bytes; ) {
+    const chunk = await reader.read(offset, 70_000);
+    assert.ok(chunk.length > 0);
+    bytes.set(chunk, offset);
+    offset += chunk.length;
   }
   await reader.verify();
   await reader.close();
@@ -89,14 +88,3 @@ export async function readContent(store: SnapshotStore, meta: SnapshotMeta): Pro
 }
 
 export const slotsOf = (metas: readonly SnapshotMeta[]): Slot[] => metas.map(({ slot }) => slot);
-
-export async function assertRejectsWithCode(
-  code: string,
-  promise: Promise<unknown>,
-): Promise<void> {
-  const error = await promise.then(
-    () => undefined,
-    (reason: unknown) => reason as { code?: unknown },
-  );
-  assert.equal(error?.code, code);
-}

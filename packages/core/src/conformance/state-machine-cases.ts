@@ -1,6 +1,6 @@
 /**
- * The StateMachine kit, for the user's own program: what a replica relies on, and cannot check
- * while it runs. The commands are the user's; the more of the program they reach, the better.
+ * The StateMachine conformance suite. It checks properties of an application's state machine that a
+ * replica relies on but cannot verify at run time.
  */
 import assert from 'node:assert/strict';
 import { copyBytes } from '../codec/bytes.ts';
@@ -8,21 +8,20 @@ import { SavedImage } from '../application/saved-image.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
-/** A state machine for one case, and what it is given. */
+/** A state machine and the commands to test it with. The more code they cover, the better. */
 export interface StateMachineUnderTest {
-  /** New and empty at each call. */
+  /** A new, empty state machine. */
   readonly machine: StateMachine;
-  /** At least 20 commands, in an order in which they make sense; the same at each call. */
+  /** At least 20 commands in a valid order, identical for every instance. */
   readonly commands: readonly Uint8Array[];
 }
 
-/** Makes one; called several times by one case. */
+/** Creates a state machine under test. A case may call this several times. */
 export type OpenStateMachine = () => StateMachineUnderTest;
 
 const startMs = 1_700_000_000_000;
 
-/** Takes results and gives them back. */
-class Collected implements BatchResults {
+class ResultCollector implements BatchResults {
   readonly results: Uint8Array[] = [];
 
   isWanted(): boolean {
@@ -30,12 +29,11 @@ class Collected implements BatchResults {
   }
 
   push(result: Uint8Array): void {
-    // The machine may use the same bytes for the next one.
+    // The state machine may reuse the buffer for the next result.
     this.results.push(copyBytes(result));
   }
 }
 
-/** Commands as one slot. */
 function batchOf(slot: number, timeMs: number, commands: readonly Uint8Array[]): Batch {
   const ends: number[] = [];
   let length = 0;
@@ -54,113 +52,113 @@ function batchOf(slot: number, timeMs: number, commands: readonly Uint8Array[]):
   };
 }
 
-/** Executes the commands, so many to a slot, a millisecond apart; gives every result. */
-function executed(
+/** Executes `perSlot` commands per slot, with slots 1 ms apart. Returns all results. */
+function executeAll(
   machine: StateMachine,
   commands: readonly Uint8Array[],
   perSlot: number,
   firstSlot = 1,
 ): Buffer[] {
   const results: Buffer[] = [];
-  for (let at = 0, slot = firstSlot; at < commands.length; at += perSlot, slot += 1) {
-    const collected = new Collected();
-    const some = commands.slice(at, at + perSlot);
-    machine.execute(batchOf(slot, startMs + slot, some), collected);
-    assert.equal(collected.results.length, some.length, 'one result for each command');
-    results.push(...collected.results.map((bytes) => Buffer.from(bytes)));
+  for (let first = 0, slot = firstSlot; first < commands.length; first += perSlot, slot += 1) {
+    const collector = new ResultCollector();
+    const batch = commands.slice(first, first + perSlot);
+    machine.execute(batchOf(slot, startMs + slot, batch), collector);
+    assert.equal(collector.results.length, batch.length, 'expected one result per command');
+    results.push(...collector.results.map((bytes) => Buffer.from(bytes)));
   }
   return results;
 }
 
-async function saved(machine: StateMachine): Promise<Buffer> {
+async function saveState(machine: StateMachine): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of machine.save()) chunks.push(Buffer.from(chunk));
   return Buffer.concat(chunks);
 }
 
 async function* inChunks(bytes: Uint8Array, size: number): AsyncIterable<Uint8Array> {
-  for (let at = 0; at < bytes.length; at += size) yield bytes.slice(at, at + size);
+  for (let i = 0; i < bytes.length; i += size) yield bytes.slice(i, i + size);
 }
 
 const perSlot = 5;
 
-/** For every StateMachine. */
+/** The cases that every `StateMachine` must pass. */
 export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
   {
-    name: 'the same batches in the same order give the same results',
+    name: 'the same batches produce the same results',
     async run(open) {
-      const [one, two] = [open(), open()];
+      const [a, b] = [open(), open()];
       assert.deepEqual(
-        executed(one.machine, one.commands, perSlot),
-        executed(two.machine, two.commands, perSlot),
+        executeAll(a.machine, a.commands, perSlot),
+        executeAll(b.machine, b.commands, perSlot),
       );
     },
   },
   {
-    name: 'the same batches in the same order give the same snapshot everywhere',
+    name: 'the same batches produce the same snapshot',
     async run(open) {
-      const [one, two] = [open(), open()];
-      executed(one.machine, one.commands, perSlot);
-      executed(two.machine, two.commands, perSlot);
-      assert.deepEqual(await saved(one.machine), await saved(two.machine));
+      const [a, b] = [open(), open()];
+      executeAll(a.machine, a.commands, perSlot);
+      executeAll(b.machine, b.commands, perSlot);
+      assert.deepEqual(await saveState(a.machine), await saveState(b.machine));
     },
   },
   {
-    name: 'pushes exactly `batch.count` results, also for no command at all',
+    name: 'execute pushes exactly batch.count results, even for an empty batch',
     async run(open) {
       const { machine, commands } = open();
-      executed(machine, commands, 1);
-      const collected = new Collected();
-      machine.execute(batchOf(commands.length + 1, startMs * 2, []), collected);
-      assert.equal(collected.results.length, 0);
+      executeAll(machine, commands, 1);
+      const collector = new ResultCollector();
+      machine.execute(batchOf(commands.length + 1, startMs * 2, []), collector);
+      assert.equal(collector.results.length, 0);
     },
   },
   {
-    name: 'load replaces the whole state by a saved one',
+    name: 'load replaces the entire state with the saved state',
     async run(open) {
-      const [one, two, fresh] = [open(), open(), open()];
-      const half = Math.floor(one.commands.length / 2);
-      executed(one.machine, one.commands.slice(0, half), perSlot);
-      executed(two.machine, two.commands, perSlot);
-      const state = await saved(one.machine);
-      // Over a state that is there already, and over none.
-      await two.machine.load(inChunks(state, 7));
+      const [a, b, fresh] = [open(), open(), open()];
+      const half = Math.floor(a.commands.length / 2);
+      executeAll(a.machine, a.commands.slice(0, half), perSlot);
+      executeAll(b.machine, b.commands, perSlot);
+      const state = await saveState(a.machine);
+      // Load over both an existing state and an empty one.
+      await b.machine.load(inChunks(state, 7));
       await fresh.machine.load(inChunks(state, 1 << 20));
-      const rest = one.commands.slice(half);
-      const expected = executed(one.machine, rest, perSlot, half + 1);
-      assert.deepEqual(executed(two.machine, rest, perSlot, half + 1), expected);
-      assert.deepEqual(executed(fresh.machine, rest, perSlot, half + 1), expected);
-      assert.deepEqual(await saved(fresh.machine), await saved(one.machine));
+      const rest = a.commands.slice(half);
+      const expected = executeAll(a.machine, rest, perSlot, half + 1);
+      assert.deepEqual(executeAll(b.machine, rest, perSlot, half + 1), expected);
+      assert.deepEqual(executeAll(fresh.machine, rest, perSlot, half + 1), expected);
+      assert.deepEqual(await saveState(fresh.machine), await saveState(a.machine));
     },
   },
   {
-    name: 'save gives a frozen view: later executions do not change what it yields',
+    name: 'save returns a frozen view that later commands do not change',
     async run(open) {
-      const [one, two] = [open(), open()];
-      const half = Math.floor(one.commands.length / 2);
-      executed(one.machine, one.commands.slice(0, half), perSlot);
-      executed(two.machine, two.commands.slice(0, half), perSlot);
-      // Read it as a replica does: the first chunk at once, the rest later.
-      const view = new SavedImage(new Uint8Array(0), one.machine.save());
-      executed(one.machine, one.commands.slice(half), perSlot, half + 1);
+      const [a, b] = [open(), open()];
+      const half = Math.floor(a.commands.length / 2);
+      executeAll(a.machine, a.commands.slice(0, half), perSlot);
+      executeAll(b.machine, b.commands.slice(0, half), perSlot);
+      // Read the image as a replica does: the first chunk immediately, the rest later.
+      const view = new SavedImage(new Uint8Array(0), a.machine.save());
+      executeAll(a.machine, a.commands.slice(half), perSlot, half + 1);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));
-      assert.deepEqual(Buffer.concat(chunks), await saved(two.machine));
+      assert.deepEqual(Buffer.concat(chunks), await saveState(b.machine));
     },
   },
   {
-    name: 'wakeAtMs goes on once its time has passed',
+    name: 'wakeAtMs advances once its time has been reached',
     async run(open) {
       const { machine, commands } = open();
-      executed(machine, commands, perSlot);
-      // Or a leader would propose batches without commands for ever.
+      executeAll(machine, commands, perSlot);
+      // Otherwise the leader would propose empty batches forever.
       for (let slot = commands.length + 1, turns = 0; turns < 1_000; slot += 1, turns += 1) {
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;
         const timeMs = Math.max(wakeAtMs, startMs + slot);
-        machine.execute(batchOf(slot, timeMs, []), new Collected());
+        machine.execute(batchOf(slot, timeMs, []), new ResultCollector());
         const next = machine.wakeAtMs?.();
-        assert.ok(next === undefined || next > timeMs, `still ${next} at ${timeMs}`);
+        assert.ok(next === undefined || next > timeMs, `wakeAtMs is still ${next} at ${timeMs}`);
       }
     },
   },

@@ -1,3 +1,4 @@
+/** Fixtures for the Transport conformance suite. */
 import assert from 'node:assert/strict';
 import type { Limits } from '../limits.ts';
 import type { Addresses, ReplicaId, StoreId } from '../paxos/membership.ts';
@@ -10,16 +11,16 @@ import type {
   Transport,
 } from '../ports/transport.ts';
 
-/** A transport, for one case, and where it is. */
+/** A listening transport and its addresses. */
 export interface TransportUnderTest {
   readonly transport: Transport;
-  /** How peers name it, for example `{ tcp: '127.0.0.1:7001' }`. */
+  /** How peers reach the transport, for example `{ tcp: '127.0.0.1:7001' }`. */
   readonly addresses: Addresses;
 }
 
 /**
- * Opens one more transport. All that one case opens can reach each other. `limits` are those that
- * the case needs to differ from the defaults. The case closes what it opened.
+ * Opens a transport. All transports of one case must be able to reach each other. `limits`
+ * overrides the defaults. The case closes every transport that it opens.
  */
 export type OpenTransports = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
 
@@ -28,7 +29,7 @@ export type RecordedTransportEvent =
   | { readonly kind: 'frame'; readonly peer: PeerIdentity; readonly bytes: Uint8Array }
   | { readonly kind: 'drain'; readonly to: ReplicaId };
 
-/** One process that serves one group, and all that its transport told it. */
+/** One group's endpoint on a transport, with a record of its events. */
 export interface TestPeer {
   readonly local: LocalIdentity;
   readonly transport: Transport;
@@ -44,21 +45,20 @@ export interface TestPeerOptions {
   readonly instance?: number;
 }
 
-const deadlineMs = 20_000;
+const timeoutMs = 20_000;
 
-/** Lets everything happen that is waiting now. */
 export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Looks again and again; fails with `what` after a deadline that only a broken transport meets. */
-export async function until(holds: () => boolean, what: string): Promise<void> {
-  const giveUpMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    assert.ok(performance.now() < giveUpMs, `not within ${deadlineMs} ms: ${what}`);
+/** Polls until `condition` holds. The deadline is long enough that only a bug exceeds it. */
+export async function until(condition: () => boolean, description: string): Promise<void> {
+  const deadlineMs = performance.now() + timeoutMs;
+  while (!condition()) {
+    assert.ok(performance.now() < deadlineMs, `timed out after ${timeoutMs} ms: ${description}`);
     await nextTurn();
   }
 }
 
-/** What the actors of one case stand on; it is cleared away when the case ends. */
+/** Opens transports and peers for one case, and closes them when it ends. */
 export class TransportFixture {
   readonly #open: OpenTransports;
   readonly #transports: Transport[] = [];
@@ -74,21 +74,21 @@ export class TransportFixture {
     return opened;
   }
 
-  /** Serves a group on a transport of its own, or on one that is given. */
+  /** Opens an endpoint on `options.opened`, or on a new transport by default. */
   async openPeer(
     identity: TestPeerOptions,
-    on?: { readonly limits?: Partial<Limits>; readonly opened?: TransportUnderTest },
+    options?: { readonly limits?: Partial<Limits>; readonly opened?: TransportUnderTest },
   ): Promise<TestPeer> {
-    const { transport, addresses } = on?.opened ?? (await this.openTransport(on?.limits));
+    const { transport, addresses } = options?.opened ?? (await this.openTransport(options?.limits));
     this.#instances += 1;
     const local: LocalIdentity = {
-      group: identity.group ?? 'stage',
+      group: identity.group ?? 'group',
       id: identity.id,
       store: identity.store ?? storeOf(identity.id),
       instance: identity.instance ?? this.#instances,
     };
     const events: RecordedTransportEvent[] = [];
-    // `slice` copies plain bytes; that of a Buffer does not, and a transport must not give one.
+    // `Buffer.slice` does not copy, so this exposes a transport that wrongly passes a Buffer.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
@@ -98,12 +98,12 @@ export class TransportFixture {
   }
 
   async connectPair(limits?: Partial<Limits>): Promise<readonly [TestPeer, TestPeer]> {
-    const on = limits === undefined ? {} : { limits };
-    const one = await this.openPeer({ id: 1 }, on);
-    const two = await this.openPeer({ id: 2 }, on);
-    connectAll(one, two);
-    await waitUntilConnected(one, two);
-    return [one, two];
+    const options = limits === undefined ? {} : { limits };
+    const a = await this.openPeer({ id: 1 }, options);
+    const b = await this.openPeer({ id: 2 }, options);
+    connectAll(a, b);
+    await waitUntilConnected(a, b);
+    return [a, b];
   }
 
   async close(): Promise<void> {
@@ -113,32 +113,31 @@ export class TransportFixture {
 
 export const storeOf = (id: ReplicaId): StoreId => id.toString(16).padStart(16, '0');
 
-/** Each of the actors is told to keep a connection with all others. */
-export function connectAll(...actors: readonly TestPeer[]): void {
-  for (const actor of actors) setPeers(actor, ...actors.filter((other) => other !== actor));
+/** Makes every peer dial all the others. */
+export function connectAll(...peers: readonly TestPeer[]): void {
+  for (const peer of peers) setPeers(peer, ...peers.filter((other) => other !== peer));
 }
 
-export function setPeers(actor: TestPeer, ...others: readonly TestPeer[]): void {
-  actor.endpoint.setPeers(others.map(({ local, addresses }) => ({ id: local.id, addresses })));
+export function setPeers(peer: TestPeer, ...others: readonly TestPeer[]): void {
+  peer.endpoint.setPeers(others.map(({ local, addresses }) => ({ id: local.id, addresses })));
 }
 
-/** Up and not down again. */
-export function isUp(actor: TestPeer, id: ReplicaId): boolean {
-  const last = actor.events.findLast(
+export function isUp(peer: TestPeer, id: ReplicaId): boolean {
+  const last = peer.events.findLast(
     (event) => (event.kind === 'up' || event.kind === 'down') && event.peer.id === id,
   );
   return last?.kind === 'up';
 }
 
-export async function waitUntilConnected(one: TestPeer, two: TestPeer): Promise<void> {
+export async function waitUntilConnected(a: TestPeer, b: TestPeer): Promise<void> {
   await until(
-    () => isUp(one, two.local.id) && isUp(two, one.local.id),
-    `${one.local.id} and ${two.local.id} are connected`,
+    () => isUp(a, b.local.id) && isUp(b, a.local.id),
+    `${a.local.id} and ${b.local.id} are connected`,
   );
 }
 
-export function framesOf(actor: TestPeer, from?: ReplicaId): Uint8Array[] {
-  return actor.events.flatMap((event) =>
+export function framesOf(peer: TestPeer, from?: ReplicaId): Uint8Array[] {
+  return peer.events.flatMap((event) =>
     event.kind === 'frame' && (from === undefined || event.peer.id === from) ? [event.bytes] : [],
   );
 }
@@ -146,7 +145,7 @@ export function framesOf(actor: TestPeer, from?: ReplicaId): Uint8Array[] {
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** A frame that says which one it is, and its number again. */
+/** Returns an 8-byte frame that `numberOf` decodes back to `n`. */
 export function numberedFrame(n: number): Uint8Array {
   return bytesOf(String(n).padStart(8, '0'));
 }
@@ -155,7 +154,7 @@ export function numberOf(frame: Uint8Array): number {
   return Number(textOf(frame.subarray(0, 8)));
 }
 
-/** Sends a text until it is queued and waits until it has arrived. */
+/** Retries until `text` is queued, then waits for it to arrive. */
 export async function sendAndWait(
   from: TestPeer,
   to: TestPeer,
@@ -167,13 +166,13 @@ export async function sendAndWait(
   await until(() => {
     queued ||= from.endpoint.send(to.local.id, lane, [bytesOf(text)]);
     return queued && arrived();
-  }, `'${text}' goes from ${from.local.id} to ${to.local.id}`);
+  }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);
 }
 
-/** Enough turns for anything that was going to happen: others have exchanged frames meanwhile. */
-export async function runRoundTrips(one: TestPeer, two: TestPeer, times = 50): Promise<void> {
+/** Lets pending events elsewhere arrive, by exchanging frames between two peers. */
+export async function runRoundTrips(a: TestPeer, b: TestPeer, times = 50): Promise<void> {
   for (let i = 0; i < times; i++) {
-    await sendAndWait(one, two, `meanwhile ${i}`);
-    await sendAndWait(two, one, `meanwhile ${i}`);
+    await sendAndWait(a, b, `round trip ${i}`);
+    await sendAndWait(b, a, `round trip ${i}`);
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Seals pending commands into batches on the leader, and forwards them to the leader elsewhere. A
+ * batch takes what is queued when a slot is free; there is no batching delay.
+ */
 import { sealBatch } from '../codec/batch.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
@@ -18,49 +22,48 @@ export interface BatcherOptions {
   readonly send: SendEngineMessage;
 }
 
-/** A turn of the host that took longer was a stall: so much of it counts as led. */
-const ledStepMsMax = 500;
+/** A longer gap between ticks is a stall, and only this much of it counts as leader time. */
+const leaderTimeStepMsMax = 500;
 
-/** Gives commands to the leader, here or elsewhere; batches form from what waits, not by time. */
 export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
-  readonly #intake: ForwardQueue;
-  /** Segments on their way into a batch. */
+  readonly #forwarded: ForwardQueue;
+  /** Holds encoded segments until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** The ballot of this replica that a batch was sealed in last. */
-  #openedIn: Ballot = zeroBallot;
-  #othersFirst = false;
-  /** For how long it could propose since its last batch; what it could not, ends no session. */
+  /** The ballot of the last batch sealed by this replica. */
+  #lastBallot: Ballot = zeroBallot;
+  #forwardedFirst = false;
+  /** Time since the last batch in which this leader could propose. Sessions expire by it. */
   #leaderTimeMs = 0;
-  #tickMs = 0;
+  #lastTickMs = 0;
 
   constructor(options: BatcherOptions) {
     this.#options = options;
     const { limits, proposals, send } = options;
     this.#forwarder = new Forwarder(limits, proposals, send);
-    this.#intake = new ForwardQueue(limits);
+    this.#forwarded = new ForwardQueue(limits);
   }
 
-  /** Time passes for sessions only while their clients can use them. */
-  onTick(protocol: Protocol | undefined, canTake: boolean, nowMs: number): void {
-    const canPropose = canTake && protocol !== undefined && protocol.view.freeSlots > 0;
-    if (canPropose) this.#leaderTimeMs += Math.min(ledStepMsMax, nowMs - this.#tickMs);
-    this.#tickMs = nowMs;
+  /** Accumulates leader time, so that sessions age only while their clients can use them. */
+  onTick(protocol: Protocol | undefined, acceptsCommands: boolean, nowMs: number): void {
+    const canPropose = acceptsCommands && protocol !== undefined && protocol.view.freeSlots > 0;
+    if (canPropose) this.#leaderTimeMs += Math.min(leaderTimeStepMsMax, nowMs - this.#lastTickMs);
+    this.#lastTickMs = nowMs;
   }
 
-  /** Once a turn: whatever may go on its way now does. */
+  /** Proposes or forwards as many commands as possible. Called once per turn. */
   pump(protocol: Protocol, propose: (value: Value) => void): void {
     const { clock, execution, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
     proposals.requeueBelow(execution.highestBatchBallot);
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
-      this.#intake.setBallot(undefined);
+      this.#forwarded.setBallot(undefined);
       if (leader !== undefined) this.#forwarder.pump(leader, clock.nowMs());
       return;
     }
-    this.#intake.setBallot(ballot);
+    this.#forwarded.setBallot(ballot);
     for (let { view } = protocol; view.freeSlots > 0; view = protocol.view) {
       const value = this.#nextBatch(view);
       if (value === undefined) return;
@@ -68,20 +71,20 @@ export class Batcher {
     }
   }
 
-  /** FrameError for forwarded commands that are not well formed, or not the sender's. */
+  /** Throws FrameError if forwarded commands are malformed or have another origin. */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
-    if (message.kind === 'forward') this.#intake.onForward(from, message);
+    if (message.kind === 'forward') this.#forwarded.onForward(from, message);
     else this.#forwarder.onAck(message, this.#options.clock.nowMs());
   }
 
-  /** Nobody's commands are on their way. */
+  /** True if no forwarded commands are queued or unacknowledged. */
   get isIdle(): boolean {
-    return this.#intake.isEmpty && this.#forwarder.isIdle;
+    return this.#forwarded.isEmpty && this.#forwarder.isIdle;
   }
 
   /**
-   * When time should pass although nobody writes, in milliseconds from now; 0 or less: now.
-   * Undefined: nobody waits for a time.
+   * Milliseconds until an empty batch is needed to expire a session or fire a state machine timer.
+   * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
   get dueInMs(): number | undefined {
     const { clock, execution } = this.#options;
@@ -94,48 +97,48 @@ export class Batcher {
     return dueInMs === Infinity ? undefined : dueInMs;
   }
 
-  /** Once a turn: tells others which of their commands have arrived. */
+  /** Acknowledges the forwarded commands received in this turn. */
   sendAcks(): void {
-    this.#intake.sendAcks(this.#options.send);
+    this.#forwarded.sendAcks(this.#options.send);
   }
 
   #nextBatch(view: ReplicaView): Value | undefined {
     const { clock, execution } = this.#options;
     const { ballot } = view;
-    const segments = this.#segments(ballot);
+    const segments = this.#takeSegments(ballot);
     const stampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
-    // The first batch of a ballot makes void what earlier leaders may still propose (`Execution`).
-    const isFirst = !sameBallot(ballot, this.#openedIn);
-    if (segments.length === 0 && !isFirst && !this.#timeShouldPass(view, stampMs)) return undefined;
-    this.#openedIn = ballot;
+    // A ballot's first batch is sent even if empty: it voids later batches from lower ballots.
+    const isFirst = !sameBallot(ballot, this.#lastBallot);
+    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, stampMs)) return undefined;
+    this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     return sealBatch(stampMs, ballot, segments, leaderTimeMs);
   }
 
-  /** Whoever leads does not starve the others' commands, nor they its own. */
-  #segments(ballot: Ballot): Uint8Array[] {
+  /** Shares the batch between local and forwarded commands, so that neither starves. */
+  #takeSegments(ballot: Ballot): Uint8Array[] {
     const { batchBytesMax, batchCommandsMax } = this.#options.limits;
-    this.#othersFirst = !this.#othersFirst;
-    if (batchCommandsMax === 1 && this.#othersFirst && !this.#intake.isEmpty) {
-      return this.#intake.take(1, batchBytesMax);
+    this.#forwardedFirst = !this.#forwardedFirst;
+    if (batchCommandsMax === 1 && this.#forwardedFirst && !this.#forwarded.isEmpty) {
+      return this.#forwarded.take(1, batchBytesMax);
     }
-    const share = this.#intake.isEmpty ? 1 : 2;
+    const share = this.#forwarded.isEmpty ? 1 : 2;
     this.#scratch.clear();
-    const own = this.#options.proposals.takeSegments(
+    const local = this.#options.proposals.takeSegments(
       ballot,
       Math.max(1, Math.floor(batchCommandsMax / share)),
       Math.floor(batchBytesMax / share),
       this.#scratch,
     );
-    if (own.length === 0) return this.#intake.take(batchCommandsMax, batchBytesMax);
-    const bytesLeft = batchBytesMax - own.reduce((sum, { length }) => sum + length, 0);
-    if (batchCommandsMax === 1 || bytesLeft <= 0) return own;
-    return [...own, ...this.#intake.take(Math.floor(batchCommandsMax / share), bytesLeft)];
+    if (local.length === 0) return this.#forwarded.take(batchCommandsMax, batchBytesMax);
+    const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
+    if (batchCommandsMax === 1 || bytesLeft <= 0) return local;
+    return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / share), bytesLeft)];
   }
 
-  /** Somebody waits for a time that has come, and nothing is on its way to bring it. */
-  #timeShouldPass(view: ReplicaView, stampMs: number): boolean {
+  /** True if a session expiry or timer is due and no batch in flight will advance the time. */
+  #isTimerDue(view: ReplicaView, stampMs: number): boolean {
     const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;
     const { wakeAtMs } = execution;

@@ -1,8 +1,12 @@
+/**
+ * Bootstraps a group. One replica collects the store ID of every member and proposes that initial
+ * membership. A store durably accepts at most one in its lifetime, and no member votes until all
+ * have accepted. A replica without a configuration asks its peers for one.
+ */
 import type {
   BootstrapAccepted,
   BootstrapRequest,
   BootstrappedMessage,
-  EngineMessage,
   BootstrapRefused,
   SettledMessage,
   DiscoverRequest,
@@ -16,29 +20,24 @@ import {
   memberOf,
   sameInitialState,
 } from '../paxos/membership.ts';
-import type { LogRecord } from '../paxos/log-record.ts';
 import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
+import type { EngineContext } from './engine-context.ts';
 
-export interface BootstrapperContext {
-  readonly groupName: string;
-  readonly self: Identity;
-  /** Connections that stand now. */
-  connectedPeers(): Iterable<PeerIdentity>;
-  send(to: number, message: EngineMessage): void;
-  /** `then` runs once the record is durable. */
-  persist(record: LogRecord, then: () => void): void;
-  /** Keep connections with these. */
-  connect(peers: readonly PeerAddress[]): void;
-  /** It takes part in its configuration, as far as its store may. */
-  isAdmitted(): boolean;
-  /** The configuration is known, durably. */
-  onBootstrapped(membership: Membership): void;
-  /** This store agreed to something once, and does not know of it: it is an older copy (S2a). */
-  onRollbackDetected(): void;
-}
+type BootstrapperContext = Pick<
+  EngineContext,
+  | 'connect'
+  | 'connectedPeers'
+  | 'groupName'
+  | 'isAdmitted'
+  | 'onBootstrapped'
+  | 'onRollbackDetected'
+  | 'persist'
+  | 'self'
+  | 'send'
+>;
 
 export type BootstrapMessage =
   | DiscoverRequest
@@ -48,6 +47,7 @@ export type BootstrapMessage =
   | BootstrappedMessage
   | SettledMessage;
 
+/** A pending `bootstrap` call. */
 interface Attempt {
   readonly addresses: readonly PeerAddress[];
   readonly deadlineMs: number;
@@ -55,152 +55,150 @@ interface Attempt {
   readonly reject: (error: Error) => void;
   membership: Membership | undefined;
   readonly accepted: Set<number>;
-  /** Members that have the configuration, durably. */
-  readonly knowing: Set<number>;
+  /** Members that have durably stored the configuration. */
+  readonly confirmed: Set<number>;
 }
 
-/**
- * How a group begins (S10). One call collects the store of every member named; each store durably
- * accepts one such set in its life; nobody votes before all have accepted. A replica that knows no
- * configuration asks where the group is.
- */
 export class Bootstrapper {
-  readonly #host: BootstrapperContext;
+  readonly #context: BootstrapperContext;
   #membership: Membership | undefined;
+  /** The initial membership that this store has accepted. */
   #agreed: Membership | undefined;
-  #founding: InitialState | undefined;
-  #governing: Membership | undefined;
+  #initialState: InitialState | undefined;
+  #snapshotMembership: Membership | undefined;
   #attempt: Attempt | undefined;
   #isSettled = false;
-  #whereAtMs = -Infinity;
-  /** Being written; nothing else is accepted meanwhile. */
+  #discoveredAtMs = -Infinity;
+  /** True while a record is being written. No other membership is accepted until then. */
   #writing = false;
 
   constructor(
-    host: BootstrapperContext,
+    context: BootstrapperContext,
     membership: Membership | undefined,
     agreed: Membership | undefined,
   ) {
-    this.#host = host;
+    this.#context = context;
     this.#membership = membership;
     this.#agreed = agreed;
   }
 
-  /** A later configuration: from now on whoever asks is told of this one. */
+  /** Records a later configuration, to be returned in reply to `discover` requests. */
   onConfigured(membership: Membership): void {
     this.#membership = membership;
     this.#isSettled = false;
   }
 
-  /** Nobody needs the one before it any more. */
+  /** The current configuration has settled: its predecessor is not needed any more. */
   onSettled(): void {
     this.#isSettled = true;
   }
 
-  /** It has the state of a backup: it is in no group yet, or in one that began with that. */
-  setInitialState(founding: InitialState): void {
-    this.#founding = founding;
+  /** Declares that the state came from a backup. Only a group that starts from it is joined. */
+  setInitialState(initialState: InitialState): void {
+    this.#initialState = initialState;
   }
 
-  /** It has a state that goes on in this configuration, which its log may not know of yet (R8). */
+  /** Declares the configuration of the loaded snapshot, which may be newer than the log's. */
   setMembership(membership: Membership): void {
-    this.#governing = membership;
+    this.#snapshotMembership = membership;
   }
 
-  /** Its store takes part from now on, if it is in a group. */
+  /** Resumes in the newest known configuration, if there is one. */
   start(): void {
-    const known = this.#membership;
-    const governing = this.#governing;
-    if (governing !== undefined && governing.number > (known?.number ?? 0)) this.#adopt(governing);
-    else if (known !== undefined) this.#host.onBootstrapped(known);
+    const current = this.#membership;
+    const fromSnapshot = this.#snapshotMembership;
+    if (fromSnapshot !== undefined && fromSnapshot.number > (current?.number ?? 0))
+      this.#adopt(fromSnapshot);
+    else if (current !== undefined) this.#context.onBootstrapped(current);
   }
 
-  /** `deadlineMs` is in the host's monotonic time. */
+  /** `deadlineMs` is on the engine's monotonic clock. */
   bootstrap(
     addresses: readonly PeerAddress[],
     deadlineMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'> {
-    if (this.#membership !== undefined) return this.#compare(this.#membership, addresses);
+    if (this.#membership !== undefined) return this.#compareMembers(this.#membership, addresses);
     if (this.#attempt !== undefined) {
-      const why = 'this replica is forming the group already; wait for that call';
-      return Promise.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', why));
+      const message = 'a bootstrap is already in progress on this replica; wait for it to finish';
+      return Promise.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
     }
-    this.#host.connect(addresses.filter(({ id }) => id !== this.#host.self.id));
+    this.#context.connect(addresses.filter(({ id }) => id !== this.#context.self.id));
     return new Promise((resolve, reject) => {
-      const [accepted, knowing] = [new Set<number>(), new Set<number>()];
+      const [accepted, confirmed] = [new Set<number>(), new Set<number>()];
       const membership = undefined;
-      this.#attempt = { addresses, deadlineMs, resolve, reject, membership, accepted, knowing };
+      this.#attempt = { addresses, deadlineMs, resolve, reject, membership, accepted, confirmed };
     });
   }
 
   onTick(nowMs: number, intervalMs: number): void {
+    const context = this.#context;
     const attempt = this.#attempt;
-    if (attempt === undefined && this.#membership !== undefined && this.#host.isAdmitted()) return;
-    if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#giveUp(attempt);
-    if (nowMs - this.#whereAtMs < intervalMs) return;
-    this.#whereAtMs = nowMs;
-    for (const { id } of this.#host.connectedPeers()) this.#host.send(id, { kind: 'discover' });
+    if (attempt === undefined && this.#membership !== undefined && context.isAdmitted()) return;
+    if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#onTimeout(attempt);
+    if (nowMs - this.#discoveredAtMs < intervalMs) return;
+    this.#discoveredAtMs = nowMs;
+    for (const { id } of context.connectedPeers()) context.send(id, { kind: 'discover' });
     if (this.#attempt !== undefined) this.#advance(this.#attempt);
   }
 
   onMessage(from: PeerIdentity, message: BootstrapMessage): void {
     switch (message.kind) {
       case 'discover':
-        return this.#onWhere(from);
+        return this.#onDiscover(from);
       case 'bootstrap-request':
-        return this.#onForm(from, message);
+        return this.#onRequest(from, message);
       case 'bootstrap-accepted':
         return this.#onAccepted(from, message);
       case 'bootstrap-refused':
         return this.#onRefused(from, message);
       case 'bootstrapped':
-        this.#onKnown(from, message.membership);
-        return this.#onFormed(message);
+        this.#onConfirmed(from, message.membership);
+        return this.#onBootstrapped(message);
       case 'settled':
-        return this.#onLater(message.membership, 1);
+        return this.#onLaterMembership(message.membership, 1);
       default:
         return unreachable(message);
     }
   }
 
-  /** The replica ends. */
   close(error: Error): void {
     this.#attempt?.reject(error);
     this.#attempt = undefined;
   }
 
-  #onWhere(from: PeerIdentity): void {
+  #onDiscover(from: PeerIdentity): void {
     if (this.#membership === undefined) return;
-    this.#host.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
+    this.#context.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
     if (!this.#isSettled) return;
-    this.#host.send(from.id, { kind: 'settled', membership: this.#membership });
+    this.#context.send(from.id, { kind: 'settled', membership: this.#membership });
   }
 
-  #onForm(from: PeerIdentity, { membership }: BootstrapRequest): void {
+  #onRequest(from: PeerIdentity, { membership }: BootstrapRequest): void {
     const { group } = membership;
-    const why = this.#whyNot(membership);
-    if (why !== undefined) {
-      this.#host.send(from.id, { kind: 'bootstrap-refused', group, reason: why });
+    const reason = this.#refusalReason(membership);
+    if (reason !== undefined) {
+      this.#context.send(from.id, { kind: 'bootstrap-refused', group, reason });
     } else if (this.#agreed?.group === group) {
-      this.#host.send(from.id, { kind: 'bootstrap-accepted', group });
+      this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
     } else if (!this.#writing) {
       this.#agree(membership, () =>
-        this.#host.send(from.id, { kind: 'bootstrap-accepted', group }),
+        this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
       );
     }
   }
 
-  #whyNot(membership: Membership): string | undefined {
-    const { id, store } = this.#host.self;
+  #refusalReason(membership: Membership): string | undefined {
+    const { id, store } = this.#context.self;
     const current = this.#membership ?? this.#agreed;
     if (current !== undefined && current.group !== membership.group) {
-      return `replica ${id} belongs to group ${current.group} already`;
+      return `replica ${id} already belongs to group ${current.group}`;
     }
-    if (!isInitialMembership(this.#host.groupName, membership)) {
-      return `group ${membership.group} is not named “${this.#host.groupName}”`;
+    if (!isInitialMembership(this.#context.groupName, membership)) {
+      return `group ${membership.group} is not named “${this.#context.groupName}”`;
     }
-    if (current === undefined && !sameInitialState(membership.initialState, this.#founding)) {
-      return `${this.#begun}, and the group is to begin with ${stateOf(membership.initialState)}`;
+    if (current === undefined && !sameInitialState(membership.initialState, this.#initialState)) {
+      const [local, required] = [this.#initialState, membership.initialState].map(describeState);
+      return `replica ${id} has ${local}, but the group starts from ${required}`;
     }
     if (memberOf(membership, id, store) === undefined) {
       return `replica ${id} has store ${store}, which is not among the members`;
@@ -210,7 +208,7 @@ export class Bootstrapper {
 
   #agree(membership: Membership, then: () => void): void {
     this.#writing = true;
-    this.#host.persist({ kind: 'bootstrap', membership }, () => {
+    this.#context.persist({ kind: 'bootstrap', membership }, () => {
       this.#writing = false;
       this.#agreed = membership;
       then();
@@ -228,64 +226,65 @@ export class Bootstrapper {
 
   #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
     if (this.#attempt?.membership?.group !== group) return;
-    const why = `member ${from.id} refused: ${reason}; compare the members given with its status`;
-    this.#attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', why));
+    const message = `member ${from.id} refused: ${reason}; compare the members with its status`;
+    this.#attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
     this.#attempt = undefined;
   }
 
   /**
-   * The caller hears of it once a quorum knows that all have accepted. With fewer, the loss of a
-   * minority would leave the others bound to a set that nobody can tell them is formed.
+   * Resolves the call once a quorum has stored the configuration. If fewer had, losing a minority
+   * could leave the rest bound to a membership without ever learning that all members accepted it.
    */
-  #onKnown({ id, store }: Identity, { group }: Membership): void {
+  #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
     if (attempt?.membership?.group !== group) return;
-    const { knowing, membership } = attempt;
-    if (memberOf(membership, id, store) !== undefined) knowing.add(id);
-    if (this.#membership === undefined || !new Quorum(membership).isMetBy(knowing)) return;
+    const { confirmed, membership } = attempt;
+    if (memberOf(membership, id, store) !== undefined) confirmed.add(id);
+    if (this.#membership === undefined || !new Quorum(membership).isMetBy(confirmed)) return;
     this.#attempt = undefined;
     attempt.resolve('bootstrapped');
   }
 
-  #onFormed({ membership }: BootstrappedMessage): void {
-    if (this.#membership !== undefined) return this.#onLater(membership, 2);
-    const { id, store } = this.#host.self;
-    // It has a state of another history, and must never go on in this group.
-    const mine = this.#founding;
-    if (mine !== undefined && !sameInitialState(membership.initialState, mine)) return;
+  #onBootstrapped({ membership }: BootstrappedMessage): void {
+    if (this.#membership !== undefined) return this.#onLaterMembership(membership, 2);
+    const { id, store } = this.#context.self;
+    // A replica restored from a backup must never join a group with a different history.
+    const restored = this.#initialState;
+    if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
     const isFirst = membership.number === 1;
-    if (isFirst && !isInitialMembership(this.#host.groupName, membership)) return;
-    // A first set that names this store was accepted by it, or it is not that set.
-    const named = memberOf(membership, id, store) !== undefined;
-    if (isFirst && named && this.#agreed?.group !== membership.group) {
-      if (this.#agreed === undefined && !this.#writing) this.#host.onRollbackDetected();
+    if (isFirst && !isInitialMembership(this.#context.groupName, membership)) return;
+    // Every initial member accepted the membership, so a member with no record of it rolled back.
+    const isMember = memberOf(membership, id, store) !== undefined;
+    if (isFirst && isMember && this.#agreed?.group !== membership.group) {
+      if (this.#agreed === undefined && !this.#writing) this.#context.onRollbackDetected();
       return;
     }
     this.#adopt(membership);
   }
 
   /**
-   * Those who could say what they remember of its store may be gone: the group has moved on without
-   * it. It goes on there once nobody needs its votes any more (L7, R2): when the next configuration
-   * is settled, or in any one behind that, for a change begins only when a quorum of the present
-   * configuration holds everything from before.
+   * Lets a replica that is not yet admitted skip to a later configuration, since the members that
+   * could admit it may be gone. This is safe once its votes are not needed: when the next
+   * configuration has settled, or when one after that exists (a change starts only after a quorum
+   * of the current configuration has all earlier slots).
    */
-  #onLater(later: Membership, stepsMin: number): void {
-    const known = this.#membership;
-    if (known === undefined || this.#host.isAdmitted() || later.group !== known.group) return;
-    if (later.number >= known.number + stepsMin) this.#adopt(later);
+  #onLaterMembership(later: Membership, stepsMin: number): void {
+    const current = this.#membership;
+    if (current === undefined || this.#context.isAdmitted() || later.group !== current.group)
+      return;
+    if (later.number >= current.number + stepsMin) this.#adopt(later);
   }
 
-  /** One step further, as far as that is possible now. */
+  /** Takes the next possible step of a bootstrap attempt. */
   #advance(attempt: Attempt): void {
-    attempt.membership ??= this.#collect(attempt.addresses);
-    // What was agreed to before has the addresses that the others agreed to as well.
+    attempt.membership ??= this.#buildMembership(attempt.addresses);
+    // Prefer the membership accepted earlier: it has the addresses that the others accepted too.
     if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
     if (this.#agreed !== undefined && this.#agreed.group !== membership.group) {
-      const why = `this store agreed to form group ${this.#agreed.group} with other members`;
-      attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', why));
+      const message = `this store already accepted group ${this.#agreed.group}, with other members`;
+      attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
       this.#attempt = undefined;
       return;
     }
@@ -293,88 +292,76 @@ export class Bootstrapper {
       if (!this.#writing) this.#agree(membership, () => this.#advance(attempt));
       return;
     }
-    attempt.accepted.add(this.#host.self.id);
-    const missing = membership.members.filter((m) => !attempt.accepted.has(m.id));
-    for (const { id } of missing) this.#host.send(id, { kind: 'bootstrap-request', membership });
+    attempt.accepted.add(this.#context.self.id);
+    const missing = membership.members.filter((member) => !attempt.accepted.has(member.id));
+    for (const { id } of missing) this.#context.send(id, { kind: 'bootstrap-request', membership });
     if (missing.length === 0) this.#adopt(membership);
   }
 
-  /** The set with the stores of all members, once each has been met. */
-  #collect(addresses: readonly PeerAddress[]): Membership | undefined {
-    const { self } = this.#host;
+  /** Builds the initial membership. Undefined until every member is connected. */
+  #buildMembership(addresses: readonly PeerAddress[]): Membership | undefined {
+    const { self } = this.#context;
     const stores = new Map([[self.id, self.store]]);
-    for (const peer of this.#host.connectedPeers()) stores.set(peer.id, peer.store);
+    for (const peer of this.#context.connectedPeers()) stores.set(peer.id, peer.store);
     const members: Member[] = [];
-    for (const { id, addresses: where } of [...addresses].sort((a, b) => a.id - b.id)) {
-      const store = stores.get(id);
+    for (const peer of [...addresses].sort((a, b) => a.id - b.id)) {
+      const store = stores.get(peer.id);
       if (store === undefined) return undefined;
-      members.push({ id, store, role: 'voter', addresses: where });
+      members.push({ id: peer.id, store, role: 'voter', addresses: peer.addresses });
     }
-    const initialState = this.#founding;
-    const group = groupIdOf(this.#host.groupName, members, initialState);
-    if (initialState === undefined)
-      return { group, number: 1, firstSlot: 1, members, previous: [] };
-    return {
-      group,
-      number: 1,
-      firstSlot: initialState.slot + 1,
-      members,
-      previous: [],
-      initialState,
-    };
-  }
-
-  get #begun(): string {
-    return `replica ${this.#host.self.id} has ${stateOf(this.#founding)}`;
+    const initialState = this.#initialState;
+    const group = groupIdOf(this.#context.groupName, members, initialState);
+    const firstSlot = (initialState?.slot ?? 0) + 1;
+    const membership = { group, number: 1, firstSlot, members, previous: [] };
+    return initialState === undefined ? membership : { ...membership, initialState };
   }
 
   #adopt(membership: Membership): void {
     if (this.#writing) return;
     this.#writing = true;
-    this.#host.persist({ kind: 'configuration', membership }, () => {
+    this.#context.persist({ kind: 'configuration', membership }, () => {
       this.#writing = false;
       this.#membership = membership;
-      for (const { id } of this.#host.connectedPeers())
-        this.#host.send(id, { kind: 'bootstrapped', membership });
-      this.#host.onBootstrapped(membership);
+      for (const { id } of this.#context.connectedPeers())
+        this.#context.send(id, { kind: 'bootstrapped', membership });
+      this.#context.onBootstrapped(membership);
       const attempt = this.#attempt;
       if (attempt === undefined) return;
-      const mine = attempt.membership?.group === membership.group;
-      if (mine) return this.#onKnown(this.#host.self, membership);
+      const isProposed = attempt.membership?.group === membership.group;
+      if (isProposed) return this.#onConfirmed(this.#context.self, membership);
       this.#attempt = undefined;
-      this.#compare(membership, attempt.addresses).then(attempt.resolve, attempt.reject);
+      this.#compareMembers(membership, attempt.addresses).then(attempt.resolve, attempt.reject);
     });
   }
 
-  #compare(
+  #compareMembers(
     membership: Membership,
     addresses: readonly PeerAddress[],
   ): Promise<'already-bootstrapped'> {
     const ids = (list: readonly { readonly id: number }[]): string =>
       list
-        .map((one) => one.id)
+        .map(({ id }) => id)
         .sort((a, b) => a - b)
         .join(', ');
     if (ids(membership.members) === ids(addresses)) return Promise.resolve('already-bootstrapped');
-    const why = `the group has members ${ids(membership.members)}, not ${ids(addresses)}`;
-    return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', why));
+    const message = `the group has members ${ids(membership.members)}, not ${ids(addresses)}`;
+    return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
   }
 
-  #giveUp(attempt: Attempt): void {
-    const known = new Set([...this.#host.connectedPeers()].map((p) => p.id));
-    known.add(this.#host.self.id);
-    const missing = attempt.addresses.filter(({ id }) => !known.has(id)).map(({ id }) => id);
-    const why =
+  #onTimeout(attempt: Attempt): void {
+    const reached = new Set([...this.#context.connectedPeers()].map(({ id }) => id));
+    reached.add(this.#context.self.id);
+    const missing = attempt.addresses.filter(({ id }) => !reached.has(id)).map(({ id }) => id);
+    const message =
       missing.length > 0
-        ? `members ${missing.join(', ')} were not reached; start them, then bootstrap again`
-        : 'not every member has answered; bootstrap again with the same members';
-    attempt.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', why));
+        ? `members ${missing.join(', ')} are unreachable; start them, then bootstrap again`
+        : 'not every member responded in time; bootstrap again with the same members';
+    attempt.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
     this.#attempt = undefined;
   }
 }
 
-/** For people. */
-const stateOf = (founding: InitialState | undefined): string =>
-  founding === undefined
+const describeState = (initialState: InitialState | undefined): string =>
+  initialState === undefined
     ? 'an empty state'
-    : `the restored state of slot ${founding.slot} (${founding.digest.slice(0, 16)}…)`;
+    : `the restored state of slot ${initialState.slot} (${initialState.digest.slice(0, 16)}…)`;

@@ -1,48 +1,39 @@
+/**
+ * Reads decided values from the log for replicas that are far behind. That includes this replica
+ * after it has recovered a lost state from a snapshot.
+ */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import type { VolatileMessage } from '../paxos/messages.ts';
-import type { LogStore } from '../ports/log-store.ts';
+import type { EngineContext } from './engine-context.ts';
 
-type Serve = Extract<Effect, { kind: 'serve' }>;
+type CatchUpContext = Pick<EngineContext, 'counters' | 'deliver' | 'log' | 'logger'>;
+type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
-/**
- * Reads the log for replicas that are far behind, this one among them if it has found its state
- * again: one read at a time for each, no queue.
- */
 export class CatchUpServer {
-  readonly #log: LogStore;
-  readonly #failed: (error: unknown) => void;
-  readonly #send: (to: ReplicaId, message: VolatileMessage) => void;
+  readonly #context: CatchUpContext;
+  /** Replicas with a read in progress. Their further requests are dropped; they will retry. */
   readonly #busy = new Set<ReplicaId>();
 
-  constructor(
-    log: LogStore,
-    send: (to: ReplicaId, message: VolatileMessage) => void,
-    failed: (error: unknown) => void,
-  ) {
-    this.#log = log;
-    this.#failed = failed;
-    this.#send = send;
+  constructor(context: CatchUpContext) {
+    this.#context = context;
   }
 
-  /**
-   * The caller has made sure that what was released is durable: a slot may be released, and its log
-   * still show an older vote. Whoever asks again while its read runs is not heard: it will ask
-   * once more.
-   */
-  serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: Serve): void {
+  /** All dispatched slots must be durable by now, or the log could still return an older vote. */
+  serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: ServeEffect): void {
     if (this.#busy.has(to)) return;
     this.#busy.add(to);
-    this.#log.read(fromSlot, through, bytesMax).then(
+    const context = this.#context;
+    context.log.read(fromSlot, through, bytesMax).then(
       (stored) => {
         this.#busy.delete(to);
         const values = stored.map(({ value }) => value);
-        this.#send(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
+        context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
       },
-      // Truncated meanwhile, or damaged: somebody else may have it.
+      // The slots are corrupt or were just truncated. Another replica may still have them.
       (error: unknown) => {
         this.#busy.delete(to);
-        this.#failed(error);
+        context.counters.increment('catchUpReadsFailed');
+        context.logger.warn({ err: error }, 'failed to read the log for a peer');
       },
     );
   }

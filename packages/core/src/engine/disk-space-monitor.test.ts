@@ -1,13 +1,14 @@
+/** Tests the thresholds and hysteresis of `DiskSpaceMonitor`. */
 import { expect, test } from 'vitest';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 
-test('commands end before values do, and both come back with some room to spare (S5)', () => {
-  const room = new DiskSpaceMonitor(100);
-  const seen = [200, 100, 99, 60, 50, 49, 62, 63, 100, 124, 125].map((free) => {
-    const changed = room.update(free);
-    return [free, changed, room.isLow, room.isExhausted];
+test('refuses commands before values, and clears both flags with hysteresis (S5)', () => {
+  const monitor = new DiskSpaceMonitor(100);
+  const states = [200, 100, 99, 60, 50, 49, 62, 63, 100, 124, 125].map((free) => {
+    const changed = monitor.update(free);
+    return [free, changed, monitor.isLow, monitor.isExhausted];
   });
-  expect(seen).toEqual([
+  expect(states).toEqual([
     [200, false, false, false],
     [100, false, false, false],
     [99, true, true, false],

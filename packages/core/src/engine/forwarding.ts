@@ -1,3 +1,8 @@
+/**
+ * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged.
+ * The leader of a ballot accepts each frame once and in order, despite loss, duplication and
+ * reordering. Numbering restarts with each ballot; `ProposalQueue` decides what is sent again.
+ */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
 import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
@@ -6,7 +11,6 @@ import { FrameError } from '../errors/errors.ts';
 import { frameOverheadBytes, type Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-
 import { decodeControl } from '../sessions/control.ts';
 import type { CommandSource } from '../boundary.ts';
 
@@ -15,11 +19,7 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 const resendMsMin = 200;
 const resendMsMax = 2_000;
 
-/**
- * This replica's commands on their way to a leader elsewhere: numbered frames, sent again until the
- * leader says that it has them. Whatever is lost, repeated or reordered on the way, the leader of a
- * ballot takes each once and in order; another ballot begins anew (see `Proposals`).
- */
+/** The follower's side. */
 export class Forwarder {
   readonly #limits: Limits;
   readonly #proposals: CommandSource;
@@ -36,9 +36,9 @@ export class Forwarder {
     this.#send = send;
   }
 
-  /** Sends what waits, within the window, and again what got no answer. */
+  /** Resends unacknowledged frames if they are overdue, then fills the window with new ones. */
   pump(leader: LeaderView, nowMs: number): void {
-    if (!sameBallot(leader.ballot, this.#ballot)) this.#begin(leader.ballot);
+    if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
     if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendMs) {
       this.#resendMs = Math.min(resendMsMax, 2 * this.#resendMs);
@@ -50,22 +50,21 @@ export class Forwarder {
       const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, batchBytesMax);
       if (taken.length === 0) return;
       this.#number += 1;
-      const segments = joined(taken);
+      const segments = concatSegments(taken);
       const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
       if (this.#unacknowledged.length === 0) this.#sentAtMs = nowMs;
       this.#unacknowledged.push(forward);
       invariant(
         () =>
           this.#unacknowledged.every(
-            (f, i) => f.number === this.#number - this.#unacknowledged.length + 1 + i,
+            (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
           ),
-        'forward-1 what is not acknowledged is numbered without a gap',
+        'forward-1 unacknowledged frames are numbered consecutively',
       );
       this.#send(leader.id, forward);
     }
   }
 
-  /** Everything that was sent has arrived. */
   get isIdle(): boolean {
     return this.#unacknowledged.length === 0;
   }
@@ -73,13 +72,13 @@ export class Forwarder {
   onAck({ ballot, epoch, received }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || epoch !== this.#proposals.epoch) return;
     const before = this.#unacknowledged.length;
-    this.#unacknowledged = this.#unacknowledged.filter((f) => f.number > received);
+    this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === before) return;
     this.#resendMs = resendMsMin;
     this.#sentAtMs = nowMs;
   }
 
-  #begin(ballot: Ballot): void {
+  #reset(ballot: Ballot): void {
     this.#ballot = ballot;
     this.#number = 0;
     this.#unacknowledged = [];
@@ -87,17 +86,17 @@ export class Forwarder {
   }
 }
 
-/** One start of another replica that forwards to this leader. */
+/** A forwarding replica. Each start of that replica (epoch) is a separate source. */
 interface Source {
   readonly id: ReplicaId;
   readonly epoch: number;
   received: number;
-  acknowledge: boolean;
+  needsAck: boolean;
 }
 
 const sourcesMax = 65_536;
 
-/** Other replicas' commands, taken in by the leader of one ballot, each once and in order. */
+/** The leader's side: forwarded commands that are waiting for a batch. */
 export class ForwardQueue {
   readonly #limits: Limits;
   #ballot: Ballot | undefined;
@@ -117,7 +116,7 @@ export class ForwardQueue {
     return this.#bytes;
   }
 
-  /** Leads in this ballot from now on, or not at all: what was not proposed is forgotten. */
+  /** Sets the ballot being led, or undefined if not leading. A change discards the queue. */
   setBallot(ballot: Ballot | undefined): void {
     if (ballot === this.#ballot) return;
     if (ballot !== undefined && this.#ballot !== undefined && sameBallot(ballot, this.#ballot))
@@ -128,39 +127,38 @@ export class ForwardQueue {
     this.#bytes = 0;
   }
 
-  /** FrameError if a segment is malformed or not of this peer. */
+  /** Throws FrameError if a segment is malformed or did not originate from the sender. */
   onForward(from: ReplicaId, { ballot, number, segments }: ForwardMessage): void {
     if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;
     const headers = checkSegments(segments);
     const [first] = headers;
-    if (first === undefined || !headers.every((h) => isOf(h, from, first.epoch))) {
-      throw new FrameError('forwarded commands that are not the sender’s');
+    if (first === undefined || !headers.every((header) => isFrom(header, from, first.epoch))) {
+      throw new FrameError(
+        `commands forwarded by replica ${from} have another origin or are empty`,
+      );
     }
     checkControls(segments, headers);
     const source = this.#sourceOf(from, first.epoch);
     if (source === undefined) return;
-    source.acknowledge = true;
-    // A gap: an earlier one is on its way, again. Full: the sender tries again later.
+    source.needsAck = true;
+    // Drop a frame that is out of order or does not fit. The sender will resend it.
     if (number !== source.received + 1) return;
     if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;
     source.received = number;
-    // A sender with larger limits than ours: a batch of it might be too large for any frame. It has
-    // arrived all the same, or all that comes behind it would wait for ever (L6).
+    // A sender with larger limits can send a segment whose batch might not fit in a frame. Drop it,
+    // but count it as received, or every later frame would be blocked forever.
     const bytesMax = (this.#limits.frameBytesMax - frameOverheadBytes) / 2;
     if (headers.some(({ bytes }) => bytes > bytesMax)) return;
-    let at = 0;
+    let offset = 0;
     for (const { bytes } of headers) {
-      this.#segments.push(segments.subarray(at, at + bytes));
-      at += bytes;
+      this.#segments.push(segments.subarray(offset, offset + bytes));
+      offset += bytes;
     }
     this.#bytes += segments.length;
-    ensures(
-      () => this.#bytes <= this.#limits.forwardedBytesMax,
-      'intake-1 within forwardedBytesMax',
-    );
+    ensures(() => this.#bytes <= this.#limits.forwardedBytesMax, 'forward-2 the queue is bounded');
   }
 
-  /** The next segments, at most this much but at least one if there is one. */
+  /** Removes segments up to the given limits, but at least one if the queue is not empty. */
   take(commandsMax: number, bytesMax: number): Uint8Array[] {
     let count = 0;
     let bytes = 0;
@@ -175,18 +173,18 @@ export class ForwardQueue {
     for (const segment of taken) this.#bytes -= segment.length;
     invariant(
       () => this.#bytes === this.#segments.reduce((sum, { length }) => sum + length, 0),
-      'intake-2 bytes are counted once',
+      'forward-3 the byte count matches the queued segments',
     );
     return taken;
   }
 
-  /** Tells every source that sent something since the last call what has arrived. */
+  /** Acknowledges every source that has sent a frame since the last call. */
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
     for (const source of this.#sources.values()) {
-      if (!source.acknowledge) continue;
-      source.acknowledge = false;
+      if (!source.needsAck) continue;
+      source.needsAck = false;
       const { id, epoch, received } = source;
       send(id, { kind: 'forward-ack', ballot, epoch, received });
     }
@@ -194,37 +192,37 @@ export class ForwardQueue {
 
   #sourceOf(id: ReplicaId, epoch: number): Source | undefined {
     const key = `${id}:${epoch}`;
-    const known = this.#sources.get(key);
-    if (known !== undefined || this.#sources.size >= sourcesMax) return known;
-    const source: Source = { id, epoch, received: 0, acknowledge: false };
+    const existing = this.#sources.get(key);
+    if (existing !== undefined || this.#sources.size >= sourcesMax) return existing;
+    const source: Source = { id, epoch, received: 0, needsAck: false };
     this.#sources.set(key, source);
     return source;
   }
 }
 
-const isOf = (header: SegmentHeader, from: ReplicaId, epoch: number): boolean =>
+const isFrom = (header: SegmentHeader, from: ReplicaId, epoch: number): boolean =>
   header.origin === from && header.epoch === epoch && header.count > 0;
 
-/** Words that nobody understands would stop every replica: they are refused at the door. */
+/** An undecodable session control command would stop every replica, so reject it on receipt. */
 function checkControls(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
-  let at = 0;
+  let offset = 0;
   for (const header of headers) {
     if (header.isControl) {
-      const segment = segments.subarray(at, at + header.bytes);
-      for (const word of iterateCommands(segment, header)) decodeControl(word);
+      const segment = segments.subarray(offset, offset + header.bytes);
+      for (const command of iterateCommands(segment, header)) decodeControl(command);
     }
-    at += header.bytes;
+    offset += header.bytes;
   }
 }
 
-function joined(segments: readonly Uint8Array[]): Uint8Array {
+function concatSegments(segments: readonly Uint8Array[]): Uint8Array {
   const [only] = segments;
   if (only !== undefined && segments.length === 1) return only;
   const bytes = new Uint8Array(segments.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
+  let offset = 0;
   for (const segment of segments) {
-    bytes.set(segment, at);
-    at += segment.length;
+    bytes.set(segment, offset);
+    offset += segment.length;
   }
   return bytes;
 }

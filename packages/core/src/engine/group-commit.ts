@@ -1,3 +1,7 @@
+/**
+ * Combines the persist effects of one turn into a single log append. Messages that depend on those
+ * records are sent only after the append is durable.
+ */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import type { RslError } from '../errors/errors.ts';
 import { sameBallot } from '../paxos/ballot.ts';
@@ -7,38 +11,37 @@ import type { DurableMessage } from '../paxos/messages.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 
-/** Many persist effects of a turn, one append; what they reveal leaves when it is durable (P2). */
 export class GroupCommit {
   readonly #log: LogStore;
-  readonly #reveal: (send: Send<DurableMessage>) => void;
+  readonly #deliver: (send: Send<DurableMessage>) => void;
   readonly #fail: (error: RslError) => void;
   readonly #metrics: Metrics | undefined;
   #records: LogRecord[] = [];
-  #then: Send<DurableMessage>[] = [];
+  #sends: Send<DurableMessage>[] = [];
   #bytes = 0;
   #dirty = false;
-  #waiting: (() => void)[] = [];
-  /** For contracts only, both. */
+  #callbacks: (() => void)[] = [];
+  /** This field and the next are maintained only for contracts. */
   #completed = 0;
   #failed = false;
   appends = 0;
   #outstanding = 0;
-  /** Values that were given to the log and are not durable yet: what a stalled disk holds back. */
+  /** Bytes of values appended but not yet durable. Grows while the disk is stalled. */
   pendingBytes = 0;
 
   constructor(
     log: LogStore,
-    reveal: (send: Send<DurableMessage>) => void,
+    deliver: (send: Send<DurableMessage>) => void,
     fail: (error: RslError) => void,
     metrics?: Metrics,
   ) {
     this.#log = log;
-    this.#reveal = reveal;
+    this.#deliver = deliver;
     this.#fail = fail;
     this.#metrics = metrics;
   }
 
-  /** Nothing is being written, nor waits for it. */
+  /** True if no append is queued or in flight. */
   get isIdle(): boolean {
     return !this.#dirty && this.#outstanding === 0;
   }
@@ -46,72 +49,72 @@ export class GroupCommit {
   add(records: readonly LogRecord[], then: readonly Send<DurableMessage>[]): void {
     for (const record of records) {
       this.#records.push(record);
-      this.#bytes += bytesOf(record);
+      this.#bytes += valueBytesOf(record);
     }
-    for (const send of then) this.#push(send);
+    for (const send of then) this.#queueSend(send);
     this.#dirty = true;
   }
 
   flush(): void {
     if (!this.#dirty) return;
-    const then = this.#then;
-    const waiting = this.#waiting;
+    const then = this.#sends;
+    const callbacks = this.#callbacks;
     const records = this.#records;
     const bytes = this.#bytes;
     this.pendingBytes += bytes;
     this.#bytes = 0;
     this.#dirty = false;
     this.#records = [];
-    this.#then = [];
-    this.#waiting = [];
+    this.#sends = [];
+    this.#callbacks = [];
     this.appends += 1;
     this.#outstanding += 1;
     const { appends } = this;
-    const beganMs = this.#metrics?.onAppendStart() ?? 0;
+    const startedMs = this.#metrics?.onAppendStart() ?? 0;
     this.#log.append(records, (error) => {
       this.pendingBytes -= bytes;
       this.#outstanding -= 1;
-      this.#metrics?.onAppendEnd(beganMs, records.length, bytes);
+      this.#metrics?.onAppendEnd(startedMs, records.length, bytes);
       if (CONTRACTS) this.#completed += 1;
-      requires(() => this.#completed === appends, 'commit-1 appends complete in their order (P2)');
+      requires(() => this.#completed === appends, 'commit-1 appends complete in order (P2)');
       requires(
         () => !this.#failed,
-        'commit-2 after a failure every later one fails (P2, S4)',
+        'commit-2 no append succeeds after one has failed (P2, S4)',
         () => error === undefined,
       );
-      invariant(() => this.pendingBytes >= 0, 'commit-3 what is not yet durable is counted once');
+      invariant(() => this.pendingBytes >= 0, 'commit-3 pending bytes are never negative');
       if (CONTRACTS && error !== undefined) this.#failed = true;
       if (error !== undefined) return this.#fail(error);
-      for (const send of then) this.#reveal(send);
-      for (const run of waiting) run();
+      for (const send of then) this.#deliver(send);
+      for (const run of callbacks) run();
     });
   }
 
-  /** Runs once everything of this turn is durable. */
+  /** Calls `run` once all records added in this turn are durable. */
   whenDurable(run: () => void): void {
-    this.#waiting.push(run);
+    this.#callbacks.push(run);
     this.#dirty = true;
   }
 
-  /** A later watermark says all that an earlier one of the same group said (P6). */
-  #push(send: Send<DurableMessage>): void {
+  /** A 2b is cumulative, so it replaces a queued 2b with the same recipient and ballot. */
+  #queueSend(send: Send<DurableMessage>): void {
     const { message, to } = send;
     if (message.kind === '2b') {
-      const earlier = this.#then.findIndex(
+      const earlier = this.#sends.findIndex(
         (s) =>
           s.to === to && s.message.kind === '2b' && sameBallot(s.message.ballot, message.ballot),
       );
-      if (earlier >= 0) this.#then.splice(earlier, 1);
+      if (earlier >= 0) this.#sends.splice(earlier, 1);
     }
-    this.#then.push(send);
+    this.#sends.push(send);
     ensures(
-      () => this.#then.filter((s) => s.to === to && s.message === message).length === 1,
-      'commit-4 what waits for a write leaves once (P2)',
+      () => this.#sends.filter((s) => s.to === to && s.message === message).length === 1,
+      'commit-4 a message waiting for a write is queued once (P2)',
     );
   }
 }
 
-function bytesOf(record: LogRecord): number {
+function valueBytesOf(record: LogRecord): number {
   if (record.kind === 'vote') return record.vote.value.bytes.length;
   return record.kind === 'decided' ? record.value.bytes.length : 0;
 }

@@ -1,3 +1,4 @@
+/** Decodes incoming frames, checks their sender, and decides which component receives them. */
 import { channels, type Envelope, type Frame, readFrame } from '../codec/frame.ts';
 import { type EngineMessage, readEngineMessage } from '../codec/engine-codec.ts';
 import { readMessage } from '../codec/message-codec.ts';
@@ -7,20 +8,20 @@ import type { Message } from '../paxos/messages.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 
-type ForLayers = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
+type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
 
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /** For layers: in their own words, or of another configuration of the group (R6). */
-  | { readonly to: 'layer'; readonly input: ForLayers }
-  /** Not for us, or not now: counted under this name and dropped. */
+  /** A layer's message, or a Paxos message from another configuration of this group. */
+  | { readonly to: 'layer'; readonly input: LayerInput }
+  /** The frame is dropped. `reason` names the counter to increment. */
   | { readonly to: 'none'; readonly reason: string };
 
 /**
- * What a frame is for. Votes, promises and heartbeats are believed only from stores that this very
- * configuration names (P5, S2); learning and requests from any store of the group; questions about
- * where the group is from anybody. FrameError for what is no frame.
+ * Votes, promises and heartbeats are accepted only from stores in the current configuration.
+ * Learning and request messages are accepted from any store of the group, and bootstrap messages
+ * from any peer. Throws FrameError for a malformed frame.
  */
 export function routeFrame(
   from: PeerIdentity,
@@ -39,11 +40,11 @@ export function routeFrame(
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
   if (frame.group !== envelope.group) return { to: 'none', reason: 'framesDroppedWrongGroup' };
   if (frame.channel === channels.paxos) {
-    const same =
+    const isSameConfiguration =
       frame.configuration === envelope.configuration && frame.fingerprint === envelope.fingerprint;
-    if (!same) return elsewhere(frame, from, layers);
-    const named = memberOf(membership, from.id, from.store) !== undefined;
-    if (!named) return { to: 'none', reason: 'framesDroppedNonMember' };
+    if (!isSameConfiguration) return routeCrossConfig(frame, from, layers);
+    const isMember = memberOf(membership, from.id, from.store) !== undefined;
+    if (!isMember) return { to: 'none', reason: 'framesDroppedNonMember' };
   }
   const layer = layers.get(frame.channel);
   if (layer !== undefined) {
@@ -54,33 +55,34 @@ export function routeFrame(
   }
   const message = readMessage(frame);
   if (message !== undefined) {
-    if (isOfAnother(message, from.id)) return { to: 'none', reason: 'framesDroppedWrongProposer' };
+    if (isWrongProposer(message, from.id))
+      return { to: 'none', reason: 'framesDroppedWrongProposer' };
     return { to: 'protocol', message };
   }
-  const other = readEngineMessage(frame, membersMax);
-  if (other !== undefined) return { to: 'engine', message: other };
+  const engineMessage = readEngineMessage(frame, membersMax);
+  if (engineMessage !== undefined) return { to: 'engine', message: engineMessage };
   return { to: 'none', reason: 'framesDroppedUnknownKind' };
 }
 
-/** Nobody but a layer knows of more than one configuration. */
-function elsewhere(
+/** Only layers handle messages from other configurations. */
+function routeCrossConfig(
   frame: Frame,
   from: PeerIdentity,
   layers: ReadonlyMap<number, LayerCodec>,
 ): RoutedFrame {
   const message = layers.size === 0 ? undefined : readMessage(frame);
   if (message === undefined) return { to: 'none', reason: 'framesDroppedWrongConfiguration' };
-  if (isOfAnother(message, from.id)) return { to: 'none', reason: 'framesDroppedWrongProposer' };
+  if (isWrongProposer(message, from.id))
+    return { to: 'none', reason: 'framesDroppedWrongProposer' };
   const { configuration, fingerprint } = frame;
-  const sender = { from: from.id, store: from.store };
-  const of = { configuration, fingerprint };
-  return { to: 'layer', input: { kind: 'cross-config-message', ...sender, ...of, message } };
+  const sender = { from: from.id, store: from.store, configuration, fingerprint };
+  return { to: 'layer', input: { kind: 'cross-config-message', ...sender, message } };
 }
 
 const noLayers: ReadonlyMap<number, LayerCodec> = new Map();
 
-/** A ballot is its proposer's alone: nobody else says what is proposed in it (P1). */
-function isOfAnother(message: Message, from: ReplicaId): boolean {
+/** Only the proposer that owns a ballot may send these messages in it. */
+function isWrongProposer(message: Message, from: ReplicaId): boolean {
   switch (message.kind) {
     case '1a':
     case '2a':

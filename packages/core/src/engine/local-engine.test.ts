@@ -1,3 +1,4 @@
+/** Tests `LocalEngine` with a scripted protocol and a log whose writes can be held. */
 import { expect, test } from 'vitest';
 import type { Leadership } from '../api.ts';
 import { sealValue } from '../codec/checksum.ts';
@@ -8,6 +9,7 @@ import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { defaultLimits, defaultSlowThresholds, defaultTimings, type Limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Effect } from '../paxos/effect.ts';
+import type { LogRecord } from '../paxos/log-record.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/protocol.ts';
@@ -35,10 +37,12 @@ const membership: Membership = {
 const ballot: Ballot = { configuration: 1, round: 1, proposer: 2 };
 const value = sealValue(new Uint8Array(1_000).fill(1));
 
-/** A log whose writes last until they are let go. */
+/** A log whose appends stay pending while `isHolding` is set, until `release` is called. */
 class SlowLog implements Partial<LogStore> {
   readonly held: (() => void)[] = [];
   readonly reads: number[] = [];
+  /** Appends, truncations, reads and delivered layer messages, in order. */
+  readonly trace: string[] = [];
   isHolding = false;
   bytesFree = Infinity;
   created = true;
@@ -54,12 +58,18 @@ class SlowLog implements Partial<LogStore> {
     } as LogInfo;
   }
 
-  append(_: unknown, done: () => void): void {
+  append(records: readonly LogRecord[], done: () => void): void {
+    for (const { kind } of records) this.trace.push(`append ${kind}`);
     if (this.isHolding) this.held.push(done);
     else queueMicrotask(done);
   }
 
+  truncate(before: number): void {
+    this.trace.push(`truncate ${before}`);
+  }
+
   read(from: number): Promise<never[]> {
+    this.trace.push('read');
     this.reads.push(from);
     return Promise.resolve([]);
   }
@@ -69,18 +79,18 @@ class SlowLog implements Partial<LogStore> {
     return new Promise(() => {});
   }
 
-  letGo(): void {
+  release(): void {
     this.isHolding = false;
     for (const done of this.held.splice(0)) done();
   }
 }
 
-/** Answers every message with the effects that the test wants. */
-class Scripted implements Protocol {
-  readonly heard: Message[] = [];
-  /** What it was told of the log's room. */
-  readonly full: boolean[] = [];
-  /** Inputs of any kind, and the time that came with them. */
+/** Responds to every message with the effects that the test has set. */
+class ScriptedProtocol implements Protocol {
+  readonly messages: Message[] = [];
+  /** The `isDiskFull` flag of each `storage` input. */
+  readonly diskFullReports: boolean[] = [];
+  /** Every input, with its timestamp. */
   readonly inputs: { readonly kind: string; readonly nowMs: number }[] = [];
   effects: Effect[] = [];
   view: ReplicaView = {
@@ -98,20 +108,26 @@ class Scripted implements Protocol {
   };
 
   isIdle = false;
+  readonly #trace: string[];
+
+  constructor(trace: string[]) {
+    this.#trace = trace;
+  }
 
   step(input: Parameters<Protocol['step']>[0], nowMs: number): readonly Effect[] {
     this.inputs.push({ kind: input.kind, nowMs });
-    if (input.kind === 'storage') this.full.push(input.isDiskFull);
+    if (input.kind === 'storage') this.diskFullReports.push(input.isDiskFull);
+    if (input.kind === 'layer-message') this.#trace.push(`layer-message ${input.channel}`);
     if (input.kind !== 'message') return [];
-    this.heard.push(input.message);
+    this.messages.push(input.message);
     return this.effects;
   }
 }
 
-async function stage(limits: Partial<Limits> = {}, log = new SlowLog()) {
+async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
   const world = new SimWorld();
   const machine = new MachineClock(world);
-  const protocol = new Scripted();
+  const protocol = new ScriptedProtocol(log.trace);
   const leaderships: Leadership[] = [];
   const info = log.info();
   const recovered = {
@@ -126,7 +142,7 @@ async function stage(limits: Partial<Limits> = {}, log = new SlowLog()) {
   const merged = { ...defaultLimits, ...limits };
   const timings = defaultTimings;
   const clock = new ProcessClock(world, machine);
-  const measures = createInstrumentation(
+  const instrumentation = createInstrumentation(
     { slow: defaultSlowThresholds, limits: merged, timings },
     clock,
     silentLogger,
@@ -138,14 +154,14 @@ async function stage(limits: Partial<Limits> = {}, log = new SlowLog()) {
     skip: new Set<number>(),
     clock,
     stateMachine: new DigestMachine(),
-    metrics: measures.metrics,
-    emit: (event, what) => {
-      if (event === 'leading') leaderships.push(what as Leadership);
+    metrics: instrumentation.metrics,
+    emit: (event, payload) => {
+      if (event === 'leading') leaderships.push(payload as Leadership);
     },
-    engine: () => host,
+    engine: () => engine,
   });
-  const host = new LocalEngine({
-    ...measures,
+  const engine = new LocalEngine({
+    ...instrumentation,
     application,
     group: 'tested',
     self: 1,
@@ -162,14 +178,15 @@ async function stage(limits: Partial<Limits> = {}, log = new SlowLog()) {
     detectSuspends: true,
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
-  host.start(() => endpoint, recovered.restored);
-  // A new store is admitted once its start is durable.
+  engine.start(() => endpoint, recovered.restored);
+  // A new store is admitted once its start record is durable.
   await world.run(world.nowMs + 1);
-  const hear = async (message: Message): Promise<void> => {
-    host.frame({ id: 2, store: member(2).store }, frameOf(message));
+  log.trace.length = 0;
+  const receive = async (message: Message): Promise<void> => {
+    engine.frame({ id: 2, store: member(2).store }, frameOf(message));
     await world.run(world.nowMs + 1);
   };
-  return { application, host, log, machine, protocol, hear, world, leaderships };
+  return { application, engine, log, machine, protocol, receive, world, leaderships };
 }
 
 function frameOf(message: Message): Uint8Array {
@@ -181,8 +198,8 @@ function frameOf(message: Message): Uint8Array {
   return new Uint8Array(Buffer.concat(writer.end()));
 }
 
-/** What member 2 remembers of this store, which is in its start 1. */
-function recalled(isRollback: boolean): Uint8Array {
+/** Member 2's reply to the rollback check of this start, whose nonce is 1. */
+function versionReply(isRollback: boolean): Uint8Array {
   const writer = new FrameWriter();
   const [channel, kind] = engineMessageKinds['store-version-reply'];
   writer.begin(channel, kind, { group: membership.group, configuration: 1, fingerprint: 0 });
@@ -190,8 +207,8 @@ function recalled(isRollback: boolean): Uint8Array {
   return new Uint8Array(Buffer.concat(writer.end()));
 }
 
-/** A store that was there before: it is to ask what is remembered of it. */
-function oldLog(): SlowLog {
+/** The log of an existing store, which must pass the rollback check. */
+function existingLog(): SlowLog {
   const log = new SlowLog();
   log.created = false;
   return log;
@@ -216,142 +233,185 @@ const heartbeat: Message = {
   leaseMs: 0,
 };
 
-test('the log is read for others only once what was released is durable', async () => {
-  // A slot may be released while its decided value waits behind a stalled disk, and the log still
-  // shows an older vote: whoever was given that as decided would disagree for ever.
-  const { log, protocol, hear, world } = await stage();
+const persistDecided: Effect = {
+  kind: 'persist',
+  records: [{ kind: 'decided', slot: 1, value }],
+  then: [],
+};
+const slots = { fromSlot: 1, through: 1, bytesMax: 100, firstSlot: 1, decidedThrough: 1 };
+const serve: Effect = { kind: 'serve', to: 2, ...slots };
+
+test('reads the log for a peer only after the dispatched slots are durable (R1)', async () => {
+  // While the decided value waits for a stalled disk, the log still holds an older vote. A peer
+  // that received that vote as the decided value would diverge permanently.
+  const { log, protocol, receive, world } = await setUp();
   log.isHolding = true;
-  const slots = { fromSlot: 1, through: 1, bytesMax: 100, firstSlot: 1, decidedThrough: 1 };
-  protocol.effects = [
-    { kind: 'persist', records: [{ kind: 'decided', slot: 1, value }], then: [] },
-    { kind: 'serve', to: 2, ...slots },
-  ];
-  await hear(request);
+  protocol.effects = [persistDecided, serve];
+  await receive(request);
   expect(log.reads).toEqual([]);
-  log.letGo();
+  log.release();
   await world.run(world.nowMs + 1);
   expect(log.reads).toEqual([1]);
+  expect(log.trace).toEqual(['append decided', 'read']);
 });
 
-test('behind a stalled disk nothing more is taken in that would have to be written', async () => {
-  // Values wait in memory until they are durable: a follower must not keep a group's whole load.
-  const { host, log, protocol, hear } = await stage({ logQueueBytesMax: 2_500 });
+test('does not start a log read after the engine has stopped', async () => {
+  const { engine, log, protocol, receive, world } = await setUp();
+  log.isHolding = true;
+  protocol.effects = [serve];
+  await receive(request);
+  expect(log.held).toHaveLength(1);
+  engine.stop();
+  log.release();
+  await world.run(world.nowMs + 1);
+  expect(log.trace).toEqual([]);
+});
+
+test('truncates slots before appending a record that marks them as decided (P11)', async () => {
+  // After a snapshot install, those slots are missing from the log or hold unconfirmed votes. The
+  // truncation point itself implies that all earlier slots are decided.
+  const { log, protocol, receive } = await setUp();
+  protocol.effects = [
+    { kind: 'truncate-log', before: 5 },
+    { kind: 'persist', records: [{ kind: 'decided-through', slot: 4 }], then: [] },
+  ];
+  await receive(request);
+  expect(log.trace).toEqual(['truncate 5', 'append decided-through']);
+});
+
+test('delivers a layer’s durable message to its own replica after the write (P2)', async () => {
+  const { log, protocol, receive, world } = await setUp();
+  log.isHolding = true;
+  protocol.effects = [
+    persistDecided,
+    { kind: 'layer-send-durable', channel: 16, to: 1, message: {} },
+  ];
+  await receive(request);
+  expect(log.trace).toEqual(['append decided']);
+  log.release();
+  await world.run(world.nowMs + 1);
+  expect(log.trace).toEqual(['append decided', 'layer-message 16']);
+});
+
+test('drops messages that carry values while the disk is stalled', async () => {
+  // Values stay in memory until they are durable, so a follower's backlog must be bounded.
+  const { engine, log, protocol, receive } = await setUp({ logQueueBytesMax: 2_500 });
   log.isHolding = true;
   for (let slot = 1; slot <= 10; slot += 1) {
     protocol.effects = [
       { kind: 'persist', records: [{ kind: 'vote', slot, vote: { ballot, value } }], then: [] },
     ];
-    await hear(phase2a(slot));
+    await receive(phase2a(slot));
   }
-  expect(protocol.heard).toHaveLength(3);
-  expect(host.counters().framesDroppedLogFull).toBe(7);
-  // Whoever leads is still heard, or this follower would stand against it.
-  await hear(heartbeat);
-  expect(protocol.heard.at(-1)?.kind).toBe('heartbeat');
-  log.letGo();
-  await hear(phase2a(4));
-  expect(protocol.heard.at(-1)).toMatchObject({ kind: '2a', slot: 4 });
+  expect(protocol.messages).toHaveLength(3);
+  expect(engine.counters().framesDroppedLogFull).toBe(7);
+  // Heartbeats must still get through, or this follower would start an election.
+  await receive(heartbeat);
+  expect(protocol.messages.at(-1)?.kind).toBe('heartbeat');
+  log.release();
+  await receive(phase2a(4));
+  expect(protocol.messages.at(-1)).toMatchObject({ kind: '2a', slot: 4 });
 });
 
-test('without room a leader refuses commands, and a follower takes no values (S5)', async () => {
-  // What is left is for what was begun already, and it goes on by itself once there is room.
-  const { application, log, protocol, hear, world } = await stage({ logReserveBytes: 1_000 });
+test('on low disk space, a leader rejects commands and a follower drops values (S5)', async () => {
+  // The reserve is for slots already in flight. The replica resumes once space is freed.
+  const { application, log, protocol, receive, world } = await setUp({ logReserveBytes: 1_000 });
   const propose = (): unknown =>
     application.propose([new Uint8Array(1)], { result() {}, error() {} }, 1e9);
   log.bytesFree = 999;
   await world.run(world.nowMs + 20);
-  expect(protocol.full).toEqual([true]);
-  await hear(phase2a(1));
-  expect(protocol.heard).toHaveLength(1);
+  expect(protocol.diskFullReports).toEqual([true]);
+  await receive(phase2a(1));
+  expect(protocol.messages).toHaveLength(1);
   protocol.view = { ...protocol.view, role: 'phase2' };
   expect(propose).toThrowError(expect.objectContaining({ code: 'RSL_STORAGE_FULL' }) as Error);
 
   log.bytesFree = 499;
   await world.run(world.nowMs + 20);
-  await hear(phase2a(2));
-  await hear(heartbeat);
-  expect(protocol.heard.map(({ kind }) => kind)).toEqual(['2a', 'heartbeat']);
+  await receive(phase2a(2));
+  await receive(heartbeat);
+  expect(protocol.messages.map(({ kind }) => kind)).toEqual(['2a', 'heartbeat']);
 
   log.bytesFree = 2_000;
   await world.run(world.nowMs + 20);
-  expect(protocol.full).toEqual([true, false]);
+  expect(protocol.diskFullReports).toEqual([true, false]);
   expect(propose).not.toThrow();
-  await hear(phase2a(3));
-  expect(protocol.heard).toHaveLength(3);
+  await receive(phase2a(3));
+  expect(protocol.messages).toHaveLength(3);
 });
 
-test('what was low before it was admitted is told once it is (S5)', async () => {
-  // Otherwise it says that it has room, takes the lead, and keeps it without taking a command.
-  const { host, log, protocol, world } = await stage({ logReserveBytes: 1_000 }, oldLog());
+test('reports low disk space to a protocol that starts afterwards (S5)', async () => {
+  // Otherwise the replica could become leader and stay leader without accepting any command.
+  const { engine, log, protocol, world } = await setUp({ logReserveBytes: 1_000 }, existingLog());
   log.bytesFree = 999;
   await world.run(world.nowMs + 50);
-  expect(host.protocol).toBeUndefined();
-  host.frame({ id: 2, store: member(2).store }, recalled(false));
+  expect(engine.protocol).toBeUndefined();
+  engine.frame({ id: 2, store: member(2).store }, versionReply(false));
   await world.run(world.nowMs + 100);
-  expect(host.protocol).toBe(protocol);
-  expect(protocol.full).toEqual([true]);
+  expect(engine.protocol).toBe(protocol);
+  expect(protocol.diskFullReports).toEqual([true]);
 });
 
-test('an older copy takes no part while it is renewed, whoever admits it (S2a)', async () => {
-  // Its start may be on its way to the log already.
-  const { host, log, protocol, world } = await stage({}, oldLog());
+test('does not start the protocol if admission completes after a rollback (S2a)', async () => {
+  // The start record may already be in flight when the rollback is reported.
+  const { engine, log, protocol, world } = await setUp({}, existingLog());
   log.isHolding = true;
-  host.frame({ id: 2, store: member(2).store }, recalled(false));
+  engine.frame({ id: 2, store: member(2).store }, versionReply(false));
   await world.run(world.nowMs + 50);
-  host.frame({ id: 2, store: member(2).store }, recalled(true));
-  log.letGo();
+  engine.frame({ id: 2, store: member(2).store }, versionReply(true));
+  log.release();
   await world.run(world.nowMs + 100);
   expect(log.renewals).toBe(1);
-  expect(host.protocol).toBeUndefined();
-  expect(protocol.heard).toEqual([]);
+  expect(engine.protocol).toBeUndefined();
+  expect(protocol.messages).toEqual([]);
 });
 
-test('who is contradicted after it was admitted says no more (S2a)', async () => {
-  const { host, leaderships, log, protocol, hear, world } = await stage({}, oldLog());
+test('stops the protocol if a rollback is reported after admission (S2a)', async () => {
+  const { engine, leaderships, log, protocol, receive, world } = await setUp({}, existingLog());
   protocol.effects = [{ kind: 'leading', ballot }];
-  host.frame({ id: 2, store: member(2).store }, recalled(false));
+  engine.frame({ id: 2, store: member(2).store }, versionReply(false));
   await world.run(world.nowMs + 50);
-  await hear(heartbeat);
-  expect(protocol.heard).toHaveLength(1);
+  await receive(heartbeat);
+  expect(protocol.messages).toHaveLength(1);
   expect(leaderships.map(({ signal }) => signal.aborted)).toEqual([false]);
-  host.frame({ id: 2, store: member(2).store }, recalled(true));
+  engine.frame({ id: 2, store: member(2).store }, versionReply(true));
   expect(leaderships.map(({ signal }) => signal.aborted)).toEqual([true]);
-  await hear(heartbeat);
+  await receive(heartbeat);
   expect(log.renewals).toBe(1);
-  expect(protocol.heard).toHaveLength(1);
+  expect(protocol.messages).toHaveLength(1);
 });
 
-test('a frame that is none is thrown back at the transport, which then closes', async () => {
-  const { host } = await stage();
+test('throws a corrupt frame back to the transport and keeps running', async () => {
+  const { engine } = await setUp();
   const damaged = frameOf(heartbeat);
   damaged[40] = (damaged[40] ?? 0) ^ 1;
   const from = { id: 2, store: member(2).store };
-  expect(() => host.frame(from, damaged)).toThrowError(
+  expect(() => engine.frame(from, damaged)).toThrowError(
     expect.objectContaining({ code: 'RSL_FRAME_INVALID' }) as Error,
   );
-  expect(host.isStopped).toBe(false);
+  expect(engine.isStopped).toBe(false);
 });
 
-test('votes of a store that the configuration does not name are not heard (S2)', async () => {
-  const { host, protocol, world } = await stage();
-  host.frame({ id: 2, store: 'ffffffffffffffff' }, frameOf(heartbeat));
+test('drops votes from a store that is not in the configuration (S2)', async () => {
+  const { engine, protocol, world } = await setUp();
+  engine.frame({ id: 2, store: 'ffffffffffffffff' }, frameOf(heartbeat));
   await world.run(world.nowMs + 1);
-  expect(protocol.heard).toEqual([]);
-  expect(host.counters().framesDroppedNonMember).toBe(1);
+  expect(protocol.messages).toEqual([]);
+  expect(engine.counters().framesDroppedNonMember).toBe(1);
 });
 
-test('a suspend is told before anything else that came meanwhile, once (Q2)', async () => {
-  // The monotonic clock did not count it: whoever goes by that alone believes that no time passed.
-  const { protocol, machine, hear, host, world } = await stage();
+test('reports a suspend once, before any input that arrived during it (Q2)', async () => {
+  // The monotonic clock stops during a suspend, so by that clock no time has passed.
+  const { protocol, machine, receive, engine, world } = await setUp();
   await world.run(100);
   machine.suspend(5_000);
   protocol.inputs.length = 0;
-  const heard = hear(request);
+  const received = receive(request);
   await world.run(world.nowMs + 5_100);
-  await heard;
+  await received;
   const [first, second] = protocol.inputs;
   expect(first).toMatchObject({ kind: 'suspended', nowMs: second?.nowMs });
   expect(first?.nowMs).toBeLessThan(200);
   expect(protocol.inputs.filter(({ kind }) => kind === 'suspended')).toHaveLength(1);
-  expect(host.counters()).toMatchObject({ suspends: 1 });
+  expect(engine.counters()).toMatchObject({ suspends: 1 });
 });

@@ -1,176 +1,255 @@
+/**
+ * The engine's event loop. Each turn feeds queued inputs to the protocol and performs the effects
+ * that it returns. See `boundary.ts` for the split between engine and application.
+ */
+import { requires } from '@rsl/contracts';
+import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
+import { asRslError } from '../errors/as-rsl-error.ts';
 import { ClosedError, StoreRollbackError, type RslError } from '../errors/errors.ts';
+import type { Limits, Timings } from '../limits.ts';
+import type { Instrumentation } from '../metrics/instrumentation.ts';
+import { zeroBallot } from '../paxos/ballot.ts';
+import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import type { Protocol, RestoredState } from '../paxos/protocol.ts';
+import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerResponse } from '../ports/layer.ts';
+import type { LayerCodec, LayerResponse } from '../ports/layer.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { LogStore } from '../ports/log-store.ts';
 import type { Endpoint, PeerAddress, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-import type { Bootstrapper } from './bootstrapper.ts';
-import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
-import { handleEngineMessage } from './engine-messages.ts';
-import {
-  type LocalEngineOptions,
-  type EngineComponents,
-  createComponents,
-} from './engine-components.ts';
+import { unreachable } from '../unreachable.ts';
+import { Batcher } from './batcher.ts';
+import { Bootstrapper } from './bootstrapper.ts';
+import { CatchUpServer } from './catch-up-server.ts';
+import { DiskSpaceMonitor } from './disk-space-monitor.ts';
+import type { EngineContext } from './engine-context.ts';
+import { GroupCommit } from './group-commit.ts';
 import { routeFrame } from './inbound.ts';
-import { carriesValues } from './outbound.ts';
-import { asRslError } from '../errors/as-rsl-error.ts';
-import { collectCounters, buildEngineStatus } from './status.ts';
+import { MembershipTracker } from './membership-tracker.ts';
+import { carriesValues, Outbound } from './outbound.ts';
+import { Quiescence } from './quiescence.ts';
+import type { RecoveredState } from './recovery.ts';
+import { RollbackDetector } from './rollback-detector.ts';
+import { SuspendDetector } from './suspend-detector.ts';
+import { Ticker } from './ticker.ts';
 
-/**
- * The only loop: inputs in, effects out, a turn at a time. It performs and decides nothing. It is
- * the engine of a replica; see `halves.ts` for the other half.
- */
+export interface LocalEngineOptions extends Instrumentation {
+  readonly group: string;
+  readonly self: ReplicaId;
+  readonly limits: Limits;
+  readonly timings: Timings;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly log: LogStore;
+  readonly recovered: RecoveredState;
+  readonly application: Application;
+  /** Keyed by channel. */
+  readonly layers: ReadonlyMap<number, LayerCodec>;
+  readonly makeProtocol: ProtocolFactory;
+  readonly peers: readonly PeerAddress[];
+  /** A random 48-bit number that identifies this start of the replica. */
+  readonly epoch: number;
+  /** Set when leases are enabled, because a lease cannot be trusted after a machine suspend. */
+  readonly detectSuspends: boolean;
+}
+
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
   readonly #clock: Clock;
   readonly #application: Application;
-  readonly #parts: EngineComponents;
+  readonly #outbound = new Outbound(() => this.#endpoint);
+  readonly #commit: GroupCommit;
+  readonly #catchUpServer: CatchUpServer;
+  readonly #diskSpace: DiskSpaceMonitor;
+  readonly #batcher: Batcher;
+  readonly #rollbackDetector: RollbackDetector;
+  readonly #ticker: Ticker;
+  readonly #bootstrapper: Bootstrapper;
+  readonly #membershipTracker: MembershipTracker;
+  readonly #quiescence: Quiescence;
+  readonly #suspendDetector: SuspendDetector | undefined;
   readonly #connected = new Map<ReplicaId, PeerIdentity>();
   #endpoint: Endpoint | undefined;
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
-  /** What layers heard from their other halves before there was a protocol. */
-  readonly #early: Input[] = [];
+  /** Layer responses that arrived before the protocol was created. */
+  readonly #earlyInputs: Input[] = [];
   #restored: RestoredState;
-  #executedTold: Slot = 0;
+  /** The highest executed slot that the protocol knows about. */
+  #reportedThrough: Slot = 0;
   #turnDue = false;
   #tickDue = false;
   #stopped = false;
+  /** A rollback was detected: the store is getting a new ID, after which the engine fails. */
   #renewing = false;
   #failure: RslError | undefined;
 
   constructor(options: LocalEngineOptions) {
+    const { application, clock, limits, log, metrics, recovered, timings } = options;
+    const { membership, bootstrapMembership, storeVersions } = recovered;
+    const { commands: proposals, progress: execution } = application;
     this.#options = options;
-    this.#clock = options.clock;
-    this.#application = options.application;
-    this.#restored = options.recovered.restored;
-    this.#parts = createComponents(options, {
-      endpoint: () => this.#endpoint,
-      connectedPeers: () => this.#connected.values(),
-      isStopped: () => this.#stopped || this.#renewing,
-      deliver: (to, message) => this.#reveal(to, message),
-      persist: (record, then) => this.#persist(record, then),
-      onBootstrapped: (membership) => this.#onFormed(membership),
-      connect: (peers) => this.#endpoint?.setPeers(peers),
-      admit: () => this.#admit(),
-      onRollbackDetected: (position) => this.#onOldCopy(position),
-      fail: (error) => this.fail(error),
+    this.#clock = clock;
+    this.#application = application;
+    this.#restored = recovered.restored;
+    const context = this.#createContext();
+    this.#commit = new GroupCommit(
+      log,
+      ({ to, message }) => this.#deliver(to, message),
+      (error) => this.fail(error),
+      metrics,
+    );
+    this.#catchUpServer = new CatchUpServer(context);
+    this.#diskSpace = new DiskSpaceMonitor(limits.logReserveBytes);
+    this.#batcher = new Batcher({ limits, clock, execution, proposals, send: context.send });
+    const { storeVersionIntervalMs } = timings;
+    this.#rollbackDetector = new RollbackDetector(context, storeVersionIntervalMs, storeVersions);
+    this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
+    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership);
+    this.#membershipTracker = new MembershipTracker(context);
+    this.#quiescence = new Quiescence(context, timings);
+    this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
+  }
+
+  #createContext(): EngineContext {
+    const { clock, counters, epoch, group, log, logger, metrics, recovered, self } = this.#options;
+    const { info, lastStartNonce, startCount } = recovered;
+    const { store, position } = info;
+    const count = startCount + 1;
+    return {
+      groupName: group,
+      self: { id: self, store },
+      clock,
+      logger,
+      log,
+      counters,
+      metrics,
+      versionAtStart: { store, count: startCount, nonce: lastStartNonce, position },
+      currentVersion: () => ({ store, count, nonce: epoch, position: log.info().position }),
       protocol: () => this.#protocol,
-      hasInputs: () => this.#inputs.length > 0,
-      scheduleTick: () => this.#tickComes(),
-      onWake: () => this.#inputs.push({ kind: 'woken' }),
+      connectedPeers: () => this.#connected.values(),
+      connect: (peers) => this.#endpoint?.setPeers(peers),
+      send: (to, message) => this.#outbound.sendEngineMessage(to, message),
+      deliver: (to, message) => this.#deliver(to, message),
+      persist: (record, then) => this.#persist(record, then),
+      pushInput: (input) => this.#inputs.push(input),
+      scheduleTick: () => this.#scheduleTick(),
       wake: () => this.wake(),
-      deliverLayerMessage: (channel, message) =>
-        this.#bring({ kind: 'layer-message', channel, from: options.self, message }),
-    });
+      hasFreeSpace: () => !this.#diskSpace.isLow,
+      isIdle: () => this.#isIdle(),
+      isAdmitted: () => this.#rollbackDetector.isAdmitted,
+      admit: () => this.#admit(),
+      flushStoreVersions: () => this.#rollbackDetector.flush(clock.nowMs()),
+      onBootstrapped: (membership) => this.#onBootstrapped(membership),
+      onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
+      onQuiesce: () => this.#ticker.onQuiesce(),
+      onWake: () => this.#ticker.onWake(),
+    };
   }
 
   get protocol(): Protocol | undefined {
     return this.#protocol;
   }
 
-  get membership(): Membership {
-    return this.#parts.membershipTracker.membership;
-  }
-
-  get failure(): RslError | undefined {
-    return this.#failure;
-  }
-
-  /** The progress that its protocol goes by: what it has been told. */
+  /** The last slot that the application has reported as executed. */
   get executedThrough(): Slot {
     return this.#application.progress.executedThrough;
-  }
-
-  get isQuiescent(): boolean {
-    return this.#parts.quiescence.isQuiescent;
   }
 
   get isStopped(): boolean {
     return this.#stopped;
   }
 
-  isConnected(id: ReplicaId, store: string): boolean {
-    return this.#connected.get(id)?.store === store;
-  }
-
-  /** Its application has executed what is `restored`. */
+  /** The application must already have executed the decided slots of `restored`. */
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     const { peers, self } = this.#options;
     this.#restored = restored;
     this.#endpoint = open(this);
     this.#endpoint.setPeers(peers.filter(({ id }) => id !== self));
-    this.#parts.bootstrapper.start();
-    this.#parts.ticker.start();
+    this.#bootstrapper.start();
+    this.#ticker.start();
   }
 
-  // ---- the application
+  // ---- calls from the application
 
   wake(): void {
     if (this.#stopped) return;
-    this.#parts.quiescence.wake();
+    this.#quiescence.wake();
     this.#schedule();
   }
 
-  /** Runs once everything that was released before is in the log. */
+  /** Calls `run` once every slot dispatched so far is durable in the log. */
   whenDurable(run: () => void): void {
-    this.#parts.commit.whenDurable(() => {
+    this.#commit.whenDurable(() => {
       if (!this.#stopped) run();
     });
     this.#schedule();
   }
 
   get refusesCommands(): boolean {
-    return this.#parts.diskSpace.isLow && this.#protocol?.view.role === 'phase2';
+    return this.#diskSpace.isLow && this.#protocol?.view.role === 'phase2';
   }
 
-  /** Before `start` its application tells it of the state that it has loaded. */
+  /** Lets the application describe the snapshot that it has loaded, before `start`. */
   get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setMembership'> {
-    return this.#parts.bootstrapper;
+    return this.#bootstrapper;
   }
 
-  bootstrap(
-    members: readonly PeerAddress[],
-    deadlineMs: number,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
-    return this.#parts.bootstrapper.bootstrap(members, deadlineMs);
+  bootstrap(members: readonly PeerAddress[], deadlineMs: number): ReturnType<Engine['bootstrap']> {
+    return this.#bootstrapper.bootstrap(members, deadlineMs);
   }
 
-  // ---- transport
+  handleLayerResponse(channel: number, response: LayerResponse): void {
+    if (this.#stopped) return;
+    const input = { kind: 'layer-response', channel, response } as const;
+    if (this.#protocol === undefined) this.#earlyInputs.push(input);
+    else this.#wakeWith(input);
+  }
+
+  // ---- transport events
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#stopped) return;
-    const { layers, limits } = this.#options;
-    const { envelope } = this.#parts.outbound;
-    const received = routeFrame(from, bytes, envelope, this.membership, limits.membersMax, layers);
-    if (received.to === 'none') return this.#options.counters.increment(received.reason);
-    if (received.to === 'engine') return this.#onHostMessage(from, received.message);
-    if (received.to === 'layer') return this.#bring(received.input);
-    if (this.#isLogFull() && carriesValues(received.message))
-      return this.#options.counters.increment('framesDroppedLogFull');
-    this.#parts.quiescence.onPaxosMessage(from.id, received.message.kind);
-    this.#inputs.push({ kind: 'message', from: from.id, message: received.message });
+    const { counters, layers, limits } = this.#options;
+    const { envelope } = this.#outbound;
+    const { membership } = this.#membershipTracker;
+    const routed = routeFrame(from, bytes, envelope, membership, limits.membersMax, layers);
+    if (routed.to === 'none') return counters.increment(routed.reason);
+    if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
+    if (routed.to === 'layer') return this.#wakeWith(routed.input);
+    if (this.#isLogFull() && carriesValues(routed.message))
+      return counters.increment('framesDroppedLogFull');
+    this.#quiescence.onPaxosMessage(from.id, routed.message.kind);
+    this.#inputs.push({ kind: 'message', from: from.id, message: routed.message });
     this.#schedule();
   }
 
-  handleLayerResponse(channel: number, answer: LayerResponse): void {
-    if (this.#stopped) return;
-    const input = { kind: 'layer-response', channel, response: answer } as const;
-    if (this.#protocol === undefined) this.#early.push(input);
-    else this.#bring(input);
-  }
-
-  /** Something for a layer: whoever sleeps wakes. */
-  #bring(input: Input): void {
-    this.#parts.quiescence.wake();
-    this.#inputs.push(input);
-    this.#schedule();
+  /** A malformed `forward` throws FrameError to the transport; the replica keeps running. */
+  #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
+    switch (message.kind) {
+      case 'forward':
+        this.#batcher.onMessage(from.id, message);
+        return this.wake();
+      case 'forward-ack':
+        this.#batcher.onMessage(from.id, message);
+        return this.#schedule();
+      case 'quiesce':
+      case 'quiesce-ack':
+      case 'wake':
+        this.#quiescence.onQuiescenceMessage(from, message);
+        return this.#schedule();
+      case 'store-version':
+        return this.#guarded(() => this.#rollbackDetector.onStoreVersion(from, message));
+      case 'store-version-reply':
+        return this.#guarded(() => this.#rollbackDetector.onStoreVersionReply(from, message));
+      default:
+        return this.#guarded(() => this.#bootstrapper.onMessage(from, message));
+    }
   }
 
   peer(peer: PeerIdentity, up: boolean): void {
@@ -178,7 +257,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.wake();
     if (up) {
       this.#connected.set(peer.id, peer);
-      this.#parts.rollbackDetector.onPeerConnected(peer);
+      this.#rollbackDetector.onPeerConnected(peer);
     } else this.#connected.delete(peer.id);
     if (this.#options.layers.size > 0 && this.#protocol !== undefined)
       this.#inputs.push({ kind: 'connection', peer: peer.id, up });
@@ -191,23 +270,30 @@ export class LocalEngine implements Engine, TransportEvents {
 
   // ---- the loop
 
+  /** Queues an input and wakes the engine if it is quiescent. */
+  #wakeWith(input: Input): void {
+    this.#quiescence.wake();
+    this.#inputs.push(input);
+    this.#schedule();
+  }
+
   #schedule(): void {
     if (this.#turnDue || this.#stopped) return;
     this.#turnDue = true;
-    this.#clock.defer(this.#turnComes);
+    this.#clock.defer(this.#runTurn);
   }
 
-  readonly #turnComes = (): void => {
+  readonly #runTurn = (): void => {
     this.#turnDue = false;
     if (!this.#stopped) this.#guarded(() => this.#turn());
   };
 
-  #tickComes(): void {
+  #scheduleTick(): void {
     this.#tickDue = true;
     this.#schedule();
   }
 
-  /** Whatever the protocol, a contract or the state machine throws ends this replica, no other. */
+  /** An exception from the protocol, a contract or the state machine stops only this replica. */
   #guarded(run: () => void): void {
     try {
       run();
@@ -225,27 +311,32 @@ export class LocalEngine implements Engine, TransportEvents {
     const protocol = this.#protocol;
     if (protocol !== undefined) {
       if (!this.#isLogFull()) {
-        this.#parts.batcher.pump(protocol, (value) => {
-          this.#parts.quiescence.wake();
+        this.#batcher.pump(protocol, (value) => {
+          this.#quiescence.wake();
           this.#step({ kind: 'propose', value });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
         });
       }
       this.#step({ kind: 'turn-end' });
       this.#drainInputs();
-      this.#parts.batcher.sendAcks();
+      this.#batcher.sendAcks();
     }
-    this.#parts.commit.flush();
-    this.#parts.quiescence.onTurnEnd();
-    this.#parts.outbound.onTurnEnd();
+    this.#commit.flush();
+    this.#quiescence.onTurnEnd();
+    this.#outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
   }
 
-  /** The disk is behind, or full: nothing more is taken in that would have to be written. */
+  /** While the disk is full or too far behind, the engine accepts no new values. */
   #isLogFull(): boolean {
     const { logQueueBytesMax } = this.#options.limits;
-    return this.#parts.diskSpace.isExhausted || this.#parts.commit.pendingBytes > logQueueBytesMax;
+    return this.#diskSpace.isExhausted || this.#commit.pendingBytes > logQueueBytesMax;
+  }
+
+  #isIdle(): boolean {
+    if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#commit.isIdle) return false;
+    return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
   #tick(): void {
@@ -254,24 +345,24 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
       this.#inputs.push({ kind: 'cancel-read', read });
-    this.#parts.bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
-    this.#parts.rollbackDetector.onTick(nowMs);
-    const canTake = !this.#isLogFull() && !this.#parts.diskSpace.isLow;
-    this.#parts.batcher.onTick(this.#protocol, canTake, nowMs);
-    if (this.#parts.diskSpace.update(this.#options.log.info().bytesFree)) {
-      this.#inputs.push({ kind: 'storage', isDiskFull: this.#parts.diskSpace.isLow });
+    this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
+    this.#rollbackDetector.onTick(nowMs);
+    const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
+    this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
+    if (this.#diskSpace.update(this.#options.log.info().bytesFree)) {
+      this.#inputs.push({ kind: 'storage', isDiskFull: this.#diskSpace.isLow });
     }
-    if (this.#parts.quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
+    if (this.#quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
 
-  /** Effects may bring inputs of their own: a message to itself, a slot executed. */
+  /** Loops because effects can produce more inputs, such as a report of an executed slot. */
   #drainInputs(): void {
     for (;;) {
       const inputs = this.#inputs;
       if (inputs.length === 0) {
         const through = this.#application.progress.executedThrough;
-        if (this.#protocol === undefined || through <= this.#executedTold) return;
-        this.#executedTold = through;
+        if (this.#protocol === undefined || through <= this.#reportedThrough) return;
+        this.#reportedThrough = through;
         this.#step({ kind: 'executed', through });
         continue;
       }
@@ -283,29 +374,96 @@ export class LocalEngine implements Engine, TransportEvents {
   #step(input: Input): void {
     const protocol = this.#protocol;
     if (protocol === undefined || this.#stopped) return;
-    const { effects, suspendDetector } = this.#parts;
-    const { metrics } = this.#options;
+    const suspendDetector = this.#suspendDetector;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
-    metrics.nowMs = nowMs;
+    this.#options.metrics.nowMs = nowMs;
     if (suspendDetector?.consumeSuspend()) {
       this.#options.counters.increment('suspends');
-      for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) effects.perform(effect);
+      for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) this.#perform(effect);
     }
-    for (const effect of protocol.step(input, nowMs)) effects.perform(effect);
+    for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
   }
 
-  // ---- what comes in beside the protocol
+  // ---- effects
 
-  #onHostMessage(from: PeerIdentity, message: EngineMessage): void {
-    const guarded = (run: () => void): void => this.#guarded(run);
-    const follows = handleEngineMessage(this.#parts, from, message, guarded);
-    if (follows === 'wake') this.wake();
-    else if (follows === 'turn') this.#schedule();
+  #perform(effect: Effect): void {
+    const { application, counters, log, logger, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'persist':
+        return this.#commit.add(effect.records, effect.then);
+      case 'send':
+        return this.#outbound.sendPaxosMessage(effect.to, effect.message);
+      case 'execute':
+        metrics.onDecided(effect.slot);
+        return application.execute(effect.slot, effect.value);
+      case 'reject':
+        return counters.increment('valuesRejected');
+      case 'read-ready':
+        return application.onReadReady(effect.read);
+      case 'serve':
+        return this.#afterCommit(() => this.#catchUpServer.serve(effect));
+      case 'behind':
+        return counters.increment('behind');
+      case 'stopped':
+        return counters.increment('configurationsEnded');
+      case 'configured':
+        return this.#onConfigured(effect.membership);
+      case 'settled':
+        return this.#bootstrapper.onSettled();
+      case 'add-peers':
+        return this.#membershipTracker.setExtraPeers(effect.peers);
+      case 'truncate-log':
+        // This must precede later appends. Otherwise a decided-through record could cover slots
+        // for which the log has no decided value, because a snapshot install skipped them.
+        return log.truncate(effect.before);
+      case 'leading':
+        counters.increment('leading');
+        return application.leadership.begin(effect.ballot);
+      case 'recovered':
+        counters.increment('recovered');
+        return application.leadership.recover(effect.ballot);
+      case 'following':
+        application.leadership.end();
+        metrics.onLeadershipLost();
+        return application.emit('following', { leader: effect.leader });
+      case 'alarm':
+        counters.increment('alarms');
+        return logger.error({ what: effect.reason }, 'alarm');
+      case 'installed':
+        return application.onSnapshotInstalled(effect.slot);
+      case 'layer-send':
+        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
+      case 'layer-send-durable':
+        return this.#afterCommit(() => this.#deliverLayerMessage(effect));
+      case 'layer-request':
+        return application.handleLayerRequest(effect.channel, effect.request);
+      default:
+        return unreachable(effect);
+    }
   }
 
-  #reveal(to: ReplicaId, message: Message): void {
+  /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
+  #afterCommit(run: () => void): void {
+    this.#commit.whenDurable(() => {
+      if (!this.#stopped && !this.#renewing) run();
+    });
+  }
+
+  #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
+    const codec = this.#options.layers.get(channel);
+    requires(() => codec !== undefined, 'effect-1 a layer sends only on a registered channel');
+    if (codec !== undefined) this.#outbound.sendLayerMessage(to, channel, codec, message);
+  }
+
+  /** A layer sends a message to its own replica to find out when a write is durable. */
+  #deliverLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
+    if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
+    this.#wakeWith({ kind: 'layer-message', channel, from: to, message });
+  }
+
+  #deliver(to: ReplicaId, message: Message): void {
     if (this.#stopped || this.#renewing) return;
-    if (to !== this.#options.self) return this.#parts.outbound.sendPaxosMessage(to, message);
+    if (to !== this.#options.self) return this.#outbound.sendPaxosMessage(to, message);
     this.#inputs.push({ kind: 'message', from: to, message });
     this.#schedule();
   }
@@ -318,36 +476,52 @@ export class LocalEngine implements Engine, TransportEvents {
     });
   }
 
-  #onFormed(membership: Membership): void {
-    this.#parts.membershipTracker.setMembership(membership);
-    this.#parts.rollbackDetector.start(membership, this.#options.recovered.info.created);
+  // ---- membership and admission
+
+  #onBootstrapped(membership: Membership): void {
+    // A slow write can finish after the protocol has started. The protocol then reaches this
+    // configuration by itself, and `#onConfigured` repeats the rollback check if it gains a vote.
+    if (this.#protocol !== undefined) return;
+    this.#setMembership(membership);
+    this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
   }
 
-  /** Nobody remembers more of its store: it marks the start, then takes part (S2a). */
+  #onConfigured(membership: Membership): void {
+    this.#setMembership(membership);
+    this.#bootstrapper.onConfigured(membership);
+    this.#rollbackDetector.onConfigured(membership, this.#options.recovered.info.created);
+  }
+
+  #setMembership(membership: Membership): void {
+    this.#outbound.setMembership(membership);
+    this.#membershipTracker.setMembership(membership);
+    this.#application.emit('configuration', { membership });
+  }
+
   #admit(): void {
     const { epoch: nonce, recovered } = this.#options;
     this.#persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
-      this.#parts.rollbackDetector.onAdmitted();
-      if (this.#protocol !== undefined) this.#bring({ kind: 'admitted' });
-      else if (!this.#renewing) this.#begin();
+      this.#rollbackDetector.onAdmitted();
+      if (this.#protocol !== undefined) this.#wakeWith({ kind: 'admitted' });
+      else if (!this.#renewing) this.#startProtocol();
     });
   }
 
-  #begin(): void {
+  #startProtocol(): void {
     const { layers, makeProtocol } = this.#options;
-    this.#protocol = makeProtocol(this.membership, this.#restored);
-    this.#executedTold = this.#application.progress.executedThrough;
-    this.#inputs.push(...this.#early.splice(0));
+    this.#protocol = makeProtocol(this.#membershipTracker.membership, this.#restored);
+    this.#reportedThrough = this.#application.progress.executedThrough;
+    this.#inputs.push(...this.#earlyInputs.splice(0));
     if (layers.size > 0) {
       for (const id of this.#connected.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
-    if (this.#parts.diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
+    if (this.#diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
     this.#schedule();
   }
 
-  /** What this store promised later is forgotten here: from now on it is another store (S2). */
-  #onOldCopy(position: number): void {
+  /** A rolled-back store may have forgotten promises, so it must rejoin under a new store ID. */
+  #onRollbackDetected(position: number): void {
     if (this.#renewing) return;
     this.#renewing = true;
     this.#protocol = undefined;
@@ -360,45 +534,71 @@ export class LocalEngine implements Engine, TransportEvents {
     );
   }
 
-  // ---- the end
+  // ---- shutdown
 
-  /** Ends at once, with a reason (S4): nothing is said or written any more. */
+  /** Stops immediately because of `error`. Nothing more is sent or written. */
   fail(error: RslError): void {
     if (this.#stopped) return;
     this.#failure = error;
-    this.#options.logger.error({ code: error.code, err: error }, 'the replica stops');
+    this.#options.logger.error({ code: error.code, err: error }, 'replica failed');
     this.stop();
   }
 
-  /** Ends what waits. The log and the transport are closed by whoever opened them. */
+  /** Rejects all pending calls. The caller of `openPorts` closes the log and the transport. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#parts.ticker.stop();
-    if (this.#failure === undefined) this.#parts.rollbackDetector.close();
+    this.#ticker.stop();
+    if (this.#failure === undefined) this.#rollbackDetector.close();
     this.#endpoint?.close();
     this.#inputs = [];
     this.#connected.clear();
     this.#application.leadership.end();
     this.#application.close(this.#failure);
-    this.#parts.bootstrapper.close(
-      new ClosedError('the replica ended before the group was formed'),
-    );
+    this.#bootstrapper.close(new ClosedError('the replica stopped before bootstrap completed'));
     this.#application.emit('stopped', { error: this.#failure });
   }
 
-  // ---- what it tells of itself
+  // ---- status
 
   status(): EngineStatus {
-    return buildEngineStatus(this.#options.self, this, this.#options.log.info());
+    const { mode, bytesUsed, bytesFree, firstSlot } = this.#options.log.info();
+    const view = this.#protocol?.view;
+    const failure = this.#failure;
+    const { membership } = this.#membershipTracker;
+    return {
+      state: this.#stopped ? 'stopped' : stateOf(view),
+      reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
+      isQuiescent: this.#quiescence.isQuiescent,
+      leader: view?.leader?.id,
+      ballot: view?.promised ?? zeroBallot,
+      configuration: membership.number,
+      members: membership.members.map(({ addresses, id, role, store }) => {
+        const connected = id === this.#options.self || this.#connected.get(id)?.store === store;
+        return { id, store, addresses, role, connected };
+      }),
+      firstSlot: view?.firstSlot ?? firstSlot,
+      dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,
+      log: { mode, bytesUsed, bytesFree },
+      counters: this.counters(),
+    };
   }
 
-  /** In its application's metrics: they share them. */
+  /** Always undefined: this engine records into the `Metrics` that it was given. */
   metrics(): EngineMetrics | undefined {
     return undefined;
   }
 
   counters(): Record<string, number> {
-    return collectCounters(this.#options.counters, this.#parts);
+    const { sent: framesSent, dropped: framesDropped } = this.#outbound;
+    const { appends } = this.#commit;
+    return { ...this.#options.counters.counts, framesSent, framesDropped, appends };
   }
+}
+
+function stateOf(view: ReplicaView | undefined): EngineStatus['state'] {
+  if (view === undefined) return 'waiting';
+  if (!view.isVoter) return 'non-voter';
+  if (view.role === 'phase2') return 'leader';
+  return view.role === 'follower' ? 'follower' : 'candidate';
 }

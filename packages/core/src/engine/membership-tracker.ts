@@ -1,24 +1,15 @@
+/** Tracks the replica's current configuration and keeps the transport connected to its peers. */
 import { type Membership, emptyMembership, type ReplicaId } from '../paxos/membership.ts';
 import type { PeerAddress } from '../ports/transport.ts';
+import type { EngineContext } from './engine-context.ts';
 
-export interface MembershipTrackerContext {
-  readonly self: ReplicaId;
-  /** What is sent from now on says so. */
-  updateEnvelope(membership: Membership): void;
-  /** Whom to keep a connection with. */
-  connect(peers: readonly PeerAddress[]): void;
-  /** Callers hear of it. */
-  emitConfiguration(membership: Membership): void;
-}
-
-/** Which configuration a replica is in, and with whom it keeps connections because of that. */
 export class MembershipTracker {
-  readonly #host: MembershipTrackerContext;
+  readonly #context: Pick<EngineContext, 'connect' | 'self'>;
   #membership: Membership = emptyMembership;
-  #met: readonly PeerAddress[] = [];
+  #extraPeers: readonly PeerAddress[] = [];
 
-  constructor(host: MembershipTrackerContext) {
-    this.#host = host;
+  constructor(context: Pick<EngineContext, 'connect' | 'self'>) {
+    this.#context = context;
   }
 
   get membership(): Membership {
@@ -27,22 +18,20 @@ export class MembershipTracker {
 
   setMembership(membership: Membership): void {
     this.#membership = membership;
-    this.#host.updateEnvelope(membership);
     this.#connect();
-    this.#host.emitConfiguration(membership);
   }
 
-  /** With these too, in place of those that were named before. */
+  /** Replaces the list of peers to stay connected to in addition to the members. */
   setExtraPeers(peers: readonly PeerAddress[]): void {
-    this.#met = peers;
+    this.#extraPeers = peers;
     this.#connect();
   }
 
-  /** A member's address is the one of the configuration, whatever others say. */
+  /** If a member is also an extra peer, its address in the configuration wins. */
   #connect(): void {
     const peers = new Map<ReplicaId, PeerAddress>();
-    for (const peer of [...this.#met, ...this.#membership.members]) peers.set(peer.id, peer);
-    peers.delete(this.#host.self);
-    this.#host.connect([...peers.values()]);
+    for (const peer of [...this.#extraPeers, ...this.#membership.members]) peers.set(peer.id, peer);
+    peers.delete(this.#context.self.id);
+    this.#context.connect([...peers.values()]);
   }
 }

@@ -1,3 +1,4 @@
+/** Tests the cleanup of an engine's ports. */
 import { expect, test } from 'vitest';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { silentLogger } from '../ports/logger.ts';
@@ -5,15 +6,15 @@ import type { PortContext } from '../ports/port.ts';
 import type { Transport } from '../ports/transport.ts';
 import { openPorts } from './open-engine.ts';
 
-test('a transport that does not close well leaves no log open', async () => {
-  const happened: string[] = [];
+test('closes the log even if the transport fails to close', async () => {
+  const events: string[] = [];
   const info = { firstSlot: 1, damaged: new Map(), copied: 'no' } as unknown as LogInfo;
   const log: Pick<LogStore, 'close' | 'recover'> = {
     recover: async () => info,
-    close: async () => void happened.push('the log is closed'),
+    close: async () => void events.push('the log is closed'),
   };
   const transport: Pick<Transport, 'close'> = { close: () => Promise.reject(new Error('EIO')) };
-  const logger = { ...silentLogger, warn: (_: object, line: string) => void happened.push(line) };
+  const logger = { ...silentLogger, warn: (_: object, line: string) => void events.push(line) };
   const opened = await openPorts(
     {
       log: { open: async () => log as LogStore },
@@ -23,5 +24,5 @@ test('a transport that does not close well leaves no log open', async () => {
     { logger } as PortContext,
   );
   await opened.close();
-  expect(happened).toEqual(['the transport did not close well', 'the log is closed']);
+  expect(events).toEqual(['failed to close the transport', 'the log is closed']);
 });

@@ -1,8 +1,9 @@
+/** Opens an engine's ports, then creates and starts the engine, on whichever thread runs it. */
 import type { LeaseOptions } from '../api.ts';
 import { LogTruncatedError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
-import { MultiPaxos as PaxosReplica } from '../paxos/multi-paxos.ts';
+import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Port, PortContext } from '../ports/port.ts';
@@ -12,41 +13,40 @@ import { LocalEngine } from './local-engine.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 
-/** What an engine opens. */
 export interface EnginePorts {
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
-  /** The outermost first. */
+  /** Outermost layer first. */
   readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
 
-/** What an engine works with. */
+/** The opened ports. */
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly transport: Transport;
-  /** By their channels, the outermost first. */
+  /** Keyed by channel, outermost layer first. */
   readonly layers: ReadonlyMap<number, EngineLayer>;
   close(): Promise<void>;
 }
 
-/** Opens the log, reads what it remembers, and opens the transport; or leaves nothing open. */
+/** Opens and recovers the log, then opens layers and transport. Closes the log on failure. */
 export async function openPorts(
   ports: EnginePorts,
   context: PortContext,
 ): Promise<EngineResources> {
-  const { log, remembered: recovered } = await openLog(ports.log, context);
-  const closed = (what: string, closing: Promise<void>): Promise<void> =>
+  const { log, recovered } = await openLog(ports.log, context);
+  const warnOnFailure = (port: string, closing: Promise<void>): Promise<void> =>
     closing.catch((error: unknown) => {
-      context.logger.warn({ err: error }, `the ${what} did not close well`);
+      context.logger.warn({ err: error }, `failed to close the ${port}`);
     });
-  const closeLog = (): Promise<void> => closed('log', log.close());
+  const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
     const layers = new Map<number, EngineLayer>();
     for (const { channel, engine } of ports.layers) layers.set(channel, await engine.open(context));
     const transport = await ports.transport.open(context);
     const close = async (): Promise<void> => {
-      await closed('transport', transport.close());
+      await warnOnFailure('transport', transport.close());
       await closeLog();
     };
     return { log, recovered, transport, layers, close };
@@ -56,23 +56,23 @@ export async function openPorts(
   }
 }
 
-/** The log, and what it remembers. Copied files are another store from now on (S2, S2a). */
+/** Opens and recovers the log. A log whose files were copied gets a new store ID first. */
 async function openLog(
   port: Port<LogStore>,
   context: PortContext,
-): Promise<{ readonly log: LogStore; readonly remembered: RecoveredState }> {
+): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
   const log = await port.open(context);
   try {
-    const remembered = await recoverLog(log);
-    const { copied, store } = remembered.info;
+    const recovered = await recoverLog(log);
+    const { copied, store } = recovered.info;
     if (copied === 'device') {
-      context.logger.warn({ store }, 'the log is on another device than when it was made');
+      context.logger.warn({ store }, 'the log was created on a different device');
     }
-    if (copied !== 'files') return { log, remembered };
-    // Whoever has the original may vote with it.
+    if (copied !== 'files') return { log, recovered };
+    // Another process may still be voting with the original files.
     await log.renew();
     await log.close();
-    context.logger.warn({ store }, 'copied files: from now on another store, without a vote');
+    context.logger.warn({ store }, 'log files were copied; rejoining as a new, non-voting store');
   } catch (error) {
     await log.close().catch(() => undefined);
     throw error;
@@ -84,51 +84,51 @@ export interface EngineOptions {
   readonly timings: Timings;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
-  /** Random, 48 bits: this start. */
+  /** A random 48-bit number that identifies this start of the replica. */
   readonly epoch: number;
 }
 
-/** The engine of this application, not yet started. */
+/** Creates an engine that runs Multi-Paxos wrapped in the layers. Call `startEngine` next. */
 export function createEngine(
   { timings, peers, lease, epoch }: EngineOptions,
   context: PortContext,
   { layers, log, recovered }: EngineResources,
-  parts: Instrumentation & { readonly application: Application },
+  wiring: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
   const { created: isNewStore, store } = recovered.info;
-  const makeReplica: ProtocolFactory = (membership, restored) => {
-    // No layer has taken care of it: to go on from an empty state would be wrong for ever (S6).
+  const makePaxos: ProtocolFactory = (membership, restored) => {
+    // No layer is fetching the missing snapshot, and starting from an empty state would diverge.
     if (restored.isAwaitingSnapshot) throw new LogTruncatedError(1, restored.firstSlot);
     const shared = { self, store, limits, timings, random };
     const settings = lease === undefined ? shared : { ...shared, lease };
-    return new PaxosReplica(membership, restored, settings, clock.nowMs());
+    return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
-  const below = (limit: number): number => random.nextInt(limit);
-  const about = { self, store, isNewStore, limits, timings, randomInt: below };
+  const randomInt = (limit: number): number => random.nextInt(limit);
+  const layerContext = { self, store, isNewStore, limits, timings, randomInt };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
-    (inner, layer) => layer.wrap(inner, about),
-    makeReplica,
+    (inner, layer) => layer.wrap(inner, layerContext),
+    makePaxos,
   );
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
-  const given = { group, self, limits, timings, clock, logger, peers, epoch, layers: codecs };
+  const common = { group, self, limits, timings, clock, logger, peers, epoch, layers: codecs };
   const detectSuspends = lease !== undefined;
-  return new LocalEngine({ ...given, ...parts, log, recovered, makeProtocol, detectSuspends });
+  return new LocalEngine({ ...common, ...wiring, log, recovered, makeProtocol, detectSuspends });
 }
 
-/** It takes part in its group from now on. */
+/** Connects the engine to its peers. The application must have been restored. */
 export function startEngine(
-  host: LocalEngine,
+  engine: LocalEngine,
   { group, self }: PortContext,
   { log, recovered, transport }: EngineResources,
   epoch: number,
 ): void {
   const { info, restored } = recovered;
-  const { executedThrough } = host;
-  // What the log has of those slots, if anything, are votes that nothing proves, or a hole. A later
-  // decided-through would make decisions of them (P11): the log begins behind, as after an install.
+  const { executedThrough } = engine;
+  // If the snapshot is ahead of the log, the slots between are missing or hold unconfirmed votes.
+  // Truncate them, or a later decided-through record would turn those votes into decisions.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
   const local = { group, id: self, store: info.store, instance: epoch };
-  const from = advanceToSnapshot(restored, executedThrough);
-  host.start((on) => transport.open(local, on), from);
+  const state = advanceToSnapshot(restored, executedThrough);
+  engine.start((events) => transport.open(local, events), state);
 }

@@ -1,3 +1,4 @@
+/** Encodes messages and passes them to the transport. A broadcast is encoded only once. */
 import { FrameWriter, type Envelope } from '../codec/frame.ts';
 import {
   type EngineMessage,
@@ -11,7 +12,6 @@ import type { Message } from '../paxos/messages.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Endpoint, Lane } from '../ports/transport.ts';
 
-/** Encodes messages and gives them to the transport. One message for many is encoded once. */
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
   readonly #writer = new FrameWriter();
@@ -29,7 +29,7 @@ export class Outbound {
     return this.#envelope;
   }
 
-  /** Every frame from now on says this. */
+  /** Sets the group, configuration and fingerprint that later frames carry. */
   setMembership(membership: Membership): void {
     const { group, number: configuration } = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
@@ -47,7 +47,7 @@ export class Outbound {
     this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastParts);
   }
 
-  /** Nothing keeps the last message's values alive once its turn is over. */
+  /** Drops the cached frame, so that its values can be garbage collected. */
   onTurnEnd(): void {
     if (this.#lastParts.length === 0) return;
     this.#last = undefined;
@@ -69,13 +69,13 @@ export class Outbound {
   }
 
   #send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): void {
-    const taken = this.#endpoint()?.send(to, lane, parts) ?? false;
-    if (taken) this.sent += 1;
+    const isAccepted = this.#endpoint()?.send(to, lane, parts) ?? false;
+    if (isAccepted) this.sent += 1;
     else this.dropped += 1;
   }
 }
 
-/** Heartbeats, votes and their answers overtake values (L1). */
+/** These messages use the bulk lane, so that heartbeats and votes can overtake them. */
 export function carriesValues({ kind }: Message): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

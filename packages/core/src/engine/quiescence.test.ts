@@ -1,336 +1,344 @@
+/** Tests the quiescence handshake between simulated members. */
 import { expect, test } from 'vitest';
-import type { QuiescenceMessage } from '../codec/engine-codec.ts';
+import type { EngineMessage, QuiescenceMessage } from '../codec/engine-codec.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
+import type { Clock } from '../ports/clock.ts';
 import { ballot, group, member } from '../../test/paxos/fixture.ts';
 import { Quiescence } from './quiescence.ts';
 
 const timings = { electionTimeoutMsMin: 300, quiesceAfterMs: 1_000 };
-const of = ballot(1, 1);
+const leaderBallot = ballot(1, 1);
 
-/** Members of a group that 1 leads, and what they say about sleep; nothing arrives by itself. */
-class Dormitory {
+/** A group led by replica 1. Messages are queued until the test delivers them. */
+class Cluster {
   nowMs = 0;
-  readonly sleeps = new Map<number, Quiescence>();
+  readonly members = new Map<number, Quiescence>();
   readonly views = new Map<number, Partial<ReplicaView>>();
-  readonly busy = new Set<number>();
-  readonly noisy = new Set<number>();
-  readonly tidied: number[] = [];
+  readonly busyProtocols = new Set<number>();
+  readonly busyEngines = new Set<number>();
+  readonly flushed: number[] = [];
   readonly woken: number[] = [];
-  readonly isApart = new Set<string>();
-  bag: { readonly from: number; readonly to: number; readonly message: QuiescenceMessage }[] = [];
+  readonly downLinks = new Set<string>();
+  inFlight: { readonly from: number; readonly to: number; readonly message: QuiescenceMessage }[] =
+    [];
 
   constructor(size = 3, quiesceAfterMs = timings.quiesceAfterMs) {
     const ids = group(size).members.map(({ id }) => id);
     for (const id of ids) {
       this.views.set(id, {
         role: id === 1 ? 'phase2' : 'follower',
-        ballot: id === 1 ? of : ballot(0, id),
-        leader: { id: 1, ballot: of },
+        ballot: id === 1 ? leaderBallot : ballot(0, id),
+        leader: { id: 1, ballot: leaderBallot },
         membership: group(size),
         dispatchedThrough: 7,
         executedThrough: 7,
       });
-      const host = {
-        self: id,
-        nowMs: () => this.nowMs,
+      const context = {
+        self: member(id),
+        clock: { nowMs: () => this.nowMs } as Clock,
         protocol: () => this.#protocol(id),
         connectedPeers: () =>
-          ids.filter((to) => to !== id && !this.isApart.has(`${id}${to}`)).map((to) => member(to)),
-        send: (to: number, message: QuiescenceMessage) =>
-          void this.bag.push({ from: id, to, message }),
-        isIdle: () => !this.noisy.has(id),
-        flush: () => void this.tidied.push(id),
+          ids
+            .filter((to) => to !== id && !this.downLinks.has(`${id}${to}`))
+            .map((to) => member(to)),
+        send: (to: number, message: EngineMessage) =>
+          void this.inFlight.push({ from: id, to, message: message as QuiescenceMessage }),
+        isIdle: () => !this.busyEngines.has(id),
+        flushStoreVersions: () => void this.flushed.push(id),
         onQuiesce: () => {},
         onWake: () => void this.woken.push(id),
       };
-      this.sleeps.set(id, new Quiescence(host, { ...timings, quiesceAfterMs }));
+      this.members.set(id, new Quiescence(context, { ...timings, quiesceAfterMs }));
     }
   }
 
   #protocol(id: number): Protocol {
     const view = this.views.get(id) as ReplicaView;
-    return { view, isIdle: !this.busy.has(id), step: () => [] };
+    return { view, isIdle: !this.busyProtocols.has(id), step: () => [] };
   }
 
   at(id: number): Quiescence {
-    return this.sleeps.get(id) as Quiescence;
+    return this.members.get(id) as Quiescence;
   }
 
-  /** Time passes; whoever is awake has its tick. Gives those whose protocol had it, too. */
+  /** Advances time and ticks every member. Returns the members whose protocol would be ticked. */
   tick(ms: number): number[] {
     this.nowMs += ms;
     const ticked: number[] = [];
-    for (const [id, sleep] of this.sleeps) {
-      if (sleep.onTick(this.nowMs)) ticked.push(id);
-      sleep.onTurnEnd();
+    for (const [id, quiescence] of this.members) {
+      if (quiescence.onTick(this.nowMs)) ticked.push(id);
+      quiescence.onTurnEnd();
     }
     return ticked;
   }
 
-  /** What was said arrives, but for what `loses` names, and so does what is said for it. */
-  deliver(loses: (kind: string, from: number, to: number) => boolean = () => false): void {
-    while (this.bag.length > 0) {
-      const bag = this.bag;
-      this.bag = [];
-      for (const { from, to, message } of bag) {
-        if (!loses(message.kind, from, to)) this.say(from, to, message);
+  /** Delivers queued messages, and the replies to them, except those that `loses` matches. */
+  deliver(isLost: (kind: string, from: number, to: number) => boolean = () => false): void {
+    while (this.inFlight.length > 0) {
+      const inFlight = this.inFlight;
+      this.inFlight = [];
+      for (const { from, to, message } of inFlight) {
+        if (!isLost(message.kind, from, to)) this.send(from, to, message);
       }
     }
   }
 
-  say(from: number, to: number, message: QuiescenceMessage): void {
+  send(from: number, to: number, message: QuiescenceMessage): void {
     this.at(to).onQuiescenceMessage(member(from), message);
     this.at(to).onTurnEnd();
   }
 
-  /** A heartbeat of the leader, to all. */
-  beat(): void {
-    for (const [id, sleep] of this.sleeps) if (id !== 1) sleep.onPaxosMessage(1, 'heartbeat');
+  /** Delivers a heartbeat from the leader to every follower. */
+  heartbeat(): void {
+    for (const [id, quiescence] of this.members)
+      if (id !== 1) quiescence.onPaxosMessage(1, 'heartbeat');
   }
 
-  get asleep(): number[] {
-    return [...this.sleeps].filter(([, sleep]) => sleep.isQuiescent).map(([id]) => id);
+  get quiescent(): number[] {
+    return [...this.members].filter(([, quiescence]) => quiescence.isQuiescent).map(([id]) => id);
   }
 
-  get said(): string[] {
-    return this.bag.map(({ from, to, message }) => `${from}>${to} ${message.kind}`);
+  get pending(): string[] {
+    return this.inFlight.map(({ from, to, message }) => `${from}>${to} ${message.kind}`);
   }
 }
 
-/** Everybody sleeps. */
-function quiet(size = 3): Dormitory {
-  const d = new Dormitory(size);
-  d.tick(1_000);
-  d.deliver();
-  expect(d.asleep).toHaveLength(size);
-  return d;
+/** Returns a group in which every member is quiescent. */
+function quiescentCluster(size = 3): Cluster {
+  const cluster = new Cluster(size);
+  cluster.tick(1_000);
+  cluster.deliver();
+  expect(cluster.quiescent).toHaveLength(size);
+  return cluster;
 }
 
-test('a leader that had nothing to do asks all, and sleeps when all have agreed', () => {
-  const d = new Dormitory();
-  d.tick(999);
-  expect(d.said).toEqual([]);
-  d.tick(1);
-  expect(d.said).toEqual(['1>2 quiesce', '1>3 quiesce']);
-  expect(d.asleep).toEqual([]);
-  d.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
-  expect(d.asleep).toEqual([2, 3]);
-  d.say(3, 1, { kind: 'quiesce-ack', ballot: of, round: 1 });
-  expect(d.asleep).toEqual([1, 2, 3]);
-  expect(d.tick(1)).toEqual([]);
+test('an idle leader asks all members and quiesces once all have acknowledged', () => {
+  const cluster = new Cluster();
+  cluster.tick(999);
+  expect(cluster.pending).toEqual([]);
+  cluster.tick(1);
+  expect(cluster.pending).toEqual(['1>2 quiesce', '1>3 quiesce']);
+  expect(cluster.quiescent).toEqual([]);
+  cluster.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
+  expect(cluster.quiescent).toEqual([2, 3]);
+  cluster.send(3, 1, { kind: 'quiesce-ack', ballot: leaderBallot, round: 1 });
+  expect(cluster.quiescent).toEqual([1, 2, 3]);
+  expect(cluster.tick(1)).toEqual([]);
 });
 
-test('by default nobody sleeps, nor asks, nor agrees', () => {
-  const d = new Dormitory(3, 0);
-  d.tick(1e9);
-  expect(d.said).toEqual([]);
-  d.say(1, 2, { kind: 'quiesce', ballot: of, round: 1, decidedThrough: 7 });
-  d.tick(1);
-  expect([d.said, d.asleep]).toEqual([[], []]);
+test('neither asks nor acknowledges when quiescence is disabled', () => {
+  const cluster = new Cluster(3, 0);
+  cluster.tick(1e9);
+  expect(cluster.pending).toEqual([]);
+  cluster.send(1, 2, { kind: 'quiesce', ballot: leaderBallot, round: 1, decidedThrough: 7 });
+  cluster.tick(1);
+  expect([cluster.pending, cluster.quiescent]).toEqual([[], []]);
 });
 
-test('whatever could have waited for a tick is told and written before it sleeps', () => {
-  expect(quiet().tidied.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
+test('flushes store versions before quiescing', () => {
+  expect(quiescentCluster().flushed.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
 });
 
-test('while it waits for answers the leader has no ticks, and then goes on', () => {
-  // A heartbeat would wake those who have agreed; none for too long has somebody stand.
-  const d = new Dormitory();
-  d.tick(1_000);
-  d.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
-  expect(d.tick(99)).toEqual([]);
-  expect(d.tick(1)).toEqual([1]);
-  d.beat();
-  expect(d.asleep).toEqual([]);
-  expect(d.woken).toEqual([2, 3]);
+test('the leader pauses its ticks while it waits for acks, then resumes them', () => {
+  // A heartbeat would wake the followers that acknowledged. A long pause would cause an election.
+  const cluster = new Cluster();
+  cluster.tick(1_000);
+  cluster.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
+  expect(cluster.tick(99)).toEqual([]);
+  expect(cluster.tick(1)).toEqual([1]);
+  cluster.heartbeat();
+  expect(cluster.quiescent).toEqual([]);
+  expect(cluster.woken).toEqual([2, 3]);
 });
 
-test('after a question in vain it asks again only after as long a rest', () => {
-  const d = new Dormitory();
-  d.busy.add(3);
-  d.tick(1_000);
-  d.deliver();
-  d.tick(100);
-  d.beat();
-  d.busy.clear();
-  d.tick(999);
-  expect(d.said).toEqual([]);
-  d.tick(1);
-  d.deliver();
-  expect(d.asleep).toEqual([1, 2, 3]);
+test('waits a full idle period before retrying a failed round', () => {
+  const cluster = new Cluster();
+  cluster.busyProtocols.add(3);
+  cluster.tick(1_000);
+  cluster.deliver();
+  cluster.tick(100);
+  cluster.heartbeat();
+  cluster.busyProtocols.clear();
+  cluster.tick(999);
+  expect(cluster.pending).toEqual([]);
+  cluster.tick(1);
+  cluster.deliver();
+  expect(cluster.quiescent).toEqual([1, 2, 3]);
 });
 
-test('an answer to an earlier question counts for nothing', () => {
-  const d = new Dormitory();
-  d.tick(1_000);
-  d.deliver((kind) => kind === 'quiesce-ack');
-  d.tick(100);
-  d.beat();
-  d.tick(1_000);
-  for (const id of [2, 3]) d.say(id, 1, { kind: 'quiesce-ack', ballot: of, round: 1 });
-  expect(d.asleep).toEqual([]);
-  for (const id of [2, 3]) d.say(id, 1, { kind: 'quiesce-ack', ballot: ballot(0, 1), round: 2 });
-  expect(d.asleep).toEqual([]);
+test('ignores acks from an earlier round or another ballot', () => {
+  const cluster = new Cluster();
+  cluster.tick(1_000);
+  cluster.deliver((kind) => kind === 'quiesce-ack');
+  cluster.tick(100);
+  cluster.heartbeat();
+  cluster.tick(1_000);
+  for (const id of [2, 3])
+    cluster.send(id, 1, { kind: 'quiesce-ack', ballot: leaderBallot, round: 1 });
+  expect(cluster.quiescent).toEqual([]);
+  for (const id of [2, 3])
+    cluster.send(id, 1, { kind: 'quiesce-ack', ballot: ballot(0, 1), round: 2 });
+  expect(cluster.quiescent).toEqual([]);
 });
 
-test('whoever is busy, or whose host is, neither asks nor agrees', () => {
-  for (const who of [1, 2]) {
-    for (const how of ['busy', 'noisy'] as const) {
-      const d = new Dormitory();
-      d[how].add(who);
-      d.tick(1_000);
-      d.deliver();
-      expect(d.asleep).toEqual(who === 1 ? [] : [3]);
+test('neither asks nor acknowledges while the protocol or the engine is busy', () => {
+  for (const busyId of [1, 2]) {
+    for (const component of ['busyProtocols', 'busyEngines'] as const) {
+      const cluster = new Cluster();
+      cluster[component].add(busyId);
+      cluster.tick(1_000);
+      cluster.deliver();
+      expect(cluster.quiescent).toEqual(busyId === 1 ? [] : [3]);
     }
   }
 });
 
-test('a follower agrees as soon as it can, and not once it is too late', () => {
-  for (const [afterMs, asleep] of [
+test('a follower acknowledges as soon as it is idle, unless the request has expired', () => {
+  for (const [afterMs, quiescent] of [
     [99, [1, 2, 3]],
     [100, [3]],
   ] as const) {
-    const d = new Dormitory();
-    d.noisy.add(2);
-    d.tick(1_000);
-    d.deliver();
-    d.nowMs += afterMs;
-    d.noisy.clear();
-    d.at(2).onTurnEnd();
-    d.deliver();
-    expect(d.asleep).toEqual(asleep);
+    const cluster = new Cluster();
+    cluster.busyEngines.add(2);
+    cluster.tick(1_000);
+    cluster.deliver();
+    cluster.nowMs += afterMs;
+    cluster.busyEngines.clear();
+    cluster.at(2).onTurnEnd();
+    cluster.deliver();
+    expect(cluster.quiescent).toEqual(quiescent);
   }
 });
 
-test('a follower that was disturbed a moment ago does not agree', () => {
-  const d = new Dormitory();
-  d.tick(600);
-  d.at(2).wake();
-  d.tick(400);
-  d.deliver();
-  expect(d.asleep).toEqual([3]);
+test('a follower that was recently active does not acknowledge', () => {
+  const cluster = new Cluster();
+  cluster.tick(600);
+  cluster.at(2).wake();
+  cluster.tick(400);
+  cluster.deliver();
+  expect(cluster.quiescent).toEqual([3]);
 });
 
-test('a follower agrees with its own leader only, at the very slot', () => {
-  const d = new Dormitory();
-  d.nowMs = 1_000;
-  const question = { kind: 'quiesce', round: 1, decidedThrough: 7 } as const;
-  const ask = (from: number, ballotOf: Ballot, decidedThrough = 7): void => {
-    d.say(from, 2, { ...question, ballot: ballotOf, decidedThrough });
-    d.nowMs += 100;
-    d.at(2).onTurnEnd();
+test('a follower acknowledges only its connected leader, and only at the same slot', () => {
+  const cluster = new Cluster();
+  cluster.nowMs = 1_000;
+  const request = { kind: 'quiesce', round: 1, decidedThrough: 7 } as const;
+  const ask = (from: number, requestBallot: Ballot, decidedThrough = 7): void => {
+    cluster.send(from, 2, { ...request, ballot: requestBallot, decidedThrough });
+    cluster.nowMs += 100;
+    cluster.at(2).onTurnEnd();
   };
   ask(1, ballot(0, 1));
   ask(3, ballot(1, 3));
-  // Somebody else’s ballot is not his to speak of.
-  ask(3, of);
-  ask(1, of, 8);
-  ask(1, of, 6);
-  d.isApart.add('21');
-  ask(1, of);
-  expect(d.asleep).toEqual([]);
-  d.isApart.clear();
-  ask(1, of);
-  expect(d.asleep).toEqual([2]);
+  // Replica 3 does not own this ballot.
+  ask(3, leaderBallot);
+  ask(1, leaderBallot, 8);
+  ask(1, leaderBallot, 6);
+  cluster.downLinks.add('21');
+  ask(1, leaderBallot);
+  expect(cluster.quiescent).toEqual([]);
+  cluster.downLinks.clear();
+  ask(1, leaderBallot);
+  expect(cluster.quiescent).toEqual([2]);
 });
 
-test('a heartbeat that comes after the question takes it back', () => {
-  const d = new Dormitory();
-  d.noisy.add(2);
-  d.tick(1_000);
-  d.deliver();
-  d.at(2).onPaxosMessage(1, 'heartbeat');
-  d.noisy.clear();
-  d.at(2).onTurnEnd();
-  expect(d.asleep).toEqual([3]);
+test('a heartbeat cancels a pending request', () => {
+  const cluster = new Cluster();
+  cluster.busyEngines.add(2);
+  cluster.tick(1_000);
+  cluster.deliver();
+  cluster.at(2).onPaxosMessage(1, 'heartbeat');
+  cluster.busyEngines.clear();
+  cluster.at(2).onTurnEnd();
+  expect(cluster.quiescent).toEqual([3]);
 });
 
-test('who is not there is not asked, as long as a quorum is', () => {
-  const d = new Dormitory();
-  d.isApart.add('13');
-  d.tick(1_000);
-  expect(d.said).toEqual(['1>2 quiesce']);
-  d.deliver();
-  expect(d.asleep).toEqual([1, 2]);
-  const alone = new Dormitory();
-  for (const way of ['12', '13']) alone.isApart.add(way);
+test('quiesces without a disconnected member if a quorum is connected', () => {
+  const cluster = new Cluster();
+  cluster.downLinks.add('13');
+  cluster.tick(1_000);
+  expect(cluster.pending).toEqual(['1>2 quiesce']);
+  cluster.deliver();
+  expect(cluster.quiescent).toEqual([1, 2]);
+  const alone = new Cluster();
+  for (const link of ['12', '13']) alone.downLinks.add(link);
   alone.tick(1_000);
-  expect([alone.said, alone.asleep]).toEqual([[], []]);
+  expect([alone.pending, alone.quiescent]).toEqual([[], []]);
 });
 
-test('a group of one sleeps without asking anybody', () => {
-  const d = new Dormitory(1);
-  d.tick(1_000);
-  expect(d.asleep).toEqual([1]);
+test('a single-member group quiesces immediately', () => {
+  const cluster = new Cluster(1);
+  cluster.tick(1_000);
+  expect(cluster.quiescent).toEqual([1]);
 });
 
-test('whatever happens wakes, and whoever wakes wakes its leader', () => {
-  const d = quiet();
-  d.at(2).wake();
-  expect(d.said).toEqual(['2>1 wake']);
-  d.deliver();
-  expect([d.asleep, d.woken]).toEqual([[3], [2, 1]]);
-  d.beat();
-  expect(d.asleep).toEqual([]);
+test('a follower that wakes also wakes the leader', () => {
+  const cluster = quiescentCluster();
+  cluster.at(2).wake();
+  expect(cluster.pending).toEqual(['2>1 wake']);
+  cluster.deliver();
+  expect([cluster.quiescent, cluster.woken]).toEqual([[3], [2, 1]]);
+  cluster.heartbeat();
+  expect(cluster.quiescent).toEqual([]);
 });
 
-test('who is woken by its leader does not tell it, and a leader tells nobody', () => {
-  const d = quiet();
-  d.at(1).wake();
-  d.beat();
-  expect([d.asleep, d.said]).toEqual([[], []]);
-  const other = quiet();
+test('a follower sends wake only if the leader did not wake it, and the leader never does', () => {
+  const cluster = quiescentCluster();
+  cluster.at(1).wake();
+  cluster.heartbeat();
+  expect([cluster.quiescent, cluster.pending]).toEqual([[], []]);
+  const other = quiescentCluster();
   other.at(2).onPaxosMessage(3, 'pre-vote');
-  expect(other.said).toEqual(['2>1 wake']);
+  expect(other.pending).toEqual(['2>1 wake']);
 });
 
-test('answers to what was asked before wake nobody', () => {
-  const d = quiet();
+test('replies to earlier messages do not wake the leader', () => {
+  const cluster = quiescentCluster();
   for (const kind of ['heartbeat-reply', '2b', 'lease-grant'] as const)
-    d.at(1).onPaxosMessage(2, kind);
-  expect(d.asleep).toEqual([1, 2, 3]);
-  d.at(1).onPaxosMessage(2, 'pre-vote');
-  expect(d.asleep).toEqual([2, 3]);
+    cluster.at(1).onPaxosMessage(2, kind);
+  expect(cluster.quiescent).toEqual([1, 2, 3]);
+  cluster.at(1).onPaxosMessage(2, 'pre-vote');
+  expect(cluster.quiescent).toEqual([2, 3]);
 });
 
-test('a follower that wakes while others are still asked takes its word back', () => {
-  const d = new Dormitory();
-  d.tick(1_000);
-  d.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
-  d.at(2).wake();
-  d.deliver();
-  d.say(3, 1, { kind: 'quiesce-ack', ballot: of, round: 1 });
-  expect(d.asleep).toEqual([3]);
-  expect(d.tick(1)).toContain(1);
+test('a follower that wakes during a round cancels the round', () => {
+  const cluster = new Cluster();
+  cluster.tick(1_000);
+  cluster.deliver((kind, from) => kind === 'quiesce-ack' && from === 3);
+  cluster.at(2).wake();
+  cluster.deliver();
+  cluster.send(3, 1, { kind: 'quiesce-ack', ballot: leaderBallot, round: 1 });
+  expect(cluster.quiescent).toEqual([3]);
+  expect(cluster.tick(1)).toContain(1);
 });
 
-test('that somebody is awake disturbs no leader that is, nor one of another ballot', () => {
-  const d = quiet();
-  d.say(2, 1, { kind: 'wake', ballot: ballot(0, 1) });
-  expect(d.asleep).toEqual([1, 2, 3]);
-  const awake = new Dormitory();
+test('ignores a wake message if the leader is awake or the ballot differs', () => {
+  const cluster = quiescentCluster();
+  cluster.send(2, 1, { kind: 'wake', ballot: ballot(0, 1) });
+  expect(cluster.quiescent).toEqual([1, 2, 3]);
+  const awake = new Cluster();
   awake.tick(999);
-  awake.say(2, 1, { kind: 'wake', ballot: of });
+  awake.send(2, 1, { kind: 'wake', ballot: leaderBallot });
   awake.tick(1);
-  expect(awake.said).toEqual(['1>2 quiesce', '1>3 quiesce']);
+  expect(awake.pending).toEqual(['1>2 quiesce', '1>3 quiesce']);
 });
 
-test('something that comes up before the last answer keeps the leader awake', () => {
-  const d = new Dormitory();
-  d.tick(1_000);
-  d.noisy.add(1);
-  d.deliver();
-  expect(d.asleep).toEqual([2, 3]);
-  expect(d.tick(1)).toEqual([1]);
+test('the leader stays awake if it becomes busy before the last ack', () => {
+  const cluster = new Cluster();
+  cluster.tick(1_000);
+  cluster.busyEngines.add(1);
+  cluster.deliver();
+  expect(cluster.quiescent).toEqual([2, 3]);
+  expect(cluster.tick(1)).toEqual([1]);
 });
 
-test('who sleeps and is asked again says so again', () => {
-  const d = new Dormitory();
-  d.tick(1_000);
-  d.deliver((kind) => kind === 'quiesce-ack');
-  d.tick(100);
-  d.tick(1_000);
-  d.deliver();
-  expect(d.asleep).toEqual([1, 2, 3]);
+test('a quiescent follower acknowledges a repeated request', () => {
+  const cluster = new Cluster();
+  cluster.tick(1_000);
+  cluster.deliver((kind) => kind === 'quiesce-ack');
+  cluster.tick(100);
+  cluster.tick(1_000);
+  cluster.deliver();
+  expect(cluster.quiescent).toEqual([1, 2, 3]);
 });

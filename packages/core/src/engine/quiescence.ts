@@ -1,3 +1,13 @@
+/**
+ * Stops heartbeats, ticks and timers in an idle group (docs/decisions/0021). The leader sends
+ * `quiesce` to every connected member. A follower acknowledges once it has executed everything and
+ * is idle, and the leader quiesces when all have. Failure detection is then left to the transport:
+ * any connection change wakes the replica.
+ *
+ * This affects only liveness. A quiescent replica has promised nothing and handles every message as
+ * usual. A follower that wakes notifies the leader, whose immediate heartbeat wakes the rest. In an
+ * idle group such a spurious wakeup happens at most once per `quiesceAfterMs`.
+ */
 import { requires } from '@rsl/contracts';
 import type {
   QuiesceAck,
@@ -13,230 +23,216 @@ import type { Protocol } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
+import type { EngineContext } from './engine-context.ts';
 
-export interface QuiescenceContext {
-  readonly self: ReplicaId;
-  nowMs(): number;
-  /** Undefined while it takes no part in its group. */
-  protocol(): Protocol | undefined;
-  connectedPeers(): Iterable<PeerIdentity>;
-  send(to: ReplicaId, message: QuiescenceMessage): void;
-  /** Nothing waits in this host: no caller, no write, nothing that others are to be told. */
-  isIdle(): boolean;
-  /** Tells others and writes, at once, what could have waited for a tick. */
-  flush(): void;
-  /** No ticks from now on; what is due at a time of its own is looked after (`Rhythm`). */
-  onQuiesce(): void;
-  /** Ticks again, the first one at once, after the input `woken`. */
-  onWake(): void;
-}
+export type QuiescenceContext = Pick<
+  EngineContext,
+  | 'clock'
+  | 'connectedPeers'
+  | 'flushStoreVersions'
+  | 'isIdle'
+  | 'onQuiesce'
+  | 'onWake'
+  | 'protocol'
+  | 'self'
+  | 'send'
+>;
 
-type SleepTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
+type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
 
-/** Answers to what was asked before: who gets one is not busy for it. */
-const answers: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
+/** Replies to earlier messages, which do not count as activity. */
+const replyKinds: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
 
-interface Asked {
+interface Round {
   readonly ballot: Ballot;
   readonly round: number;
   readonly untilMs: number;
-  /** Who has not agreed yet. */
-  readonly open: Set<ReplicaId>;
+  /** Members that have not acknowledged yet. */
+  readonly unacked: Set<ReplicaId>;
 }
 
-interface Request {
-  readonly of: QuiesceRequest;
+interface PendingRequest {
+  readonly request: QuiesceRequest;
   readonly untilMs: number;
 }
 
-/**
- * A group that has nothing to do sleeps: no heartbeats, no ticks, no timers (decision 21). Its
- * leader asks every member that it is connected with; each agrees once it has executed everything
- * and nothing waits; when all have agreed the leader sleeps too. Meanwhile it is the transport that
- * tells whether the others live: any change of a connection wakes.
- *
- * About liveness only: whoever sleeps has promised nothing, and answers whatever comes as if it
- * were awake. Whoever wakes wakes its leader, and a leader that wakes sends a heartbeat at once,
- * which wakes all. In vain, if nothing happens: at most once in `quiesceAfterMs`.
- */
 export class Quiescence {
-  readonly #host: QuiescenceContext;
-  readonly #timings: SleepTimings;
-  #isAsleep = false;
-  /** When something happened last. */
-  #stirredAtMs: number;
-  #round = 0;
-  /** As leader: it does not tick until all have answered, or have taken too long. */
-  #asked: Asked | undefined;
-  /** As follower: it agrees as soon as it can. */
-  #request: Request | undefined;
+  readonly #context: QuiescenceContext;
+  readonly #timings: QuiescenceTimings;
+  #isQuiescent = false;
+  #activeAtMs: number;
+  #roundCount = 0;
+  /** On the leader: the round in progress. Ticks pause until it completes or times out. */
+  #round: Round | undefined;
+  /** On a follower: the leader's request, to be acknowledged as soon as possible. */
+  #pending: PendingRequest | undefined;
 
-  constructor(host: QuiescenceContext, timings: SleepTimings) {
-    this.#host = host;
+  constructor(context: QuiescenceContext, timings: QuiescenceTimings) {
+    this.#context = context;
     this.#timings = timings;
-    this.#stirredAtMs = host.nowMs();
+    this.#activeAtMs = context.clock.nowMs();
   }
 
-  #isOn(): boolean {
+  #isEnabled(): boolean {
     return this.#timings.quiesceAfterMs > 0;
   }
 
   get isQuiescent(): boolean {
-    return this.#isAsleep;
+    return this.#isQuiescent;
   }
 
-  // ---- what wakes
+  // ---- waking
 
-  /** Something is to be done, or may be soon. */
+  /** Records activity and leaves quiescence. `by` is the peer that caused it, if any. */
   wake(by?: ReplicaId): void {
-    if (!this.#isOn()) return;
-    this.#stirredAtMs = this.#host.nowMs();
-    this.#asked = undefined;
-    this.#request = undefined;
-    if (this.#isAsleep) this.#wake(by);
+    if (!this.#isEnabled()) return;
+    this.#activeAtMs = this.#context.clock.nowMs();
+    this.#round = undefined;
+    this.#pending = undefined;
+    if (this.#isQuiescent) this.#resume(by);
   }
 
-  /** Before the protocol hears it. */
+  /** Must be called before the protocol receives the message. */
   onPaxosMessage(from: ReplicaId, kind: MessageKind): void {
-    if (!this.#isOn() || answers.has(kind)) return;
-    // A heartbeat says that its leader does not sleep, and nothing else that is new.
-    if (kind !== 'heartbeat' || this.#isAsleep) this.wake(from);
-    else this.#request = undefined;
+    if (!this.#isEnabled() || replyKinds.has(kind)) return;
+    // A heartbeat is not activity. It only shows that the leader is awake.
+    if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
+    else this.#pending = undefined;
   }
 
-  /** It wakes its leader, unless that is who woke it. */
-  #wake(by: ReplicaId | undefined): void {
-    this.#isAsleep = false;
-    const leader = this.#host.protocol()?.view.leader;
-    this.#host.onWake();
-    if (leader === undefined || leader.id === this.#host.self || leader.id === by) return;
-    this.#host.send(leader.id, { kind: 'wake', ballot: leader.ballot });
+  /** Also wakes the leader, unless the leader caused the wakeup. */
+  #resume(by: ReplicaId | undefined): void {
+    this.#isQuiescent = false;
+    const leader = this.#context.protocol()?.view.leader;
+    this.#context.onWake();
+    if (leader === undefined || leader.id === this.#context.self.id || leader.id === by) return;
+    this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
 
-  // ---- falling asleep
+  // ---- quiescing
 
-  /** True if the protocol is to have its tick: a leader that asks sends no heartbeats meanwhile. */
+  /** Returns whether to tick the protocol. A leader sends no heartbeats during a round. */
   onTick(nowMs: number): boolean {
-    if (this.#isAsleep) return false;
-    if (this.#asked === undefined) return true;
-    if (nowMs < this.#asked.untilMs) return false;
-    // The heartbeat that is due now wakes those who have agreed.
+    if (this.#isQuiescent) return false;
+    if (this.#round === undefined) return true;
+    if (nowMs < this.#round.untilMs) return false;
+    // The round timed out. The next heartbeat wakes the followers that acknowledged.
     this.wake();
     return true;
   }
 
-  /** What others say about sleep wakes nobody but a leader whose follower is awake. */
+  /** These messages are not activity, except that a follower's `wake` wakes its leader. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
         return this.#onRequest(from, message);
       case 'quiesce-ack':
-        return this.#onAsleep(from, message);
+        return this.#onAck(from, message);
       case 'wake':
-        return this.#onAwake(message);
+        return this.#onFollowerWake(message);
       default:
         return unreachable(message);
     }
   }
 
-  /** At the end of each turn, when nothing is left to be done in it. */
   onTurnEnd(): void {
-    const protocol = this.#host.protocol();
-    if (!this.#isOn() || protocol === undefined) return;
-    const nowMs = this.#host.nowMs();
-    if (this.#request !== undefined) this.#agree(this.#request, protocol, nowMs);
-    else if (this.#asked !== undefined) this.#sleepIfAgreed(this.#asked, protocol);
-    else this.#askIfDue(protocol, nowMs);
+    const protocol = this.#context.protocol();
+    if (!this.#isEnabled() || protocol === undefined) return;
+    const nowMs = this.#context.clock.nowMs();
+    if (this.#pending !== undefined) this.#tryAck(this.#pending, protocol, nowMs);
+    else if (this.#round !== undefined) this.#quiesceIfAcked(this.#round, protocol);
+    else this.#startRoundIfDue(protocol, nowMs);
   }
 
-  /** As leader, of every member that it is connected with: whoever else comes wakes it. */
-  #askIfDue(protocol: Protocol, nowMs: number): void {
+  /** Asks the connected members to quiesce. A member that connects later wakes the leader. */
+  #startRoundIfDue(protocol: Protocol, nowMs: number): void {
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
-    if (this.#isAsleep || nowMs - this.#stirredAtMs < quiesceAfterMs) return;
+    if (this.#isQuiescent || nowMs - this.#activeAtMs < quiesceAfterMs) return;
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
-    this.#host.flush();
-    if (!this.#mayRest(protocol)) return;
-    const open = this.#reached(membership);
-    open.delete(this.#host.self);
-    this.#round += 1;
-    const round = this.#round;
-    // Shorter than anybody waits for a heartbeat: nobody stands because another does not agree.
-    this.#asked = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, open };
-    const question = { ballot, round, decidedThrough: dispatchedThrough };
-    for (const to of open) this.#host.send(to, { kind: 'quiesce', ...question });
-    this.#sleepIfAgreed(this.#asked, protocol);
+    this.#context.flushStoreVersions();
+    if (!this.#canQuiesce(protocol)) return;
+    const unacked = this.#connectedMembers(membership);
+    unacked.delete(this.#context.self.id);
+    this.#roundCount += 1;
+    const round = this.#roundCount;
+    // Well below the election timeout, so a round that fails does not trigger an election.
+    this.#round = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
+    const request = { ballot, round, decidedThrough: dispatchedThrough };
+    for (const to of unacked) this.#context.send(to, { kind: 'quiesce', ...request });
+    this.#quiesceIfAcked(this.#round, protocol);
   }
 
-  #sleepIfAgreed({ open }: Asked, protocol: Protocol): void {
-    if (open.size > 0) return;
-    if (!this.#mayRest(protocol)) return this.wake();
-    this.#asked = undefined;
-    this.#fallAsleep(protocol);
+  #quiesceIfAcked({ unacked }: Round, protocol: Protocol): void {
+    if (unacked.size > 0) return;
+    if (!this.#canQuiesce(protocol)) return this.wake();
+    this.#round = undefined;
+    this.#quiesce(protocol);
   }
 
-  #onRequest(from: PeerIdentity, of: QuiesceRequest): void {
-    const nowMs = this.#host.nowMs();
+  #onRequest(from: PeerIdentity, request: QuiesceRequest): void {
+    const nowMs = this.#context.clock.nowMs();
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
-    if (!this.#isOn() || of.ballot.proposer !== from.id) return;
-    // It has a reason of its own to be awake, or had a moment ago.
-    if (!this.#isAsleep && nowMs - this.#stirredAtMs < quiesceAfterMs / 2) return;
-    this.#request = { of, untilMs: nowMs + electionTimeoutMsMin / 3 };
+    if (!this.#isEnabled() || request.ballot.proposer !== from.id) return;
+    // Ignore the request if this replica was active recently.
+    if (!this.#isQuiescent && nowMs - this.#activeAtMs < quiesceAfterMs / 2) return;
+    this.#pending = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
   }
 
-  /** As follower; its writes may have to end first. */
-  #agree({ of, untilMs }: Request, protocol: Protocol, nowMs: number): void {
+  /** Retried every turn until the request expires, since writes may have to finish first. */
+  #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
     if (nowMs >= untilMs) {
-      this.#request = undefined;
+      this.#pending = undefined;
       return;
     }
     const { executedThrough, leader } = protocol.view;
-    const { ballot, round, decidedThrough } = of;
+    const { ballot, round, decidedThrough } = request;
     if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
-    if (executedThrough !== decidedThrough || !this.#mayRest(protocol)) return;
-    this.#request = undefined;
-    this.#host.flush();
-    this.#host.send(leader.id, { kind: 'quiesce-ack', ballot, round });
-    if (!this.#isAsleep) this.#fallAsleep(protocol);
+    if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;
+    this.#pending = undefined;
+    this.#context.flushStoreVersions();
+    this.#context.send(leader.id, { kind: 'quiesce-ack', ballot, round });
+    if (!this.#isQuiescent) this.#quiesce(protocol);
   }
 
-  /** The answer to an earlier question says nothing: whoever gave it was woken since. */
-  #onAsleep({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
-    if (this.#asked?.round !== round || !sameBallot(this.#asked.ballot, ballot)) return;
-    this.#asked.open.delete(id);
+  /** Ignores acks from earlier rounds, whose senders have been woken since. */
+  #onAck({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
+    if (this.#round?.round !== round || !sameBallot(this.#round.ballot, ballot)) return;
+    this.#round.unacked.delete(id);
   }
 
-  /** One of its followers does not sleep, and may hear no heartbeat. */
-  #onAwake({ ballot }: WakeMessage): void {
-    const view = this.#host.protocol()?.view;
+  /** A follower is awake and needs heartbeats. */
+  #onFollowerWake({ ballot }: WakeMessage): void {
+    const view = this.#context.protocol()?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;
-    if (this.#isAsleep || this.#asked !== undefined) this.wake();
+    if (this.#isQuiescent || this.#round !== undefined) this.wake();
   }
 
-  /** Nothing is to be done, and the transport will tell when somebody dies who matters. */
-  #mayRest(protocol: Protocol): boolean {
-    if (!protocol.isIdle || !this.#host.isIdle()) return false;
+  /** A follower must be connected to its leader, and a leader to a quorum, to detect failures. */
+  #canQuiesce(protocol: Protocol): boolean {
+    if (!protocol.isIdle || !this.#context.isIdle()) return false;
     const { leader, membership } = protocol.view;
-    const reached = this.#reached(membership);
-    if (leader?.id !== this.#host.self) return leader !== undefined && reached.has(leader.id);
-    return new Quorum(membership).isMetBy(reached);
+    const connected = this.#connectedMembers(membership);
+    if (leader?.id !== this.#context.self.id)
+      return leader !== undefined && connected.has(leader.id);
+    return new Quorum(membership).isMetBy(connected);
   }
 
-  /** The members that it is connected with, and itself. */
-  #reached(membership: Membership): Set<ReplicaId> {
-    const reached = new Set([this.#host.self]);
-    for (const { id, store } of this.#host.connectedPeers()) {
-      if (memberOf(membership, id, store) !== undefined) reached.add(id);
+  /** Includes this replica. */
+  #connectedMembers(membership: Membership): Set<ReplicaId> {
+    const connected = new Set([this.#context.self.id]);
+    for (const { id, store } of this.#context.connectedPeers()) {
+      if (memberOf(membership, id, store) !== undefined) connected.add(id);
     }
-    return reached;
+    return connected;
   }
 
-  #fallAsleep(protocol: Protocol): void {
+  #quiesce(protocol: Protocol): void {
     requires(
-      () => this.#mayRest(protocol),
-      'sleep-1 nobody sleeps who has something to do, or would not hear its leader die (L1, L6)',
+      () => this.#canQuiesce(protocol),
+      'quiescence-1 a replica quiesces only if idle and connected to its leader or quorum (L1, L6)',
     );
-    this.#isAsleep = true;
-    this.#host.onQuiesce();
+    this.#isQuiescent = true;
+    this.#context.onQuiesce();
   }
 }

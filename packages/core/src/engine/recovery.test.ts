@@ -1,3 +1,4 @@
+/** Tests log recovery with corrupt slots and snapshots. */
 import { expect, test } from 'vitest';
 import { CorruptionError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -8,7 +9,7 @@ import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { ballot, batch, group, textOf } from '../../test/paxos/fixture.ts';
 import { recoverLog, advanceToSnapshot } from './recovery.ts';
 
-/** A log of these records in which the values of some slots cannot be read. */
+/** A log that holds `records`, in which the values of the `damaged` slots are unreadable. */
 function logOf(
   records: readonly LogRecord[],
   damaged: ReadonlyMap<Slot, Ballot> = new Map(),
@@ -38,11 +39,11 @@ function logOf(
     },
     read: async (from, to) => {
       if (damaged.has(from)) throw new CorruptionError('scripted', from, 'damaged');
-      const found = [];
+      const stored = [];
       for (let slot = from; slot <= to && values.has(slot) && !damaged.has(slot); slot += 1) {
-        found.push({ slot, ballot: undefined, value: values.get(slot) as Value });
+        stored.push({ slot, ballot: undefined, value: values.get(slot) as Value });
       }
-      return found;
+      return stored;
     },
   };
 }
@@ -53,16 +54,16 @@ const vote = (slot: Slot, round: number, text = `v${slot}`): LogRecord => ({
   vote: { ballot: ballot(round, 2), value: batch(text) },
 });
 
-test('a vote that cannot be read was cast: its ballot stays promised (P1, S3)', async () => {
-  // It came without a 1a, so no promise record says so; forgetting it would let an older leader in.
+test('treats the ballot of a corrupt vote as promised (P1, S3)', async () => {
+  // The vote had no 1a, so there is no promise record. Forgetting it would admit an older leader.
   const { restored } = await recoverLog(logOf([vote(1, 5)], new Map([[1, ballot(5, 2)]])));
   expect(restored.promised).toEqual(ballot(5, 2));
   expect([...restored.lost]).toEqual([[1, ballot(5, 2)]]);
 });
 
-test('a decided slot that cannot be read is learned again, what follows is kept (S3)', async () => {
-  // Slot 2 was decided here. Were slot 3 not reported any more, a quorum without anybody else who
-  // voted for it would fill it with a no-op.
+test('marks a corrupt decided slot as lost and retains the slots after it (S3)', async () => {
+  // If this replica stopped reporting slot 3, a quorum with no other vote for that slot would fill
+  // it with a no-op.
   const records = [vote(1, 5), vote(2, 5), vote(3, 5), vote(4, 5)];
   const log = logOf(
     [...records, { kind: 'decided-through', slot: 3 }],
@@ -75,7 +76,7 @@ test('a decided slot that cannot be read is learned again, what follows is kept 
   expect([...restored.votes.keys()]).toEqual([4]);
 });
 
-test('decided slots that cannot be read leave the others in their places (S3)', async () => {
+test('retains the intact slots between several corrupt ones (S3)', async () => {
   const records = [1, 2, 3, 4, 5, 6].map((slot) => vote(slot, 5));
   const lost = new Map([1, 3, 4].map((slot) => [slot, ballot(5, 2)] as const));
   const { restored } = await recoverLog(
@@ -86,7 +87,7 @@ test('decided slots that cannot be read leave the others in their places (S3)', 
   expect([...restored.lost.keys()]).toEqual([1, 3, 4]);
 });
 
-test('a decided slot that is not there at all is damage, not an empty log (S6)', async () => {
+test('reports a missing decided slot as corruption (S6)', async () => {
   const log = logOf(
     [vote(1, 5), vote(2, 5), { kind: 'decided-through', slot: 3 }],
     new Map([[1, ballot(5, 2)]]),
@@ -94,7 +95,7 @@ test('a decided slot that is not there at all is damage, not an empty log (S6)',
   await expect(recoverLog(log)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
 
-test('the log of a group that began with a state begins behind that state (S6)', async () => {
+test('starts the log after the initial state of the group (S6)', async () => {
   const initialState = { slot: 30, digest: 'ab'.repeat(32) };
   const membership = { ...group(3), firstSlot: 31, initialState };
   const { restored } = await recoverLog(logOf([{ kind: 'configuration', membership }]));
@@ -102,7 +103,7 @@ test('the log of a group that began with a state begins behind that state (S6)',
   expect(advanceToSnapshot(restored, 0).isAwaitingSnapshot).toBe(true);
 });
 
-test('behind a state that was loaded, nothing up to its slot is asked for any more', async () => {
+test('treats all slots up to a loaded snapshot as decided', async () => {
   const records: LogRecord[] = [
     { kind: 'promise', ballot: ballot(3, 1) },
     { kind: 'vote', slot: 5, vote: { ballot: ballot(2, 1), value: batch('e') } },
@@ -119,12 +120,12 @@ test('behind a state that was loaded, nothing up to its slot is asked for any mo
     [],
   ]);
   expect(advanceToSnapshot(after, 7)).toBe(after);
-  // The log has nothing of what comes between: that is no state to go on from (S6).
+  // There is a gap between this snapshot and the log, so the replica must wait for a newer one.
   expect(advanceToSnapshot(after, 6)).toEqual({ ...after, isAwaitingSnapshot: true });
 });
 
-test('a log is read however many of its slots cannot be (S3)', async () => {
-  // As arguments of one call they were too many for V8: the replica stopped at every start.
+test('recovers a log with a very large number of corrupt slots (S3)', async () => {
+  // Spreading this many slots into the arguments of one call would exceed V8's limit.
   const many = 200_000;
   const lost = new Map(Array.from({ length: many }, (_, i) => [i + 2, ballot(5, 2)] as const));
   const { restored } = await recoverLog(logOf([vote(1, 5), vote(many + 2, 5)], lost));

@@ -1,5 +1,7 @@
+/** Scans the log at startup and rebuilds the state that the protocol resumes from. */
 import { copyBytes } from '../codec/bytes.ts';
-import { CorruptionError, LogTruncatedError } from '../errors/errors.ts';
+import { CorruptionError } from '../errors/errors.ts';
+import { missingSlotError } from '../errors/missing-slot.ts';
 import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
@@ -8,66 +10,51 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Vote } from '../paxos/vote.ts';
 import type { LogInfo, LogStore, StoredValue } from '../ports/log-store.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
 import { unreachable } from '../unreachable.ts';
-import type { StateMachineRunner } from '../application/state-machine-runner.ts';
 
-/** What a log remembers. */
 export interface RecoveredState {
   readonly info: LogInfo;
   readonly restored: RestoredState;
-  /** The newest configuration, if this store has ever been in one. */
+  /** The newest configuration, if this store has ever belonged to one. */
   readonly membership: Membership | undefined;
-  /** The one set of members that it agreed to (S10). */
+  /** The initial membership that this store accepted. A store accepts at most one. */
   readonly bootstrapMembership: Membership | undefined;
-  /** How often this store has been started before. */
+  /** How many times this store has been started before. */
   readonly startCount: number;
-  /** The random number of the last of them; 0 if there was none. */
+  /** The random nonce of the previous start, or 0 if there was none. */
   readonly lastStartNonce: number;
-  /** Where others said that their stores stood (S2a). */
+  /** The store versions last reported by peers, for rollback detection. */
   readonly storeVersions: readonly StoreVersion[];
 }
 
-const replayBytesMax = 1024 * 1024;
-/** Decided values behind an unreadable one that a start keeps in memory; beyond it the store is to
- * be given up (S2). */
+const readBytesMax = 1024 * 1024;
+/** Limits the decided values held in memory after a corrupt slot. Beyond it, recovery fails. */
 const repairBytesMax = 256 * 1024 * 1024;
 
 /**
- * Reads a log into what a replica starts from. Keeps what lies above the last decided-through; or
- * above the first slot whose value cannot be read, if that comes before (S3).
+ * Loads the values after the last decided-through record into memory. If an earlier slot is
+ * corrupt, loads the values after that slot instead, so that it can be learned again.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promise<RecoveredState> {
-  const seen = new RecoveryScan();
-  const info = await log.recover((record) => seen.visit(record));
-  // A group that began with a state has no slots before it: nothing but a state stands for those.
-  const firstSlot = Math.max(info.firstSlot, (seen.membership?.initialState?.slot ?? 0) + 1);
-  // What was truncated was decided, even if the record that says so was not durable yet.
-  seen.decideThrough(firstSlot - 1);
-  const {
-    membership,
-    bootstrap: bootstrapMembership,
-    starts: startCount,
-    nonce: lastStartNonce,
-    standings: storeVersions,
-    votes,
-    decided,
-    decidedThrough,
-  } = seen;
-  // A vote that cannot be read was cast all the same: its ballot was promised (P1, S3).
-  const promised = [...info.damaged.values()].reduce(higherBallot, seen.promised);
+  const scan = new RecoveryScan();
+  const info = await log.recover((record) => scan.visit(record));
+  // A group bootstrapped from an initial state has no log for the slots that this state covers.
+  const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
+  // Truncated slots were decided, even if the decided-through record never became durable.
+  scan.decideThrough(firstSlot - 1);
+  const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
+  // A corrupt vote was still cast, so its ballot still counts as promised.
+  const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
   let missing = decidedThrough + 1;
   for (const slot of lost.keys()) missing = Math.min(missing, slot);
-  for (const { slot, value } of await intact(log, missing + 1, decidedThrough, lost)) {
+  for (const { slot, value } of await readIntact(log, missing + 1, decidedThrough, lost)) {
     decided.set(slot, value);
   }
-  const { leaseMs } = seen;
-  const kept = { promised, votes, decided, lost, firstSlot, leaseMs };
-  const restored = { ...kept, decidedThrough: missing - 1 };
+  const { startCount, lastStartNonce, storeVersions } = scan;
   return {
     info,
-    restored,
+    restored: { promised, votes, decided, lost, firstSlot, leaseMs, decidedThrough: missing - 1 },
     membership,
     bootstrapMembership,
     startCount,
@@ -76,17 +63,17 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
   };
 }
 
-/** What the records of a log say, taken together. */
+/** Folds the records of a log into their combined state. */
 class RecoveryScan {
   readonly votes = new Map<Slot, Vote>();
   readonly decided = new Map<Slot, Value>();
   promised: Ballot = zeroBallot;
   decidedThrough: Slot = 0;
   membership: Membership | undefined;
-  bootstrap: Membership | undefined;
-  starts = 0;
-  nonce = 0;
-  standings: readonly StoreVersion[] = [];
+  bootstrapMembership: Membership | undefined;
+  startCount = 0;
+  lastStartNonce = 0;
+  storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
 
   visit(record: LogRecord): void {
@@ -97,7 +84,8 @@ class RecoveryScan {
       case 'vote':
         return this.#onVote(record.slot, record.vote);
       case 'decided':
-        if (record.slot > this.decidedThrough) this.decided.set(record.slot, owned(record.value));
+        if (record.slot > this.decidedThrough)
+          this.decided.set(record.slot, copyValue(record.value));
         return;
       case 'decided-through':
         return this.decideThrough(record.slot);
@@ -105,15 +93,15 @@ class RecoveryScan {
         this.membership = newer(this.membership, record.membership);
         return;
       case 'bootstrap':
-        this.bootstrap = record.membership;
+        this.bootstrapMembership = record.membership;
         return;
       case 'start':
-        if (record.count < this.starts) return;
-        this.starts = record.count;
-        this.nonce = record.nonce;
+        if (record.count < this.startCount) return;
+        this.startCount = record.count;
+        this.lastStartNonce = record.nonce;
         return;
       case 'store-versions':
-        this.standings = record.storeVersions;
+        this.storeVersions = record.storeVersions;
         return;
       case 'lease':
         this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
@@ -123,147 +111,74 @@ class RecoveryScan {
     }
   }
 
-  /** Nothing up to here has to be kept: the log has it. */
+  /** Drops the values up to `slot` from memory, since they can be read from the log. */
   decideThrough(slot: Slot): void {
     this.decidedThrough = Math.max(this.decidedThrough, slot);
-    for (const known of [this.votes, this.decided]) {
-      for (const each of known.keys()) if (each <= this.decidedThrough) known.delete(each);
+    for (const bySlot of [this.votes, this.decided]) {
+      for (const key of bySlot.keys()) if (key <= this.decidedThrough) bySlot.delete(key);
     }
   }
 
   #onVote(slot: Slot, { ballot, value }: Vote): void {
     this.promised = higherBallot(this.promised, ballot);
-    if (slot > this.decidedThrough) this.votes.set(slot, { ballot, value: owned(value) });
+    if (slot > this.decidedThrough) this.votes.set(slot, { ballot, value: copyValue(value) });
   }
 }
 
 /**
- * The values of decided slots behind one that cannot be read: they wait in memory, and a 1b tells
- * of them, until that one is learned again (S3).
+ * Reads the decided values that follow a corrupt slot. They stay in memory, and are reported in 1b
+ * messages, until the corrupt slot has been learned again.
  */
-async function intact(
+async function readIntact(
   log: Pick<LogStore, 'read'>,
   from: Slot,
   through: Slot,
   lost: ReadonlyMap<Slot, Ballot>,
 ): Promise<readonly StoredValue[]> {
-  const found: StoredValue[] = [];
+  const values: StoredValue[] = [];
   let bytes = 0;
   for (let slot = from; slot <= through; ) {
     if (lost.has(slot)) {
       slot += 1;
       continue;
     }
-    let next = slot;
-    while (next < through && !lost.has(next + 1)) next += 1;
-    const stored = await log.read(slot, next, replayBytesMax);
+    let runEnd = slot;
+    while (runEnd < through && !lost.has(runEnd + 1)) runEnd += 1;
+    const stored = await log.read(slot, runEnd, readBytesMax);
     if (stored.length === 0) throw missingSlotError(slot);
     for (const { value } of stored) bytes += value.bytes.length;
     if (bytes > repairBytesMax) {
-      const why = `more than ${repairBytesMax} bytes of decided values are behind it`;
-      throw new CorruptionError('log', 0, `slot ${from - 1} cannot be read, and ${why}`);
+      const reason = `more than ${repairBytesMax} bytes of decided values follow it`;
+      throw new CorruptionError('log', 0, `slot ${from - 1} cannot be read, and ${reason}`);
     }
-    found.push(...stored);
+    values.push(...stored);
     slot += stored.length;
   }
-  return found;
-}
-
-export const missingSlotError = (slot: Slot): CorruptionError =>
-  new CorruptionError('log', 0, `slot ${slot} is said to be decided, and is not there`);
-
-async function replay(
-  log: Pick<LogStore, 'read'>,
-  through: Slot,
-  execution: StateMachineRunner,
-  kept: SnapshotSource | undefined,
-): Promise<void> {
-  while (execution.executedThrough < through) {
-    const next = execution.executedThrough + 1;
-    const stored = await log.read(next, through, replayBytesMax);
-    if (stored.length === 0) throw missingSlotError(next);
-    for (const { slot, value } of stored) {
-      execution.execute(slot, value, false);
-      kept?.onExecuted(slot, value);
-    }
-  }
-}
-
-/** Keeps whole states beside the log: what a layer does. */
-export interface SnapshotSource {
-  /**
-   * Loads the newest that it has, if it has one. `firstSlot`: the first that the log keeps.
-   * `awaiting-snapshot`: it has none that reaches the log, and its layer gets one from others.
-   */
-  loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
-  onExecuted(slot: Slot, value: Value): void;
+  return values;
 }
 
 /**
- * Opens the state machine, which then goes on behind the slots that the log has forgotten, or
- * behind those of a kept state; later ones are to be executed, or passed over if it reflects them.
- * If there are slots between that are nowhere, nothing is executed until a layer has loaded a
- * state; RSL_LOG_TRUNCATED if none will (S6).
- */
-export async function openStateMachine(
-  { firstSlot, decidedThrough }: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
-  stateMachine: StateMachine,
-  execution: StateMachineRunner,
-  kept?: SnapshotSource,
-): Promise<void> {
-  const reflected = (await stateMachine.open?.()) ?? 0;
-  if (kept !== undefined) {
-    execution.begin(0, reflected);
-    const begun = await kept.loadLatest(firstSlot);
-    // A state machine of its own would not do: sessions, time and ballots are not in it (P9).
-    const { executedThrough } = execution;
-    if (executedThrough >= firstSlot - 1) return;
-    if (begun !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);
-    execution.awaitSnapshot(decidedThrough);
-    return;
-  }
-  // What came before is not in the log: only a state that reflects it can go on from here.
-  if (reflected < firstSlot - 1) throw new LogTruncatedError(reflected + 1, firstSlot);
-  execution.begin(firstSlot - 1, reflected);
-}
-
-/**
- * Brings the state machine to what the log knows to be decided, or further, if a newer state was
- * kept; the replica starts after it.
- */
-export async function restoreStateMachine(
-  log: Pick<LogStore, 'read'>,
-  restored: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
-  stateMachine: StateMachine,
-  execution: StateMachineRunner,
-  kept?: SnapshotSource,
-): Promise<void> {
-  await openStateMachine(restored, stateMachine, execution, kept);
-  if (!execution.isAwaitingSnapshot) await replay(log, restored.decidedThrough, execution, kept);
-}
-
-/**
- * What a protocol starts from when the state machine was loaded from a snapshot of `slot`: the log
- * may end before it, or have a hole, and nothing up to it is asked for any more (R8). Stateless if
- * the log begins behind the slot after it.
+ * Returns the state that the protocol starts from once the state machine has loaded a snapshot of
+ * `slot`. Everything up to `slot` counts as decided, even if the log ends earlier or has gaps. Sets
+ * `isAwaitingSnapshot` if there is a gap between the snapshot and the start of the log.
  */
 export function advanceToSnapshot(restored: RestoredState, slot: Slot): RestoredState {
   if (slot < restored.firstSlot - 1) return { ...restored, isAwaitingSnapshot: true };
   if (slot <= restored.decidedThrough) return restored;
-  const beyond = <T>(known: ReadonlyMap<Slot, T>): ReadonlyMap<Slot, T> =>
-    new Map([...known].filter(([each]) => each > slot));
+  const afterSnapshot = <T>(bySlot: ReadonlyMap<Slot, T>): ReadonlyMap<Slot, T> =>
+    new Map([...bySlot].filter(([key]) => key > slot));
   return {
     ...restored,
-    votes: beyond(restored.votes),
-    decided: beyond(restored.decided),
-    lost: beyond(restored.lost),
+    votes: afterSnapshot(restored.votes),
+    decided: afterSnapshot(restored.decided),
+    lost: afterSnapshot(restored.lost),
     firstSlot: slot + 1,
     decidedThrough: slot,
   };
 }
 
-/** A value's bytes are valid only during the visit. */
-const owned = ({ bytes, checksum }: Value): Value => ({ bytes: copyBytes(bytes), checksum });
+/** Copies a value, because the log reuses its bytes after the visitor returns. */
+const copyValue = ({ bytes, checksum }: Value): Value => ({ bytes: copyBytes(bytes), checksum });
 
 function newer(a: Membership | undefined, b: Membership): Membership {
   return a === undefined || b.number > a.number ? b : a;

@@ -1,6 +1,7 @@
+/** Tests rollback detection between simulated replicas. */
 import { expect, test } from 'vitest';
 import type { EngineMessage } from '../codec/engine-codec.ts';
-import type { StoreVersion } from '../paxos/log-record.ts';
+import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
 import { group, member, storeOf } from '../../test/paxos/fixture.ts';
 import { RollbackDetector } from './rollback-detector.ts';
 
@@ -12,361 +13,364 @@ interface Store {
   position: number;
 }
 
-/** Replicas that tell each other where their stores stand; messages arrive at once, or are lost. */
-class Village {
+/** Replicas that exchange store versions. A message either arrives immediately or is lost. */
+class Cluster {
   readonly stores = new Map<number, Store>();
-  readonly standings = new Map<number, RollbackDetector>();
+  readonly detectors = new Map<number, RollbackDetector>();
   readonly written = new Map<number, readonly StoreVersion[]>();
   readonly admitted: number[] = [];
-  readonly contradicted: [id: number, position: number][] = [];
+  readonly rollbacks: [id: number, position: number][] = [];
   readonly size: number;
   #nonce = 100;
   nowMs = 0;
-  hasRoom = true;
-  /** Nobody's log finishes a write. */
+  hasFreeSpace = true;
+  /** If set, the start record never becomes durable. */
   isSlow = false;
-  isApart: (a: number, b: number) => boolean = () => false;
+  isPartitioned: (a: number, b: number) => boolean = () => false;
   isLost: (from: number, to: number, message: EngineMessage) => boolean = () => false;
 
   constructor(size = 3) {
     this.size = size;
   }
 
-  /** Starts on the store as it is, with what it remembers of others. */
+  /** Starts a replica from its current store and the peer versions that it has persisted. */
   start(id: number, created = false): void {
-    const found = { ...(this.stores.get(id) ?? { count: 0, nonce: 0, position: 0 }) };
+    const atStart = { ...(this.stores.get(id) ?? { count: 0, nonce: 0, position: 0 }) };
     this.#nonce += 1;
-    const now = { count: found.count + 1, nonce: this.#nonce, position: found.position };
+    const current = { count: atStart.count + 1, nonce: this.#nonce, position: atStart.position };
     const store = storeOf(id);
-    const host = {
+    const context = {
       self: { id, store },
-      versionAtStart: { store, ...found },
-      currentVersion: () => ({ store, ...now }),
+      versionAtStart: { store, ...atStart },
+      currentVersion: () => ({ store, ...current }),
       connectedPeers: () =>
-        [...this.standings.keys()]
-          .filter((other) => other !== id && !this.isApart(id, other))
+        [...this.detectors.keys()]
+          .filter((other) => other !== id && !this.isPartitioned(id, other))
           .map((other) => member(other)),
       send: (to: number, message: EngineMessage) => this.#send(id, to, message),
-      persist: (standings: readonly StoreVersion[]) => void this.written.set(id, standings),
-      hasFreeSpace: () => this.hasRoom,
+      persist: (record: LogRecord) => {
+        if (record.kind === 'store-versions') this.written.set(id, record.storeVersions);
+      },
+      hasFreeSpace: () => this.hasFreeSpace,
       admit: () => {
         if (this.isSlow) return;
         this.admitted.push(id);
-        now.position += 1;
-        this.stores.set(id, now);
-        this.standings.get(id)?.onAdmitted();
+        current.position += 1;
+        this.stores.set(id, current);
+        this.detectors.get(id)?.onAdmitted();
       },
-      onRollbackDetected: (position: number) => void this.contradicted.push([id, position]),
+      onRollbackDetected: (position = NaN) => void this.rollbacks.push([id, position]),
     };
-    const standings = new RollbackDetector(host, intervalMs, this.written.get(id) ?? []);
-    this.standings.set(id, standings);
-    standings.start(group(this.size), created);
-    for (const other of this.standings.keys()) {
-      if (other !== id) this.meet(id, other);
+    const detector = new RollbackDetector(context, intervalMs, this.written.get(id) ?? []);
+    this.detectors.set(id, detector);
+    detector.start(group(this.size), created);
+    for (const other of this.detectors.keys()) {
+      if (other !== id) this.connect(id, other);
     }
   }
 
   stop(id: number): void {
-    this.standings.delete(id);
+    this.detectors.delete(id);
   }
 
   close(id: number): void {
-    this.standings.get(id)?.close();
+    this.detectors.get(id)?.close();
     this.stop(id);
   }
 
-  meet(a: number, b: number): void {
-    this.standings.get(a)?.onPeerConnected(member(b));
-    this.standings.get(b)?.onPeerConnected(member(a));
+  connect(a: number, b: number): void {
+    this.detectors.get(a)?.onPeerConnected(member(b));
+    this.detectors.get(b)?.onPeerConnected(member(a));
   }
 
   tick(ms: number): void {
     this.nowMs += ms;
-    for (const standings of this.standings.values()) standings.onTick(this.nowMs);
+    for (const detector of this.detectors.values()) detector.onTick(this.nowMs);
   }
 
-  /** A store holds more. */
-  grow(id: number, by: number): void {
+  /** Advances a store's log position. */
+  grow(id: number, amount: number): void {
     const store = this.stores.get(id);
-    if (store !== undefined) store.position += by;
+    if (store !== undefined) store.position += amount;
   }
 
   #send(from: number, to: number, message: EngineMessage): void {
-    const receiver = this.standings.get(to);
-    if (receiver === undefined || this.isApart(from, to) || this.isLost(from, to, message)) return;
+    const receiver = this.detectors.get(to);
+    if (receiver === undefined || this.isPartitioned(from, to) || this.isLost(from, to, message))
+      return;
     if (message.kind === 'store-version') receiver.onStoreVersion(member(from), message);
     if (message.kind === 'store-version-reply') receiver.onStoreVersionReply(member(from), message);
   }
 }
 
-/** Three that have started anew once, and told each other. */
-function village(): Village {
-  const v = new Village();
-  for (const id of [1, 2, 3]) v.start(id, true);
-  for (const id of [1, 2, 3]) v.grow(id, 10);
-  v.tick(intervalMs);
-  v.admitted.length = 0;
-  return v;
+/** Three replicas that have started with new stores and exchanged their versions. */
+function startCluster(): Cluster {
+  const cluster = new Cluster();
+  for (const id of [1, 2, 3]) cluster.start(id, true);
+  for (const id of [1, 2, 3]) cluster.grow(id, 10);
+  cluster.tick(intervalMs);
+  cluster.admitted.length = 0;
+  return cluster;
 }
 
-const restart = (v: Village, id: number, store = v.stores.get(id)): void => {
-  v.stop(id);
-  if (store !== undefined) v.stores.set(id, { ...store });
-  v.start(id);
+const restart = (cluster: Cluster, id: number, store = cluster.stores.get(id)): void => {
+  cluster.stop(id);
+  if (store !== undefined) cluster.stores.set(id, { ...store });
+  cluster.start(id);
 };
 
-test('a store that nobody remembers more of takes part once a quorum has said so', () => {
-  const v = village();
-  restart(v, 3);
-  expect(v.admitted).toEqual([3]);
-  expect(v.contradicted).toEqual([]);
+test('admits a store once a quorum confirms its version', () => {
+  const cluster = startCluster();
+  restart(cluster, 3);
+  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.rollbacks).toEqual([]);
 });
 
-test('alone, or among a minority, nobody takes part', () => {
-  // Whoever could contradict may be among those that are not heard.
-  const v = village();
-  v.isLost = () => true;
-  restart(v, 3);
-  v.tick(10 * intervalMs);
-  expect(v.admitted).toEqual([]);
-  v.isLost = () => false;
-  v.tick(intervalMs);
-  expect(v.admitted).toEqual([3]);
+test('does not admit a store without replies from a quorum', () => {
+  // An unreachable member may know a later version.
+  const cluster = startCluster();
+  cluster.isLost = () => true;
+  restart(cluster, 3);
+  cluster.tick(10 * intervalMs);
+  expect(cluster.admitted).toEqual([]);
+  cluster.isLost = () => false;
+  cluster.tick(intervalMs);
+  expect(cluster.admitted).toEqual([3]);
 });
 
-test('five need two others', () => {
-  const v = new Village(5);
-  for (const id of [1, 2, 3, 4, 5]) v.start(id, true);
-  v.admitted.length = 0;
-  v.isApart = (a, b) => ![1, 5].includes(a) || ![1, 5].includes(b);
-  restart(v, 5);
-  expect(v.admitted).toEqual([]);
-  v.isApart = (a, b) => ![1, 2, 5].includes(a) || ![1, 2, 5].includes(b);
-  v.tick(intervalMs);
-  expect(v.admitted).toEqual([5]);
+test('needs two confirmations in a group of five', () => {
+  const cluster = new Cluster(5);
+  for (const id of [1, 2, 3, 4, 5]) cluster.start(id, true);
+  cluster.admitted.length = 0;
+  cluster.isPartitioned = (a, b) => ![1, 5].includes(a) || ![1, 5].includes(b);
+  restart(cluster, 5);
+  expect(cluster.admitted).toEqual([]);
+  cluster.isPartitioned = (a, b) => ![1, 2, 5].includes(a) || ![1, 2, 5].includes(b);
+  cluster.tick(intervalMs);
+  expect(cluster.admitted).toEqual([5]);
 });
 
-test('a store put back to an earlier position is told so, and does not take part (S2a)', () => {
-  // A copy from within the same start: only the position shows it.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.grow(3, 5);
-  v.tick(intervalMs);
-  restart(v, 3, copy);
-  expect(v.contradicted[0]).toEqual([3, copy.position + 5]);
-  expect(v.admitted).toEqual([]);
+test('detects a store that was rolled back to an earlier position (S2a)', () => {
+  // The copy was taken during the same start, so only its position reveals the rollback.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.grow(3, 5);
+  cluster.tick(intervalMs);
+  restart(cluster, 3, copy);
+  expect(cluster.rollbacks[0]).toEqual([3, copy.position + 5]);
+  expect(cluster.admitted).toEqual([]);
 });
 
-test('a copy from before the last start is told so, however much it has written since', () => {
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  restart(v, 3);
-  v.tick(intervalMs);
-  v.admitted.length = 0;
-  restart(v, 3, { ...copy, position: copy.position + 1_000 });
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
-  expect(v.admitted).toEqual([]);
+test('detects a copy from before the last start, however high its position', () => {
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  restart(cluster, 3);
+  cluster.tick(intervalMs);
+  cluster.admitted.length = 0;
+  restart(cluster, 3, { ...copy, position: copy.position + 1_000 });
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
+  expect(cluster.admitted).toEqual([]);
 });
 
-test('two starts with one count are two copies', () => {
-  // Both go on from the same copy: the second was never the store that the others know.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  restart(v, 3);
-  v.tick(intervalMs);
-  const twin = { ...copy, count: copy.count + 1, nonce: 7, position: copy.position + 50 };
-  v.admitted.length = 0;
-  restart(v, 3, twin);
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
+test('detects two starts with the same count and different nonces', () => {
+  // Both started from the same copy, and the peers know only the first.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  restart(cluster, 3);
+  cluster.tick(intervalMs);
+  const fork = { ...copy, count: copy.count + 1, nonce: 7, position: copy.position + 50 };
+  cluster.admitted.length = 0;
+  restart(cluster, 3, fork);
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
 });
 
-test('whoever contradicts does so again, however often it is asked', () => {
-  // What the copy says of itself must not take the place of what is remembered of the original.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.grow(3, 5);
-  v.tick(intervalMs);
-  for (let i = 0; i < 3; i += 1) restart(v, 3, copy);
-  expect(v.admitted).toEqual([]);
-  expect(v.contradicted.map(([id]) => id)).toEqual([3, 3, 3]);
+test('reports the rollback again on every restart', () => {
+  // The copy's version must not replace the version stored for the original.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.grow(3, 5);
+  cluster.tick(intervalMs);
+  for (let i = 0; i < 3; i += 1) restart(cluster, 3, copy);
+  expect(cluster.admitted).toEqual([]);
+  expect(cluster.rollbacks.map(([id]) => id)).toEqual([3, 3, 3]);
 });
 
-test('a copy that is started again and again stays what it was found to be', () => {
-  // Nobody answers its first starts: were they written down, they would outgrow what is missing.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.grow(3, 2);
-  v.tick(intervalMs);
-  v.isLost = () => true;
-  restart(v, 3, copy);
-  for (let i = 0; i < 10; i += 1) restart(v, 3);
-  v.isLost = () => false;
-  restart(v, 3);
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
-  expect(v.admitted).toEqual([]);
+test('detects a rollback after many unconfirmed restarts', () => {
+  // If the unconfirmed starts were recorded, the copy's position would overtake the original's.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.grow(3, 2);
+  cluster.tick(intervalMs);
+  cluster.isLost = () => true;
+  restart(cluster, 3, copy);
+  for (let i = 0; i < 10; i += 1) restart(cluster, 3);
+  cluster.isLost = () => false;
+  restart(cluster, 3);
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
+  expect(cluster.admitted).toEqual([]);
 });
 
-test('who is contradicted by one is not admitted by others', () => {
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.isLost = (from, to) => from === 3 && to === 1;
-  v.grow(3, 5);
-  v.tick(intervalMs);
-  v.isLost = () => false;
-  restart(v, 3, copy);
-  v.tick(intervalMs);
-  expect(v.contradicted).toEqual([[3, copy.position + 5]]);
-  expect(v.admitted).toEqual([]);
+test('one report of a rollback outweighs confirmations from other members', () => {
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.isLost = (from, to) => from === 3 && to === 1;
+  cluster.grow(3, 5);
+  cluster.tick(intervalMs);
+  cluster.isLost = () => false;
+  restart(cluster, 3, copy);
+  cluster.tick(intervalMs);
+  expect(cluster.rollbacks).toEqual([[3, copy.position + 5]]);
+  expect(cluster.admitted).toEqual([]);
 });
 
-test('nobody is admitted before every member that is connected has answered', () => {
-  // The one that knows better may be slow.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.isLost = (from, to) => from === 3 && to === 1;
-  v.grow(3, 5);
-  v.tick(intervalMs);
-  v.isLost = (from) => from === 2;
-  restart(v, 3, copy);
-  v.tick(intervalMs);
-  expect(v.admitted).toEqual([]);
-  v.isLost = () => false;
-  v.tick(intervalMs);
-  expect(v.contradicted.map(([id]) => id)).toEqual([3]);
+test('waits for a reply from every connected member', () => {
+  // The member that knows the later version may be slow.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.isLost = (from, to) => from === 3 && to === 1;
+  cluster.grow(3, 5);
+  cluster.tick(intervalMs);
+  cluster.isLost = (from) => from === 2;
+  restart(cluster, 3, copy);
+  cluster.tick(intervalMs);
+  expect(cluster.admitted).toEqual([]);
+  cluster.isLost = () => false;
+  cluster.tick(intervalMs);
+  expect(cluster.rollbacks.map(([id]) => id)).toEqual([3]);
 });
 
-test('whoever comes later and remembers more says so, asked or not', () => {
-  // 2 was down when 3 asked; 1 knew nothing of what 3 had forgotten.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.isLost = (from, to) => from === 3 && to === 1;
-  v.grow(3, 200);
-  v.tick(intervalMs);
-  v.tick(20_000);
-  v.isLost = () => false;
-  v.close(2);
-  restart(v, 3, copy);
-  expect(v.admitted).toEqual([3]);
-  v.start(2);
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
-  // And does not take the copy's word for it afterwards.
-  v.contradicted.length = 0;
-  restart(v, 3);
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
+test('a member that connects after admission still reports the rollback', () => {
+  // Replica 2 is down during replica 3's check, and replica 1 never saw the later version.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.isLost = (from, to) => from === 3 && to === 1;
+  cluster.grow(3, 200);
+  cluster.tick(intervalMs);
+  cluster.tick(20_000);
+  cluster.isLost = () => false;
+  cluster.close(2);
+  restart(cluster, 3, copy);
+  expect(cluster.admitted).toEqual([3]);
+  cluster.start(2);
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
+  // Replica 2 must not adopt the copy's version afterwards.
+  cluster.rollbacks.length = 0;
+  restart(cluster, 3);
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
 });
 
-test('a start is told of once it is written down', () => {
-  const v = village();
-  v.isSlow = true;
-  restart(v, 3);
-  v.tick(intervalMs);
-  v.isSlow = false;
-  restart(v, 3);
-  expect(v.admitted).toEqual([3]);
-  expect(v.contradicted).toEqual([]);
+test('peers do not track a start until it is durable', () => {
+  const cluster = startCluster();
+  cluster.isSlow = true;
+  restart(cluster, 3);
+  cluster.tick(intervalMs);
+  cluster.isSlow = false;
+  restart(cluster, 3);
+  expect(cluster.admitted).toEqual([3]);
+  expect(cluster.rollbacks).toEqual([]);
 });
 
-test('without room nothing is written, and at an orderly end everything (S5)', () => {
-  const v = village();
-  v.tick(20_000);
-  const writes = v.written.get(1);
-  v.hasRoom = false;
-  v.grow(3, 1_000);
-  v.tick(20_000);
-  v.tick(20_000);
-  expect(v.written.get(1)).toBe(writes);
-  v.hasRoom = true;
-  v.grow(3, 1);
-  v.tick(20_000);
-  expect(v.written.get(1)).not.toBe(writes);
+test('persists nothing on low disk space, and everything on a clean shutdown (S5)', () => {
+  const cluster = startCluster();
+  cluster.tick(20_000);
+  const writes = cluster.written.get(1);
+  cluster.hasFreeSpace = false;
+  cluster.grow(3, 1_000);
+  cluster.tick(20_000);
+  cluster.tick(20_000);
+  expect(cluster.written.get(1)).toBe(writes);
+  cluster.hasFreeSpace = true;
+  cluster.grow(3, 1);
+  cluster.tick(20_000);
+  expect(cluster.written.get(1)).not.toBe(writes);
 
-  v.grow(3, 1);
-  v.tick(intervalMs);
-  const position = v.stores.get(3)?.position;
-  v.close(1);
-  const remembered = v.written.get(1)?.find(({ store }) => store === storeOf(3));
-  expect(remembered?.position).toBe(position);
+  cluster.grow(3, 1);
+  cluster.tick(intervalMs);
+  const position = cluster.stores.get(3)?.position;
+  cluster.close(1);
+  const persisted = cluster.written.get(1)?.find(({ store }) => store === storeOf(3));
+  expect(persisted?.position).toBe(position);
 });
 
-test('what is remembered outlives those who remember', () => {
-  // Everybody goes down, and one store is put back: the others have it in their logs.
-  const v = village();
-  const copy = { ...(v.stores.get(3) as Store) };
-  v.grow(3, 1_000);
-  v.tick(20_000);
-  v.tick(20_000);
-  for (const id of [1, 2, 3]) v.stop(id);
-  v.stores.set(3, copy);
-  for (const id of [1, 2, 3]) v.start(id);
-  expect(v.contradicted.map(([id]) => id)).toContain(3);
-  expect(new Set(v.admitted)).toEqual(new Set([1, 2]));
+test('detects a rollback after all replicas have restarted', () => {
+  // The other replicas find the later version in their logs.
+  const cluster = startCluster();
+  const copy = { ...(cluster.stores.get(3) as Store) };
+  cluster.grow(3, 1_000);
+  cluster.tick(20_000);
+  cluster.tick(20_000);
+  for (const id of [1, 2, 3]) cluster.stop(id);
+  cluster.stores.set(3, copy);
+  for (const id of [1, 2, 3]) cluster.start(id);
+  expect(cluster.rollbacks.map(([id]) => id)).toContain(3);
+  expect(new Set(cluster.admitted)).toEqual(new Set([1, 2]));
 });
 
-test('everybody may start at once', () => {
-  const v = village();
-  for (const id of [1, 2, 3]) v.stop(id);
-  for (const id of [1, 2, 3]) v.start(id);
-  v.tick(intervalMs);
-  expect(new Set(v.admitted)).toEqual(new Set([1, 2, 3]));
-  expect(v.contradicted).toEqual([]);
+test('admits all replicas when they start at the same time', () => {
+  const cluster = startCluster();
+  for (const id of [1, 2, 3]) cluster.stop(id);
+  for (const id of [1, 2, 3]) cluster.start(id);
+  cluster.tick(intervalMs);
+  expect(new Set(cluster.admitted)).toEqual(new Set([1, 2, 3]));
+  expect(cluster.rollbacks).toEqual([]);
 });
 
-test('an answer to an earlier start, or of a store that is no member, admits nobody', () => {
-  const v = village();
+test('ignores replies to an earlier start and replies from non-members', () => {
+  const cluster = startCluster();
   let nonce = 0;
-  v.isLost = (from, _, message) => {
+  cluster.isLost = (from, _, message) => {
     if (from === 3 && message.kind === 'store-version') nonce = message.nonce;
     return message.kind === 'store-version-reply';
   };
-  v.isApart = (a, b) => a === 2 || b === 2;
-  restart(v, 3);
-  const standings = v.standings.get(3) as RollbackDetector;
-  const fine = { kind: 'store-version-reply', isRollback: false, position: 0 } as const;
-  standings.onStoreVersionReply(member(1), { ...fine, nonce: nonce - 1 });
-  standings.onStoreVersionReply({ id: 1, store: 'ffffffffffffffff' }, { ...fine, nonce });
-  standings.onStoreVersionReply(member(9), { ...fine, nonce });
-  standings.onStoreVersionReply(member(9), { ...fine, isRollback: true, nonce });
-  expect(v.admitted).toEqual([]);
-  expect(v.contradicted).toEqual([]);
-  standings.onStoreVersionReply(member(1), { ...fine, nonce });
-  expect(v.admitted).toEqual([3]);
+  cluster.isPartitioned = (a, b) => a === 2 || b === 2;
+  restart(cluster, 3);
+  const detector = cluster.detectors.get(3) as RollbackDetector;
+  const confirmation = { kind: 'store-version-reply', isRollback: false, position: 0 } as const;
+  detector.onStoreVersionReply(member(1), { ...confirmation, nonce: nonce - 1 });
+  detector.onStoreVersionReply({ id: 1, store: 'ffffffffffffffff' }, { ...confirmation, nonce });
+  detector.onStoreVersionReply(member(9), { ...confirmation, nonce });
+  detector.onStoreVersionReply(member(9), { ...confirmation, isRollback: true, nonce });
+  expect(cluster.admitted).toEqual([]);
+  expect(cluster.rollbacks).toEqual([]);
+  detector.onStoreVersionReply(member(1), { ...confirmation, nonce });
+  expect(cluster.admitted).toEqual([3]);
 });
 
-test('nothing is told while nothing changes, and little is written', () => {
-  const v = village();
-  const told: EngineMessage[] = [];
-  v.isLost = (_, __, message) => {
-    told.push(message);
+test('sends nothing while versions are unchanged, and does not persist small changes', () => {
+  const cluster = startCluster();
+  const sent: EngineMessage[] = [];
+  cluster.isLost = (_, __, message) => {
+    sent.push(message);
     return false;
   };
-  for (let i = 0; i < 100; i += 1) v.tick(intervalMs);
-  expect(told).toEqual([]);
-  const writes = v.written.get(1);
-  v.grow(3, 1);
-  v.tick(intervalMs);
-  expect(told).toHaveLength(2);
-  expect(v.written.get(1)).toBe(writes);
+  for (let i = 0; i < 100; i += 1) cluster.tick(intervalMs);
+  expect(sent).toEqual([]);
+  const writes = cluster.written.get(1);
+  cluster.grow(3, 1);
+  cluster.tick(intervalMs);
+  expect(sent).toHaveLength(2);
+  expect(cluster.written.get(1)).toBe(writes);
 });
 
-test('before it sleeps a replica tells and writes at once what is worth it', () => {
-  const v = village();
-  v.grow(3, 40);
-  v.standings.get(3)?.flush(v.nowMs);
-  v.written.clear();
-  v.standings.get(1)?.flush(v.nowMs);
-  const remembered = v.written.get(1)?.find(({ store }) => store === storeOf(3));
-  expect(remembered?.position).toBe(v.stores.get(3)?.position);
-  // Twice is not worth it, nor is anything before it takes part, or without room.
-  v.written.clear();
-  v.standings.get(1)?.flush(v.nowMs);
-  v.hasRoom = false;
-  v.standings.get(2)?.flush(v.nowMs);
-  expect(v.written.size).toBe(0);
-  v.hasRoom = true;
-  v.isLost = () => true;
-  restart(v, 2);
-  v.grow(3, 400);
-  expect(v.standings.get(2)?.isAdmitted).toBe(false);
-  v.standings.get(2)?.flush(v.nowMs);
-  expect(v.written.size).toBe(0);
+test('flush reports and persists significant changes immediately', () => {
+  const cluster = startCluster();
+  cluster.grow(3, 40);
+  cluster.detectors.get(3)?.flush(cluster.nowMs);
+  cluster.written.clear();
+  cluster.detectors.get(1)?.flush(cluster.nowMs);
+  const persisted = cluster.written.get(1)?.find(({ store }) => store === storeOf(3));
+  expect(persisted?.position).toBe(cluster.stores.get(3)?.position);
+  // A flush writes nothing if nothing changed, if disk space is low, or before admission.
+  cluster.written.clear();
+  cluster.detectors.get(1)?.flush(cluster.nowMs);
+  cluster.hasFreeSpace = false;
+  cluster.detectors.get(2)?.flush(cluster.nowMs);
+  expect(cluster.written.size).toBe(0);
+  cluster.hasFreeSpace = true;
+  cluster.isLost = () => true;
+  restart(cluster, 2);
+  cluster.grow(3, 400);
+  expect(cluster.detectors.get(2)?.isAdmitted).toBe(false);
+  cluster.detectors.get(2)?.flush(cluster.nowMs);
+  expect(cluster.written.size).toBe(0);
 });

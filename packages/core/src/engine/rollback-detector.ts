@@ -1,3 +1,12 @@
+/**
+ * Detects a store that was rolled back to an earlier copy, and has therefore forgotten promises and
+ * votes that it sent. Every replica periodically reports its store version (start count, start
+ * nonce and log position), and its peers persist it. A starting replica is admitted only when a
+ * quorum and every connected voter confirm that they know no later version. The start is recorded
+ * only then, so a rolled-back store cannot catch up by restarting repeatedly.
+ *
+ * A rollback that only unreachable members can see goes undetected until one of them reconnects.
+ */
 import { ensures } from '@rsl/contracts';
 import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
@@ -11,103 +20,93 @@ import {
 import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
+import type { EngineContext } from './engine-context.ts';
 
-export interface RollbackDetectorContext {
-  readonly self: Identity;
-  /** Where the store stood when this start found it. */
-  readonly versionAtStart: StoreVersion;
-  /** This start, and what is durable now. */
-  currentVersion(): StoreVersion;
-  connectedPeers(): Iterable<PeerIdentity>;
-  send(to: ReplicaId, message: StoreVersionMessage | StoreVersionReply): void;
-  /** Whether the log has room for more than it must keep (S5). */
-  hasFreeSpace(): boolean;
-  persist(standings: readonly StoreVersion[]): void;
-  /** Nobody remembers anything later: this start may be written down. `onAdmitted` follows. */
-  admit(): void;
-  /** Somebody remembers more of this store than it holds. */
-  onRollbackDetected(position: number): void;
-}
+type RollbackDetectorContext = Pick<
+  EngineContext,
+  | 'admit'
+  | 'connectedPeers'
+  | 'currentVersion'
+  | 'hasFreeSpace'
+  | 'onRollbackDetected'
+  | 'persist'
+  | 'self'
+  | 'send'
+  | 'versionAtStart'
+>;
 
-/** Stores that are remembered; the oldest are forgotten first. */
-const standingsMax = 256;
-/** A record is worth its write when stores have moved on by so much, or somebody has started. */
+/** How many stores are tracked. The least recently reported one is evicted first. */
+const storesMax = 256;
+/** Versions are persisted once peers' positions have grown by this much, or a peer has started. */
 const growthMin = 128;
-const recordMs = 10_000;
-/** In quiet times less is worth it, but more than what such records add themselves. */
+const recordIntervalMs = 10_000;
+/** The threshold for a quiet group. It exceeds the growth caused by these records themselves. */
 const quietGrowthMin = 32;
-const quietRecordMs = 60_000;
+const quietRecordIntervalMs = 60_000;
 
-/**
- * Finds old copies (S2a). A store that was put back to an earlier state has forgotten promises
- * and votes that it once revealed. So every replica tells the others, now and then, where its
- * store stands: in which start, and at which position. They remember it, durably, and a replica
- * that starts asks them before it takes part: a quorum, and every member that it is connected
- * with, has to remember nothing later. Only then is the start written down, so that a copy that
- * is started again and again stays what it was found to be.
- *
- * What no member remembers that can be reached cannot be found. Whoever comes later and does
- * remember says so at once.
- */
 export class RollbackDetector {
-  readonly #host: RollbackDetectorContext;
+  readonly #context: RollbackDetectorContext;
   readonly #intervalMs: number;
-  readonly #known = new Map<StoreId, StoreVersion>();
-  readonly #agreed = new Set<ReplicaId>();
+  readonly #versions = new Map<StoreId, StoreVersion>();
+  /** Voters that have confirmed this store's version. */
+  readonly #confirmed = new Set<ReplicaId>();
   #membership: Membership | undefined;
-  #state: 'asking' | 'admitting' | 'admitted' | 'contradicted' = 'asking';
-  #toldPosition = -1;
-  #toldAtMs = -Infinity;
+  #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
+  #reportedPosition = -1;
+  #reportedAtMs = -Infinity;
   #recordedAtMs = -Infinity;
   #growth = 0;
 
-  constructor(host: RollbackDetectorContext, intervalMs: number, known: readonly StoreVersion[]) {
-    this.#host = host;
+  constructor(
+    context: RollbackDetectorContext,
+    intervalMs: number,
+    known: readonly StoreVersion[],
+  ) {
+    this.#context = context;
     this.#intervalMs = intervalMs;
-    for (const standing of known) this.#known.set(standing.store, standing);
+    for (const version of known) this.#versions.set(version.store, version);
   }
 
-  /** Its configuration is known. A store that has no vote in it, or is new, is admitted at once. */
+  /** Starts the check. A new store, or one without a vote, is admitted immediately. */
   start(membership: Membership, isNew: boolean): void {
     this.#membership = membership;
-    this.#agreed.clear();
-    const { id, store } = this.#host.self;
+    this.#confirmed.clear();
+    const { id, store } = this.#context.self;
     if (isNew || memberOf(membership, id, store)?.role !== 'voter') this.#admit();
-    else this.#count();
+    else this.#admitIfConfirmed();
   }
 
   /**
-   * A later configuration: its members remember now, and are remembered. A store that it gives a
-   * vote may have had that before it was put back to an earlier copy: it is asked for anew.
+   * Switches to a later configuration. If this store becomes a voter, the check is repeated: it may
+   * already have voted in that configuration before being rolled back.
    */
   onConfigured(membership: Membership, isNew: boolean): void {
-    const { id: self, store } = this.#host.self;
+    const { id: self, store } = this.#context.self;
     const hadVote = this.#membership !== undefined && isVoter(this.#membership, { self, store });
     this.#membership = membership;
-    this.#agreed.clear();
-    const isGiven = !hadVote && isVoter(membership, { self, store });
-    if (isGiven && !isNew && this.isAdmitted) this.#state = 'asking';
-    for (const peer of this.#host.connectedPeers()) this.#tell(peer.id);
-    this.#count();
+    this.#confirmed.clear();
+    const gainsVote = !hadVote && isVoter(membership, { self, store });
+    if (gainsVote && !isNew && this.isAdmitted) this.#state = 'checking';
+    for (const peer of this.#context.connectedPeers()) this.#report(peer.id);
+    this.#admitIfConfirmed();
   }
 
-  /** This start is in the log: others hear of it before anything else that it says. */
+  /** The start is durable. Peers receive the new version before any protocol message. */
   onAdmitted(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
-    this.#tellIfMoved();
+    this.#reportIfChanged();
   }
 
-  /** A connection stands. */
   onPeerConnected(peer: PeerIdentity): void {
-    if (this.#membership !== undefined) this.#tell(peer.id);
+    if (this.#membership !== undefined) this.#report(peer.id);
   }
 
   onTick(nowMs: number): void {
-    if (this.#membership === undefined || nowMs - this.#toldAtMs < this.#intervalMs) return;
-    this.#toldAtMs = nowMs;
-    this.#count();
-    this.#tellIfMoved();
+    if (this.#membership === undefined || nowMs - this.#reportedAtMs < this.#intervalMs) return;
+    this.#reportedAtMs = nowMs;
+    this.#admitIfConfirmed();
+    this.#reportIfChanged();
     if (this.#shouldRecord(nowMs)) this.#record(nowMs);
   }
 
@@ -115,116 +114,117 @@ export class RollbackDetector {
     return this.#state === 'admitted';
   }
 
-  /** There may be no ticks for long: tells and writes now what is worth it, without waiting. */
+  /** Reports and persists versions immediately, because the ticks are about to stop. */
   flush(nowMs: number): void {
     if (!this.isAdmitted) return;
-    this.#tellIfMoved();
-    if (this.#growth >= quietGrowthMin && this.#host.hasFreeSpace()) this.#record(nowMs);
+    this.#reportIfChanged();
+    if (this.#growth >= quietGrowthMin && this.#context.hasFreeSpace()) this.#record(nowMs);
   }
 
   onStoreVersion(from: PeerIdentity, message: StoreVersionMessage): void {
     const { wantsReply, count, nonce, position, atStartup } = message;
-    const known = this.#known.get(from.store);
+    const known = this.#versions.get(from.store);
     const isSameStart = known?.count === count && known.nonce === nonce;
     const isRollback = known !== undefined && !isSameStart && isLater(known, atStartup);
-    // Who still asks has written nothing yet: it stands where it was found.
-    if (!isRollback && !wantsReply) this.#remember({ store: from.store, count, nonce, position });
+    // A peer that wants a reply is not admitted yet, so its version must not be tracked.
+    if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
-    const remembered = known?.position ?? 0;
-    this.#host.send(from.id, {
-      kind: 'store-version-reply',
-      nonce,
-      isRollback,
-      position: remembered,
-    });
+    const reply = { nonce, isRollback, position: known?.position ?? 0 };
+    this.#context.send(from.id, { kind: 'store-version-reply', ...reply });
   }
 
-  onStoreVersionReply(
-    from: PeerIdentity,
-    { nonce, isRollback, position }: StoreVersionReply,
-  ): void {
-    if (nonce !== this.#host.currentVersion().nonce || this.#state === 'contradicted') return;
-    // Whoever is no member proves nothing, neither that it is fine nor that it is an older copy.
-    if (!this.#isMember(from)) return;
+  onStoreVersionReply(from: PeerIdentity, reply: StoreVersionReply): void {
+    const { nonce, isRollback, position } = reply;
+    if (nonce !== this.#context.currentVersion().nonce || this.#state === 'rolled-back') return;
+    // Only a voter's reply counts, whether it confirms the version or reports a rollback.
+    if (!this.#isVoter(from)) return;
     if (isRollback) {
-      this.#state = 'contradicted';
-      return this.#host.onRollbackDetected(position);
+      this.#state = 'rolled-back';
+      return this.#context.onRollbackDetected(position);
     }
-    this.#agreed.add(from.id);
-    this.#count();
+    this.#confirmed.add(from.id);
+    this.#admitIfConfirmed();
   }
 
-  /** The replica ends in order: what it remembers of others outlives it. */
+  /** Persists the peers' latest versions on a clean shutdown. */
   close(): void {
     if (this.#growth > 0 && this.#state === 'admitted') this.#record(Infinity);
   }
 
-  #count(): void {
-    if (this.#membership === undefined || this.#state !== 'asking') return;
-    const isOpen = (peer: PeerIdentity): boolean =>
-      this.#isMember(peer) && !this.#agreed.has(peer.id);
-    if ([...this.#host.connectedPeers()].some(isOpen)) return;
+  #admitIfConfirmed(): void {
+    if (this.#membership === undefined || this.#state !== 'checking') return;
+    const isUnconfirmed = (peer: PeerIdentity): boolean =>
+      this.#isVoter(peer) && !this.#confirmed.has(peer.id);
+    if ([...this.#context.connectedPeers()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
-    if (quorum.isMetBy(new Set([...this.#agreed, this.#host.self.id]))) this.#admit();
+    if (quorum.isMetBy(new Set([...this.#confirmed, this.#context.self.id]))) this.#admit();
   }
 
-  #isMember({ id, store }: PeerIdentity): boolean {
+  #isVoter({ id, store }: PeerIdentity): boolean {
     return (
       this.#membership !== undefined && memberOf(this.#membership, id, store)?.role === 'voter'
     );
   }
 
   #admit(): void {
-    if (this.#state !== 'asking') return;
+    if (this.#state !== 'checking') return;
     this.#state = 'admitting';
-    this.#host.admit();
+    this.#context.admit();
   }
 
-  #tellIfMoved(): void {
-    const { position } = this.#host.currentVersion();
-    if (this.isAdmitted && position === this.#toldPosition) return;
-    this.#toldPosition = position;
-    for (const { id } of this.#host.connectedPeers()) this.#tell(id);
+  #reportIfChanged(): void {
+    const { position } = this.#context.currentVersion();
+    if (this.isAdmitted && position === this.#reportedPosition) return;
+    this.#reportedPosition = position;
+    for (const { id } of this.#context.connectedPeers()) this.#report(id);
   }
 
-  #tell(to: ReplicaId): void {
-    const { versionAtStart: atStartup } = this.#host;
-    const { count, nonce, position } = this.#host.currentVersion();
+  #report(to: ReplicaId): void {
+    const { versionAtStart: atStartup } = this.#context;
+    const { count, nonce, position } = this.#context.currentVersion();
     const wantsReply = this.#state !== 'admitted';
-    this.#host.send(to, { kind: 'store-version', wantsReply, count, nonce, position, atStartup });
+    this.#context.send(to, {
+      kind: 'store-version',
+      wantsReply,
+      count,
+      nonce,
+      position,
+      atStartup,
+    });
   }
 
-  #remember(standing: StoreVersion): void {
-    const known = this.#known.get(standing.store);
-    const isSameStart = known?.count === standing.count && known.nonce === standing.nonce;
-    const position = isSameStart ? Math.max(known.position, standing.position) : standing.position;
+  #track(version: StoreVersion): void {
+    const known = this.#versions.get(version.store);
+    const isSameStart = known?.count === version.count && known.nonce === version.nonce;
+    const position = isSameStart ? Math.max(known.position, version.position) : version.position;
     this.#growth += isSameStart ? position - known.position : growthMin;
-    this.#known.delete(standing.store);
-    this.#known.set(standing.store, { ...standing, position });
-    for (const store of this.#known.keys()) {
-      if (this.#known.size <= standingsMax) break;
-      this.#known.delete(store);
+    this.#versions.delete(version.store);
+    this.#versions.set(version.store, { ...version, position });
+    for (const store of this.#versions.keys()) {
+      if (this.#versions.size <= storesMax) break;
+      this.#versions.delete(store);
     }
-    ensures(() => this.#known.size <= standingsMax, 'standing-1 so many stores are remembered');
+    ensures(() => this.#versions.size <= storesMax, 'rollback-1 the tracked stores are bounded');
   }
 
   #shouldRecord(nowMs: number): boolean {
-    if (this.#state !== 'admitted' || !this.#host.hasFreeSpace()) return false;
+    if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;
     const sinceMs = nowMs - this.#recordedAtMs;
-    if (this.#growth >= growthMin) return sinceMs >= recordMs;
-    return this.#growth >= quietGrowthMin && sinceMs >= quietRecordMs;
+    if (this.#growth >= growthMin) return sinceMs >= recordIntervalMs;
+    return this.#growth >= quietGrowthMin && sinceMs >= quietRecordIntervalMs;
   }
 
   #record(nowMs: number): void {
     this.#growth = 0;
     this.#recordedAtMs = nowMs;
-    this.#host.persist([...this.#known.values()]);
+    const storeVersions = [...this.#versions.values()];
+    this.#context.persist({ kind: 'store-versions', storeVersions }, () => {});
   }
 }
 
 /**
- * True if a store that once stood at `a` cannot have been found at `b` but as an older copy: over
- * its whole life starts are counted up, and its position only grows.
+ * True if a store seen at version `a` can start at `b` only after a rollback. A store's start count
+ * and position never decrease, and each start has exactly one nonce.
  */
 function isLater(a: StoreVersion, b: Omit<StoreVersion, 'store'>): boolean {
   if (a.count > b.count || a.position > b.position) return true;

@@ -1,8 +1,9 @@
+/** Tests `SuspendDetector` with manually advanced clocks. */
 import { expect, test } from 'vitest';
 import type { Clock } from '../ports/clock.ts';
 import { SuspendDetector } from './suspend-detector.ts';
 
-/** Two clocks that the test moves; `between` runs once the first of them was read. */
+/** `time.between` runs after the monotonic clock is read and before the wall clock is. */
 function clocks() {
   const time = { monotonicMs: 1_000, wallMs: 1_700_000_000_000, between: () => {} };
   const clock: Clock = {
@@ -15,90 +16,89 @@ function clocks() {
     everyMs: () => () => undefined,
     defer: () => undefined,
   };
-  const pass = (ms: number, wallToo = ms): void => {
+  const advance = (ms: number, wallMs = ms): void => {
     time.monotonicMs += ms;
-    time.wallMs += wallToo;
+    time.wallMs += wallMs;
   };
-  const watch = new SuspendDetector(clock);
-  const look = (): boolean => {
-    watch.nowMs();
-    return watch.consumeSuspend();
+  const detector = new SuspendDetector(clock);
+  const check = (): boolean => {
+    detector.nowMs();
+    return detector.consumeSuspend();
   };
-  look();
-  return { time, pass, look, watch };
+  check();
+  return { time, advance, check };
 }
 
-test('both clocks go on: nothing has stood still', () => {
-  const { pass, look } = clocks();
+test('reports nothing while both clocks advance together', () => {
+  const { advance, check } = clocks();
   for (let i = 0; i < 1_000; i += 1) {
-    pass(17.3);
-    expect(look()).toBe(false);
+    advance(17.3);
+    expect(check()).toBe(false);
   }
 });
 
-test('the wall clock has run ahead: it tells so, once', () => {
-  const { pass, look } = clocks();
-  pass(5, 5_005);
-  expect([look(), look()]).toEqual([true, false]);
-  pass(5, 15);
-  expect(look()).toBe(true);
+test('reports once when the wall clock jumps ahead', () => {
+  const { advance, check } = clocks();
+  advance(5, 5_005);
+  expect([check(), check()]).toEqual([true, false]);
+  advance(5, 15);
+  expect(check()).toBe(true);
 });
 
-test('short suspends do not add up to a long one', () => {
-  // Each is within the margin; together they are not.
-  const { pass, look } = clocks();
-  pass(10, 14);
-  expect(look()).toBe(false);
-  pass(10, 14);
-  expect(look()).toBe(true);
+test('detects short suspends that add up to a long one', () => {
+  // Each one is within the margin, but their sum is not.
+  const { advance, check } = clocks();
+  advance(10, 14);
+  expect(check()).toBe(false);
+  advance(10, 14);
+  expect(check()).toBe(true);
 });
 
-test('within the longest lease no more than the margin stays unnoticed', () => {
-  // It stands still again and again, for so little that the wall clock, which is as slow as it may
-  // be, hides it for as long as it can.
-  const { pass, look } = clocks();
-  let stoodMs = 0;
-  for (let ms = 0; ms < 4_000 && !look(); ms += 10) {
-    pass(10, 10 * 0.9995 + 0.026);
-    stoodMs += 0.026;
+test('misses no more than the margin within the longest lease', () => {
+  // The worst case: repeated tiny suspends, hidden by a wall clock that is as slow as allowed.
+  const { advance, check } = clocks();
+  let suspendedMs = 0;
+  for (let ms = 0; ms < 4_000 && !check(); ms += 10) {
+    advance(10, 10 * 0.9995 + 0.026);
+    suspendedMs += 0.026;
   }
-  expect(stoodMs).toBeGreaterThan(8);
-  expect(stoodMs).toBeLessThanOrEqual(10);
+  expect(suspendedMs).toBeGreaterThan(8);
+  expect(suspendedMs).toBeLessThanOrEqual(10);
 });
 
-test('a wall clock that is set back hides no later suspend', () => {
-  const { pass, look } = clocks();
-  pass(10, -3_600_000);
-  expect(look()).toBe(false);
-  pass(10, 1_000);
-  expect(look()).toBe(true);
+test('detects a suspend after the wall clock was set back', () => {
+  const { advance, check } = clocks();
+  advance(10, -3_600_000);
+  expect(check()).toBe(false);
+  advance(10, 1_000);
+  expect(check()).toBe(true);
 });
 
-test('a wall clock that NTP makes run a little faster is no suspend', () => {
-  const { pass, look } = clocks();
+test('tolerates a wall clock that NTP has sped up slightly', () => {
+  const { advance, check } = clocks();
   for (let i = 0; i < 10_000; i += 1) {
-    pass(1_000, 1_000.2);
-    expect(look()).toBe(false);
+    advance(1_000, 1_000.2);
+    expect(check()).toBe(false);
   }
 });
 
-test('a thread that is held up between the two clocks did not stand still', () => {
-  const { time, pass, look } = clocks();
-  pass(10);
+test('does not mistake preemption between the two clock reads for a suspend', () => {
+  const { time, advance, check } = clocks();
+  advance(10);
   time.between = () => {
     time.between = () => {};
-    pass(40);
+    advance(40);
   };
-  expect(look()).toBe(false);
+  expect(check()).toBe(false);
 });
 
-test('what stands still after the time was read, and before the wall clock was, is found', () => {
-  // The other way round it would be believed that the lease still runs.
-  const { time, pass, look } = clocks();
-  pass(10);
+test('detects a suspend between the two clock reads', () => {
+  // If the clocks were read in the opposite order, an expired lease would look valid.
+  const { time, advance, check } = clocks();
+  advance(10);
   time.between = () => {
     time.between = () => {};
     time.wallMs += 1_000;
   };
-  expect(look()).toBe(true);
+  expect(check()).toBe(true);
 });

@@ -1,28 +1,28 @@
+/**
+ * Detects a machine suspend, which stops the monotonic clock but not the wall clock and so makes a
+ * lease unsafe. It compares the clocks' offset with the lowest offset since the last detection, so
+ * many short suspends are caught too. It misses a suspend if the wall clock is set back by at least
+ * as much during that suspend.
+ */
 import { leaseMsMax, suspendMarginMs } from '../paxos/reads/lease.ts';
 import type { Clock } from '../ports/clock.ts';
 
-/** The wall clock counts whole milliseconds. */
-const grainMs = 1;
-/** By this fraction the wall clock may run faster, or slower: NTP need not set both clocks. */
-const creep = 0.0005;
+/** The resolution of the wall clock. */
+const resolutionMs = 1;
+/** The relative drift allowed between the clocks, since NTP may slew only one of them. */
+const driftMax = 0.0005;
 /**
- * What is left of the margin. Within one lease the least may have crept up by as much as a slow
- * wall clock has hidden.
+ * The detection threshold: the lease margin, less the resolution and twice the drift over a lease.
+ * Drift counts twice because the baseline rises by it, and a slow wall clock can hide as much.
  */
-const aheadMsMax = suspendMarginMs - grainMs - 2 * creep * leaseMsMax;
+const aheadMsMax = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
 const readingsMax = 3;
 
-/**
- * Tells that the whole machine stood still, and its monotonic clock with it: then the wall clock
- * has run ahead (Q2). It compares with the least that this was ahead since it last told, so that
- * many short suspends do not add up to a long one. Of a wall clock that is set back within the very
- * suspend, by as much or more, it knows nothing.
- */
 export class SuspendDetector {
   readonly #clock: Clock;
-  /** How far the wall clock has been ahead of the monotonic one, at least. */
+  /** The baseline: the lowest offset of the wall clock from the monotonic clock, plus drift. */
   #aheadMsMin = Infinity;
-  #lookedAtMs = 0;
+  #checkedAtMs = 0;
   #wasSuspended = false;
 
   constructor(clock: Clock) {
@@ -30,28 +30,28 @@ export class SuspendDetector {
   }
 
   /**
-   * The monotonic time. The wall clock is read after it: if that has not run ahead, the machine
-   * did not stand still before the moment that is given.
+   * Returns the monotonic time. The wall clock is read second, so any suspend before the returned
+   * time is detected.
    */
   nowMs(): number {
     for (let reading = 1; ; reading += 1) {
       const nowMs = this.#clock.nowMs();
       const aheadMs = this.#clock.wallMs() - nowMs;
-      const aheadMsMin = this.#aheadMsMin + creep * (nowMs - this.#lookedAtMs);
+      const aheadMsMin = this.#aheadMsMin + driftMax * (nowMs - this.#checkedAtMs);
       const isAhead = aheadMs - aheadMsMin > aheadMsMax;
-      // Or this thread was held up between the two clocks: that does not last.
+      // The thread may just have been preempted between the two reads, so read both again.
       if (isAhead && reading < readingsMax) continue;
       if (isAhead) this.#wasSuspended = true;
       this.#aheadMsMin = isAhead ? aheadMs : Math.min(aheadMsMin, aheadMs);
-      this.#lookedAtMs = nowMs;
+      this.#checkedAtMs = nowMs;
       return nowMs;
     }
   }
 
-  /** True once after it stood still. */
+  /** Returns whether a suspend was detected since the last call. */
   consumeSuspend(): boolean {
-    const was = this.#wasSuspended;
+    const wasSuspended = this.#wasSuspended;
     this.#wasSuspended = false;
-    return was;
+    return wasSuspended;
   }
 }

@@ -1,5 +1,7 @@
+/** Tests the tick timer while the engine is active and while it is quiescent. */
 import { expect, test } from 'vitest';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
+import type { Input } from '../paxos/input.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Batcher } from './batcher.ts';
 import { Counters } from '../metrics/counters.ts';
@@ -11,10 +13,10 @@ interface Timer {
   readonly run: () => void;
 }
 
-function stage(role: ReplicaView['role'] = 'phase2') {
+function setUp(role: ReplicaView['role'] = 'phase2') {
   const timers: Timer[] = [];
-  const told: string[] = [];
-  const passed: number[] = [];
+  const events: string[] = [];
+  const batcherTicks: number[] = [];
   const state = { nowMs: 0, dueInMs: undefined as number | undefined };
   const clock = {
     nowMs: () => state.nowMs,
@@ -25,68 +27,71 @@ function stage(role: ReplicaView['role'] = 'phase2') {
     },
   } as Clock;
   const batcher = {
-    onTick: (_protocol: Protocol | undefined, _canTake: boolean, nowMs: number) =>
-      void passed.push(nowMs),
+    onTick: (_protocol: Protocol | undefined, _acceptsCommands: boolean, nowMs: number) =>
+      void batcherTicks.push(nowMs),
     get dueInMs() {
       return state.dueInMs;
     },
   } as Batcher;
   const metrics = {
-    onTick: () => void told.push('ticked'),
-    onTicksResumed: () => void told.push('ticks began'),
+    onTick: () => void events.push('tick measured'),
+    onTicksResumed: () => void events.push('ticks resumed'),
   } as Metrics;
-  const host = {
-    protocol: () => ({ view: { role } }) as Protocol,
-    scheduleTick: () => void told.push('tick'),
-    onWake: () => void told.push('woken'),
-    onTimerDue: () => void told.push('due'),
-  };
   const counters = new Counters();
-  const rhythm = new Ticker(host, { clock, tickMs: 10, batcher, counters, metrics });
-  /** The only timer runs, when it is due. */
-  const pass = (): void => {
+  const context = {
+    clock,
+    counters,
+    metrics,
+    protocol: () => ({ view: { role } }) as Protocol,
+    scheduleTick: () => void events.push('tick'),
+    pushInput: ({ kind }: Input) => void events.push(kind),
+    wake: () => void events.push('wake'),
+  };
+  const ticker = new Ticker(context, 10, batcher);
+  /** Advances the clock to the only timer and runs it. */
+  const fireTimer = (): void => {
     const [timer] = timers;
     state.nowMs += timer?.periodMs ?? 0;
     timer?.run();
   };
-  return { counters, passed, pass, rhythm, state, timers, told };
+  return { counters, batcherTicks, fireTimer, ticker, state, timers, events };
 }
 
-test('while it sleeps there is no timer, and when it wakes a tick comes at once', () => {
-  const { counters, pass, rhythm, timers, told } = stage();
-  rhythm.start();
-  pass();
-  expect(told).toEqual(['ticked', 'tick']);
-  rhythm.onQuiesce();
+test('has no timer while quiescent, and ticks immediately on waking', () => {
+  const { counters, fireTimer, ticker, timers, events } = setUp();
+  ticker.start();
+  fireTimer();
+  expect(events).toEqual(['tick measured', 'tick']);
+  ticker.onQuiesce();
   expect(timers).toEqual([]);
-  rhythm.onWake();
-  expect(told.slice(2)).toEqual(['ticks began', 'woken', 'tick']);
+  ticker.onWake();
+  expect(events.slice(2)).toEqual(['ticks resumed', 'woken', 'tick']);
   expect(timers.map(({ periodMs }) => periodMs)).toEqual([10]);
   expect(counters.counts).toMatchObject({ quiescences: 1, wakes: 1 });
-  rhythm.stop();
+  ticker.stop();
   expect(timers).toEqual([]);
 });
 
-test('a leader wakes when time should pass, and looks at it twice a second until then', () => {
-  const { passed, pass, rhythm, state, timers, told } = stage();
-  rhythm.start();
+test('a quiescent leader checks twice per second and wakes when a timer is due', () => {
+  const { batcherTicks, fireTimer, ticker, state, timers, events } = setUp();
+  ticker.start();
   state.dueInMs = 700.5;
-  rhythm.onQuiesce();
+  ticker.onQuiesce();
   expect(timers.map(({ periodMs }) => periodMs)).toEqual([500]);
   state.dueInMs = 200.5;
-  pass();
+  fireTimer();
   expect(timers.map(({ periodMs }) => periodMs)).toEqual([201]);
-  expect(told).toEqual([]);
+  expect(events).toEqual([]);
   state.dueInMs = -0.5;
-  pass();
-  expect([told, timers]).toEqual([['due'], []]);
-  expect(passed).toEqual([0, 500, 701]);
+  fireTimer();
+  expect([events, timers]).toEqual([['wake'], []]);
+  expect(batcherTicks).toEqual([0, 500, 701]);
 });
 
-test('nobody but the leader looks at the time', () => {
-  const { rhythm, state, timers } = stage('follower');
-  rhythm.start();
+test('a quiescent follower sets no timer', () => {
+  const { ticker, state, timers } = setUp('follower');
+  ticker.start();
   state.dueInMs = 100;
-  rhythm.onQuiesce();
+  ticker.onQuiesce();
   expect(timers).toEqual([]);
 });

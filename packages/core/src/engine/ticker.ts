@@ -1,85 +1,68 @@
-import type { Protocol } from '../paxos/protocol.ts';
-import type { Clock } from '../ports/clock.ts';
+/** Drives the engine's periodic tick, and pauses it while the group is quiescent. */
 import type { Batcher } from './batcher.ts';
-import type { Counters } from '../metrics/counters.ts';
-import type { Metrics } from '../metrics/metrics.ts';
+import type { EngineContext } from './engine-context.ts';
 
-/** A leader that sleeps looks at the time at least so often, if anything is due at some time. */
-const napMsMax = 500;
+/** How often, at least, a quiescent leader checks the time while a timer is pending. */
+const idleCheckMsMax = 500;
 
-export interface TickerCallbacks {
-  protocol(): Protocol | undefined;
-  /** A turn with a tick is due. */
-  scheduleTick(): void;
-  /** It slept until now: the protocol is to know before it hears anything else. */
-  onWake(): void;
-  /** Time should pass for somebody: it is to wake. */
-  onTimerDue(): void;
-}
+export type TickerContext = Pick<
+  EngineContext,
+  'clock' | 'counters' | 'metrics' | 'protocol' | 'pushInput' | 'scheduleTick' | 'wake'
+>;
 
-export interface TickerOptions {
-  readonly clock: Clock;
-  readonly tickMs: number;
-  readonly batcher: Batcher;
-  readonly counters: Counters;
-  readonly metrics: Metrics;
-}
-
-/** When a host ticks: every `tickMs`, or not at all while it sleeps (see `Sleep`). */
 export class Ticker {
-  readonly #host: TickerCallbacks;
-  readonly #parts: TickerOptions;
-  #stop: (() => void) | undefined;
+  readonly #context: TickerContext;
+  readonly #tickMs: number;
+  readonly #batcher: Batcher;
+  #cancelTimer: (() => void) | undefined;
 
-  constructor(host: TickerCallbacks, parts: TickerOptions) {
-    this.#host = host;
-    this.#parts = parts;
+  constructor(context: TickerContext, tickMs: number, batcher: Batcher) {
+    this.#context = context;
+    this.#tickMs = tickMs;
+    this.#batcher = batcher;
   }
 
   start(): void {
-    const { metrics, tickMs } = this.#parts;
-    this.#every(tickMs, () => {
-      metrics.onTick();
-      this.#host.scheduleTick();
+    this.#setTimer(this.#tickMs, () => {
+      this.#context.metrics.onTick();
+      this.#context.scheduleTick();
     });
   }
 
   stop(): void {
-    this.#stop?.();
-    this.#stop = undefined;
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
   }
 
-  /** From now on only what is due at a time of its own is looked at, and by the leader only. */
   onQuiesce(): void {
     this.stop();
-    this.#parts.counters.increment('quiescences');
-    if (this.#host.protocol()?.view.role === 'phase2') this.#nap();
+    this.#context.counters.increment('quiescences');
+    if (this.#context.protocol()?.view.role === 'phase2') this.#checkTimers();
   }
 
   onWake(): void {
-    this.#parts.counters.increment('wakes');
-    this.#parts.metrics.onTicksResumed();
+    this.#context.counters.increment('wakes');
+    this.#context.metrics.onTicksResumed();
     this.start();
-    this.#host.onWake();
-    this.#host.scheduleTick();
+    this.#context.pushInput({ kind: 'woken' });
+    this.#context.scheduleTick();
   }
 
   /**
-   * A session that ends, a state machine that wants to be woken. Often enough that a process which
-   * stood still is told from one that slept: only while clients could use it time passes for them.
+   * Wakes a quiescent leader when a session expires or a state machine timer is due. It polls often
+   * enough to tell idle time, which counts against session timeouts, from a stall, which does not.
    */
-  #nap(): void {
-    const { clock, batcher } = this.#parts;
+  #checkTimers(): void {
     this.stop();
-    batcher.onTick(this.#host.protocol(), true, clock.nowMs());
-    const { dueInMs } = batcher;
+    this.#batcher.onTick(this.#context.protocol(), true, this.#context.clock.nowMs());
+    const { dueInMs } = this.#batcher;
     if (dueInMs === undefined) return;
-    if (dueInMs <= 0) return this.#host.onTimerDue();
-    this.#every(Math.min(napMsMax, Math.ceil(dueInMs)), () => this.#nap());
+    if (dueInMs <= 0) return this.#context.wake();
+    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(dueInMs)), () => this.#checkTimers());
   }
 
-  #every(periodMs: number, run: () => void): void {
+  #setTimer(periodMs: number, run: () => void): void {
     this.stop();
-    this.#stop = this.#parts.clock.everyMs(periodMs, run);
+    this.#cancelTimer = this.#context.clock.everyMs(periodMs, run);
   }
 }

@@ -1,6 +1,7 @@
+/** Converts any exception that stops a replica into an RslError. */
 import { FrameError, RslError } from './errors.ts';
 
-/** A FrameError here would be our own doing: frames are checked before they become inputs. */
+/** A FrameError counts as an internal error here, because frames are validated on receipt. */
 export function asRslError(error: unknown): RslError {
   if (error instanceof RslError && !(error instanceof FrameError)) return error;
   const message = error instanceof Error ? error.message : String(error);

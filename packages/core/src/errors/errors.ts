@@ -1,11 +1,12 @@
+/** The error classes of all packages. See codes.ts for what each code means and what to do. */
 import type { Slot } from '../paxos/slot.ts';
 import { errorCodes, type Outcome, type RslErrorCode } from './codes.ts';
 
 export { errorCodes, type Outcome, type RslErrorCode };
 
 /**
- * The base of every error of these packages. `code` never changes once released; `outcome` answers
- * the one question that every caller has after a failure. Messages say what to do next.
+ * The base class of all errors from these packages. Match on `code`, which never changes once
+ * released, and use `outcome` to decide whether a command is safe to retry.
  */
 export class RslError extends Error {
   override readonly name: string = 'RslError';
@@ -19,6 +20,7 @@ export class RslError extends Error {
   }
 }
 
+/** No leader accepted the command or read before the timeout. */
 export class NotLeaderError extends RslError {
   override readonly name = 'NotLeaderError';
   constructor(message: string, options?: ErrorOptions) {
@@ -26,9 +28,10 @@ export class NotLeaderError extends RslError {
   }
 }
 
+/** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';
-  /** The limit that was reached, as in `Limits`. */
+  /** The name of the limit that was reached, such as `pendingCommandsMax`. */
   readonly limit: string;
   constructor(limit: string, message: string) {
     super('RSL_OVERLOADED', 'not-executed', message);
@@ -36,6 +39,7 @@ export class OverloadedError extends RslError {
   }
 }
 
+/** The command may or may not execute. */
 export class OutcomeUnknownError extends RslError {
   override readonly name = 'OutcomeUnknownError';
   constructor(message: string, options?: ErrorOptions) {
@@ -43,25 +47,26 @@ export class OutcomeUnknownError extends RslError {
   }
 }
 
+/** The call's AbortSignal fired. `cause` is the signal's reason. */
 export class AbortedError extends RslError {
   override readonly name = 'AbortedError';
-  constructor(reason: unknown) {
-    super('RSL_ABORTED', 'not-executed', 'aborted by the caller before it was proposed', {
-      cause: reason,
-    });
+  constructor(cause: unknown) {
+    super('RSL_ABORTED', 'not-executed', 'aborted by the caller before it was proposed', { cause });
   }
 }
 
+/** An `atLeast` read timed out before the replica had executed `slot`. */
 export class SlotNotReachedError extends RslError {
   override readonly name = 'SlotNotReachedError';
   readonly slot: number;
   constructor(slot: number) {
-    const why = 'was not executed here before the deadline; wait longer, or read elsewhere';
-    super('RSL_SLOT_NOT_REACHED', 'none', `slot ${slot} ${why}`);
+    const advice = 'increase the timeout or read from another replica';
+    super('RSL_SLOT_NOT_REACHED', 'none', `timed out waiting for slot ${slot}; ${advice}`);
     this.slot = slot;
   }
 }
 
+/** The replica, client or runtime was closed or has stopped. */
 export class ClosedError extends RslError {
   override readonly name = 'ClosedError';
   constructor(message: string, options?: ErrorOptions) {
@@ -69,17 +74,16 @@ export class ClosedError extends RslError {
   }
 }
 
+/** An encoded command exceeds `commandBytesMax`. */
 export class CommandTooLargeError extends RslError {
   override readonly name = 'CommandTooLargeError';
   constructor(bytes: number, bytesMax: number) {
-    super(
-      'RSL_COMMAND_TOO_LARGE',
-      'not-executed',
-      `a command of ${bytes} bytes is larger than commandBytesMax, ${bytesMax} bytes`,
-    );
+    const message = `a command of ${bytes} bytes is larger than commandBytesMax, ${bytesMax} bytes`;
+    super('RSL_COMMAND_TOO_LARGE', 'not-executed', message);
   }
 }
 
+/** `bootstrap` did not complete, or conflicts with an earlier bootstrap. */
 export class BootstrapError extends RslError {
   override readonly name = 'BootstrapError';
   constructor(code: 'RSL_ALREADY_BOOTSTRAPPED' | 'RSL_BOOTSTRAP_INCOMPLETE', message: string) {
@@ -87,36 +91,31 @@ export class BootstrapError extends RslError {
   }
 }
 
+/** The requested slot was compacted. The log starts at `firstSlot`. */
 export class LogTruncatedError extends RslError {
   override readonly name = 'LogTruncatedError';
   readonly firstSlot: number;
   constructor(slot: number, firstSlot: number) {
-    super(
-      'RSL_LOG_TRUNCATED',
-      'none',
-      `slot ${slot} is below the first slot that the log keeps, ${firstSlot}`,
-    );
+    super('RSL_LOG_TRUNCATED', 'none', `slot ${slot} is compacted; the log starts at ${firstSlot}`);
     this.firstSlot = firstSlot;
   }
 }
 
+/** Durable log data is corrupt. */
 export class CorruptionError extends RslError {
   override readonly name = 'CorruptionError';
   readonly file: string;
   /** Byte offset in `file`. */
   readonly offset: number;
-  constructor(file: string, offset: number, what: string) {
-    super(
-      'RSL_LOG_CORRUPT',
-      'none',
-      `${file}, byte ${offset}: ${what}; keep the file; replace this member or restore the file`,
-    );
+  constructor(file: string, offset: number, problem: string) {
+    const advice = 'keep the file for diagnosis, and replace this member or restore the file';
+    super('RSL_LOG_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}; ${advice}`);
     this.file = file;
     this.offset = offset;
   }
 }
 
-/** Errors of a medium that have nothing to add but their code, message and cause. */
+/** A problem with the disk or the data directory; `code` identifies which. */
 export class StorageError extends RslError {
   override readonly name = 'StorageError';
   constructor(
@@ -134,18 +133,17 @@ export class StorageError extends RslError {
   }
 }
 
+/** The store was rolled back to an older copy, and has been given a new store ID. */
 export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
-  constructor(position: number, remembered: number) {
-    super(
-      'RSL_STORE_ROLLBACK',
-      'none',
-      `this store is at position ${position}, and was at ${remembered} once: it is an older ` +
-        'copy. It has a new store id now; start it again, it takes part without a vote',
-    );
+  constructor(position: number, peerPosition: number) {
+    const problem = `the store was rolled back from position ${peerPosition} to ${position}`;
+    const advice = 'restart the replica to rejoin as a non-voter with a new store ID';
+    super('RSL_STORE_ROLLBACK', 'none', `${problem}; ${advice}`);
   }
 }
 
+/** Bytes received from a peer are malformed. */
 export class FrameError extends RslError {
   override readonly name = 'FrameError';
   constructor(message: string) {
@@ -153,6 +151,7 @@ export class FrameError extends RslError {
   }
 }
 
+/** A handshake or join with a peer failed. */
 export class PeerRefusedError extends RslError {
   override readonly name = 'PeerRefusedError';
   constructor(message: string) {
@@ -160,6 +159,7 @@ export class PeerRefusedError extends RslError {
   }
 }
 
+/** A transport cannot listen on its address. */
 export class ListenError extends RslError {
   override readonly name = 'ListenError';
   constructor(address: string, cause: unknown) {
@@ -167,6 +167,7 @@ export class ListenError extends RslError {
   }
 }
 
+/** A required device or native addon is not available. */
 export class DeviceUnavailableError extends RslError {
   override readonly name = 'DeviceUnavailableError';
   constructor(message: string, options?: ErrorOptions) {
@@ -174,6 +175,7 @@ export class DeviceUnavailableError extends RslError {
   }
 }
 
+/** The option named by `option` is missing, out of range, or in conflict with another. */
 export class InvalidOptionError extends RslError {
   override readonly name = 'InvalidOptionError';
   readonly option: string;
@@ -184,16 +186,15 @@ export class InvalidOptionError extends RslError {
 }
 
 /**
- * What a command may not do, said by the `execute` of a typed machine. Thrown there it is no fault:
- * it becomes the command's result, on every replica, and `propose` rejects with a
- * CommandFailedError. What the command had changed before stays changed; so check first, then
- * change.
+ * Throw this from `execute` in a typed state machine to fail a command without stopping the
+ * replica. It becomes the command's result, and `propose` rejects with a CommandFailedError.
+ * Changes made before the throw are not rolled back, so validate before modifying the state.
  */
 export class ApplicationError extends Error {
   override readonly name = 'ApplicationError';
-  /** The application's own, for programs: `insufficient-funds`. */
+  /** A machine-readable code defined by the application, such as `insufficient-funds`. */
   readonly code: string;
-  /** Plain data, as the machine's codec encodes it. */
+  /** Optional details. Must be encodable by the state machine's codec. */
   readonly data: unknown;
 
   constructor(code: string, message: string, data?: unknown) {
@@ -203,10 +204,10 @@ export class ApplicationError extends Error {
   }
 }
 
-/** The command was executed, once and everywhere, and this is its result: an ApplicationError. */
+/** The command executed, and the state machine threw an ApplicationError. */
 export class CommandFailedError extends RslError {
   override readonly name = 'CommandFailedError';
-  /** `code` and `data` of the ApplicationError. */
+  /** The `code` of the ApplicationError; `data` is also copied from it. */
   readonly applicationCode: string;
   readonly data: unknown;
 
@@ -217,74 +218,79 @@ export class CommandFailedError extends RslError {
   }
 }
 
+const messageOf = (cause: unknown): string =>
+  cause instanceof Error ? cause.message : String(cause);
+
+/** The state machine failed while executing `slot`, and the replica stopped. */
 export class StateMachineFailedError extends RslError {
   override readonly name = 'StateMachineFailedError';
   readonly slot: number;
   constructor(slot: number, cause: unknown) {
-    const what = cause instanceof Error ? cause.message : String(cause);
-    super(
-      'RSL_STATE_MACHINE_FAILED',
-      'unknown',
-      `the state machine failed at slot ${slot}: ${what}. It does so again at every start. Mend ` +
-        'it; or, if no replica has executed that slot, start every one of them with ' +
-        `skip: [${slot}] (rsl-server: --skip-slot ${slot}) as docs/guide/operations.md says`,
-      { cause },
-    );
+    const message =
+      `the state machine failed at slot ${slot}: ${messageOf(cause)}. This recurs on every ` +
+      'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
+      `replicas with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
+      'docs/guide/operations.md';
+    super('RSL_STATE_MACHINE_FAILED', 'unknown', message, { cause });
     this.slot = slot;
   }
 }
 
-/** What the state machine holds now is not known: only another start tells. */
+/** Loading a snapshot failed. The state is unknown, so the replica stopped. */
 export class LoadFailedError extends RslError {
   override readonly name = 'LoadFailedError';
-  /** Of the image that was being loaded. */
+  /** The slot of the snapshot that was being loaded. */
   readonly slot: number;
   constructor(slot: number, cause: unknown) {
-    const what = cause instanceof Error ? cause.message : String(cause);
-    super(
-      'RSL_LOAD_FAILED',
-      'unknown',
-      `the state machine could not load the state after slot ${slot}: ${what}. Its state is not ` +
-        'known; mend what the message says, and start the replica again',
-      { cause },
-    );
+    const message =
+      `the state machine failed to load the snapshot of slot ${slot}: ${messageOf(cause)}. Its ` +
+      'state is unknown; fix the cause and restart the replica';
+    super('RSL_LOAD_FAILED', 'unknown', message, { cause });
     this.slot = slot;
   }
 }
 
+/** The engine's worker thread exited unexpectedly, and the replica stopped. */
+export class EngineFailedError extends RslError {
+  override readonly name = 'EngineFailedError';
+  constructor(cause: unknown) {
+    const message = `the engine thread failed: ${messageOf(cause)}; restart the replica`;
+    super('RSL_ENGINE_FAILED', 'unknown', message, { cause });
+  }
+}
+
+/** The command was decided in a slot that is listed in the `skip` option. */
 export class SlotSkippedError extends RslError {
   override readonly name = 'SlotSkippedError';
   readonly slot: number;
   constructor(slot: number) {
-    super(
-      'RSL_SLOT_SKIPPED',
-      'not-executed',
-      `the command is in slot ${slot}, which this replica was told to skip: nobody executes it`,
-    );
+    const message = `the command was not executed because its slot, ${slot}, is in the skip list`;
+    super('RSL_SLOT_SKIPPED', 'not-executed', message);
     this.slot = slot;
   }
 }
 
-/** Members have made different states of the same slots (P7). */
+/** Replicas reached different states after executing the same slots. */
 export class DivergedError extends RslError {
   override readonly name = 'DivergedError';
-  /** After which the states were compared. */
+  /** The slot after which the states were compared. */
   readonly slot: number;
-  /** Replicas that have another state than this one. */
+  /** The IDs of the replicas whose state differs from this replica's. */
   readonly others: readonly number[];
 
   constructor(slot: number, verdict: 'here' | 'elsewhere' | 'unknown', others: readonly number[]) {
-    const whose = {
-      here: 'this replica has another state than a quorum',
-      elsewhere: `replicas ${others.join(', ')} have another state than a quorum`,
-      unknown: `replicas ${others.join(', ')} have another state than this one`,
+    const problem = {
+      here: 'this replica has diverged from a quorum',
+      elsewhere: `replicas ${others.join(', ')} have diverged from a quorum`,
+      unknown: `replicas ${others.join(', ')} have diverged from this replica`,
     }[verdict];
-    super('RSL_DIVERGED', 'unknown', `after slot ${slot} ${whose}`);
+    super('RSL_DIVERGED', 'unknown', `after slot ${slot}, ${problem}`);
     this.slot = slot;
     this.others = others;
   }
 }
 
+/** The session has ended. An earlier attempt to send the command may have executed. */
 export class SessionExpiredError extends RslError {
   override readonly name = 'SessionExpiredError';
   constructor(message: string) {
@@ -292,6 +298,7 @@ export class SessionExpiredError extends RslError {
   }
 }
 
+/** The command executed, but its result is unavailable. */
 export class ResultGoneError extends RslError {
   override readonly name = 'ResultGoneError';
   constructor(message: string) {
@@ -299,6 +306,7 @@ export class ResultGoneError extends RslError {
   }
 }
 
+/** The state machine does not support queries, or failed to answer one. */
 export class QueryFailedError extends RslError {
   override readonly name = 'QueryFailedError';
   constructor(message: string, options?: ErrorOptions) {
@@ -306,56 +314,55 @@ export class QueryFailedError extends RslError {
   }
 }
 
+/** A `Replica.executed` stream fell behind by more than `streamBytesMax`. */
 export class StreamBehindError extends RslError {
   override readonly name = 'StreamBehindError';
-  /** The slot that the stream would have given next. */
+  /** The slot that the stream would have yielded next. */
   readonly slot: Slot;
-  /** The oldest slot that this replica still keeps for streams. */
+  /** The oldest slot that this replica still retains for streams. */
   readonly firstSlot: Slot;
   constructor(slot: Slot, firstSlot: Slot) {
-    super(
-      'RSL_STREAM_BEHIND',
-      'none',
-      `slot ${slot} is not kept any more, the first one is ${firstSlot} (streamBytesMax); read ` +
-        'the state and `executedThrough` together, and begin anew after that slot',
-    );
+    const problem = `the stream is at slot ${slot}, but the oldest retained slot is ${firstSlot}`;
+    const advice = 'read the state together with `executedThrough`, then stream from the next slot';
+    super('RSL_STREAM_BEHIND', 'none', `${problem} (streamBytesMax); ${advice}`);
     this.slot = slot;
     this.firstSlot = firstSlot;
   }
 }
 
-/** Its bytes are not those that were committed, or are no snapshot. */
+/** A snapshot differs from what was committed, or the file is not a snapshot. */
 export class SnapshotCorruptError extends RslError {
   override readonly name = 'SnapshotCorruptError';
   readonly file: string;
   /** Byte offset in `file`. */
   readonly offset: number;
-  constructor(file: string, offset: number, what: string) {
-    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${what}`);
+  constructor(file: string, offset: number, problem: string) {
+    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`);
     this.file = file;
     this.offset = offset;
   }
 }
 
+/** The snapshot was deleted or replaced. */
 export class SnapshotGoneError extends RslError {
   override readonly name = 'SnapshotGoneError';
   constructor(slot: number) {
-    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot of slot ${slot} is not kept any more`);
+    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot of slot ${slot} was deleted or replaced`);
   }
 }
 
-/** A change of the members was refused, and nothing has changed. */
+/** A membership change was rejected and had no effect. */
 export class IllegalChangeError extends RslError {
   override readonly name = 'IllegalChangeError';
-  /** Which rule says so: docs/guide/reconfiguration.md has them all. */
+  /** The violated rule. docs/guide/reconfiguration.md lists the rules. */
   readonly rule: string;
-  constructor(rule: string, why: string) {
-    super('RSL_ILLEGAL_CHANGE', 'not-executed', `${why} (rule ${rule})`);
+  constructor(rule: string, reason: string) {
+    super('RSL_ILLEGAL_CHANGE', 'not-executed', `${reason} (rule ${rule})`);
     this.rule = rule;
   }
 }
 
-/** Whether the members change is not known yet. */
+/** A membership change timed out, and may still take effect. */
 export class ChangeUnfinishedError extends RslError {
   override readonly name = 'ChangeUnfinishedError';
   constructor(message: string) {
@@ -363,16 +370,16 @@ export class ChangeUnfinishedError extends RslError {
   }
 }
 
-/** This replica was removed, and the others have all that it had. */
+/** This replica was removed from its group, and no other member needs its data. */
 export class RetiredError extends RslError {
   override readonly name = 'RetiredError';
-  /** Number of the configuration that it was told of, and is not in. */
+  /** The number of a configuration that excludes this replica. */
   readonly configuration: number;
-  /** Ids of the members that the group has now, as far as this replica knows. */
+  /** The IDs of the current members, as far as this replica knows. */
   readonly members: readonly number[];
   constructor(configuration: number, members: readonly number[]) {
-    const left = `this replica is no member since configuration ${configuration}`;
-    super('RSL_RETIRED', 'not-executed', `${left}; the members are ${members.join(', ')}`);
+    const problem = `this replica is not a member as of configuration ${configuration}`;
+    super('RSL_RETIRED', 'not-executed', `${problem}; the members are ${members.join(', ')}`);
     this.configuration = configuration;
     this.members = members;
   }

@@ -1,3 +1,4 @@
+/** One group's endpoint on two transports: routes each lane and merges their peer events. */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -13,142 +14,139 @@ import type {
 } from '../ports/transport.ts';
 import { PeerRoutes } from './peer-routes.ts';
 
-/** So long, four ticks of it, a peer is waited for that one transport reaches and one does not. */
+/** A peer that only one transport reaches is reported as up after four ticks (one second). */
 const tickMs = 250;
-const ticksAloneMax = 4;
+const waitTicksMax = 4;
 
-/** One group on two transports. */
 export class LanesEndpoint implements Endpoint {
   readonly #on: TransportEvents;
   readonly #clock: Clock;
-  readonly #whenClosed: (endpoint: LanesEndpoint) => void;
-  readonly #contacts = new Map<ReplicaId, PeerRoutes>();
-  /** Whoever a send was refused to. A transport tells only of its own refusals. */
-  readonly #refused = new Set<ReplicaId>();
-  readonly #ways: Readonly<Record<Lane, Endpoint>>;
-  #stopTicking: (() => void) | undefined;
-  #isSilent = false;
+  readonly #onClosed: (endpoint: LanesEndpoint) => void;
+  readonly #routes = new Map<ReplicaId, PeerRoutes>();
+  /** Peers owed a `drain`. The transports do not know about sends that were refused here. */
+  readonly #blocked = new Set<ReplicaId>();
+  readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
+  #stopTicks: (() => void) | undefined;
+  #isDetached = false;
 
   constructor(
     local: LocalIdentity,
     on: TransportEvents,
     { votes, bulk }: Readonly<Record<Lane, Transport>>,
     clock: Clock,
-    whenClosed: (endpoint: LanesEndpoint) => void,
+    onClosed: (endpoint: LanesEndpoint) => void,
   ) {
     this.#on = on;
     this.#clock = clock;
-    this.#whenClosed = whenClosed;
-    const first = votes.open(local, this.#eventsOf('votes'));
+    this.#onClosed = onClosed;
+    const votesEndpoint = votes.open(local, this.#createEvents('votes'));
     try {
-      this.#ways = { votes: first, bulk: bulk.open(local, this.#eventsOf('bulk')) };
+      this.#endpoints = {
+        votes: votesEndpoint,
+        bulk: bulk.open(local, this.#createEvents('bulk')),
+      };
     } catch (error) {
       this.detach();
-      first.close();
+      votesEndpoint.close();
       throw error;
     }
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
-    this.#ways.votes.setPeers(peers);
-    this.#ways.bulk.setPeers(peers);
+    this.#endpoints.votes.setPeers(peers);
+    this.#endpoints.bulk.setPeers(peers);
   }
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
-    const way = this.#contacts.get(to)?.transportByLane[lane];
-    if (way !== undefined && this.#ways[way].send(to, lane, parts)) return true;
-    if (!this.#isSilent) this.#refused.add(to);
+    const transport = this.#routes.get(to)?.transportByLane[lane];
+    if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
+    if (!this.#isDetached) this.#blocked.add(to);
     return false;
   }
 
   queuedBytes(to: ReplicaId): number {
-    return this.#ways.votes.queuedBytes(to) + this.#ways.bulk.queuedBytes(to);
+    return this.#endpoints.votes.queuedBytes(to) + this.#endpoints.bulk.queuedBytes(to);
   }
 
   close(): void {
     this.detach();
-    this.#ways.votes.close();
-    this.#ways.bulk.close();
-    this.#whenClosed(this);
+    this.#endpoints.votes.close();
+    this.#endpoints.bulk.close();
+    this.#onClosed(this);
   }
 
-  /** No event comes after it, and nothing more is sent. */
+  /** Stops all events and sends. */
   detach(): void {
-    this.#isSilent = true;
-    this.#stopTicking?.();
-    this.#contacts.clear();
-    this.#refused.clear();
+    this.#isDetached = true;
+    this.#stopTicks?.();
+    this.#routes.clear();
+    this.#blocked.clear();
   }
 
-  #eventsOf(way: Lane): TransportEvents {
+  #createEvents(transport: Lane): TransportEvents {
     return {
-      frame: (from, frame) => this.#frame(way, from, frame),
-      peer: (peer, up) => this.#changed(way, peer, up),
+      frame: (from, frame) => this.#onFrame(transport, from, frame),
+      peer: (peer, up) => this.#onPeer(transport, peer, up),
       drain: (to) => {
-        if (this.#contacts.get(to)?.activePeer !== undefined) this.#on.drain(to);
+        if (this.#routes.get(to)?.activePeer !== undefined) this.#on.drain(to);
       },
     };
   }
 
-  #frame(way: Lane, from: PeerIdentity, frame: Uint8Array): void {
-    const contact = this.#contacts.get(from.id);
-    if (contact === undefined) return;
-    // Its other side has not waited for longer, or has been quicker: for it we are up.
-    if (contact.activePeer === undefined) this.#cameUp(contact, contact.peerByTransport[way]);
-    if (this.#isSilent) return;
-    if (!contact.isActiveOn(way)) {
-      // A twin, or a life of it that has ended. This ends the connection, like any bad frame.
-      throw new FrameError(`another store or start of replica ${from.id} is connected`);
+  #onFrame(transport: Lane, from: PeerIdentity, frame: Uint8Array): void {
+    const routes = this.#routes.get(from.id);
+    if (routes === undefined) return;
+    // The peer already considers this replica up, so there is no point in waiting longer.
+    if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
+    if (this.#isDetached) return;
+    if (!routes.isActiveOn(transport)) {
+      // A duplicate replica or a stale incarnation. Throwing closes the connection.
+      throw new FrameError(`replica ${from.id} is already connected as another store or instance`);
     }
     this.#on.frame(from, frame);
   }
 
-  #changed(way: Lane, peer: ConnectedPeer, isUp: boolean): void {
-    if (this.#isSilent) return;
-    const contact = this.#contacts.get(peer.id) ?? new PeerRoutes();
-    this.#contacts.set(peer.id, contact);
-    const { activePeer } = contact;
-    const breaks = !isUp && contact.isActiveOn(way);
-    contact.peerByTransport[way] = isUp ? peer : undefined;
-    if (breaks) contact.activePeer = undefined;
-    contact.updateRoutes();
-    if (breaks && activePeer !== undefined) this.#on.peer(activePeer, false);
-    if (contact.activePeer === undefined) this.#await(peer, contact);
+  #onPeer(transport: Lane, peer: ConnectedPeer, isUp: boolean): void {
+    if (this.#isDetached) return;
+    const routes = this.#routes.get(peer.id) ?? new PeerRoutes();
+    this.#routes.set(peer.id, routes);
+    const { activePeer } = routes;
+    const isLost = !isUp && routes.isActiveOn(transport);
+    routes.peerByTransport[transport] = isUp ? peer : undefined;
+    if (isLost) routes.activePeer = undefined;
+    routes.updateRoutes();
+    if (isLost && activePeer !== undefined) this.#on.peer(activePeer, false);
+    if (routes.activePeer === undefined) this.#awaitBoth(peer, routes);
   }
 
-  /** It is up once both transports reach it, or after a while. */
-  #await(peer: ConnectedPeer, contact: PeerRoutes): void {
-    if (contact.isSamePeerOnBoth) this.#cameUp(contact, peer);
-    else if (
-      contact.peerByTransport.votes === undefined &&
-      contact.peerByTransport.bulk === undefined
-    ) {
-      this.#contacts.delete(peer.id);
-    } else if (!this.#isSilent) {
-      this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
-    }
+  /** Reports the peer as up if both transports reach it, or else starts the wait. */
+  #awaitBoth(peer: ConnectedPeer, routes: PeerRoutes): void {
+    const { votes, bulk } = routes.peerByTransport;
+    if (routes.isSamePeerOnBoth) this.#markUp(routes, peer);
+    else if (votes === undefined && bulk === undefined) this.#routes.delete(peer.id);
+    else if (!this.#isDetached) this.#stopTicks ??= this.#clock.everyMs(tickMs, () => this.#tick());
   }
 
-  #cameUp(contact: PeerRoutes, peer: ConnectedPeer | undefined): void {
-    if (peer === undefined || this.#isSilent) return;
-    contact.activePeer = peer;
-    contact.ticksWaited = 0;
-    contact.updateRoutes();
+  #markUp(routes: PeerRoutes, peer: ConnectedPeer | undefined): void {
+    if (peer === undefined || this.#isDetached) return;
+    routes.activePeer = peer;
+    routes.ticksWaited = 0;
+    routes.updateRoutes();
     this.#on.peer(peer, true);
-    if (this.#refused.delete(peer.id)) this.#on.drain(peer.id);
+    if (this.#blocked.delete(peer.id)) this.#on.drain(peer.id);
   }
 
-  /** Ticks are counted, not time: after a standstill of ours there is much to be heard first. */
+  /** Counts ticks rather than time, so that a local stall does not use up the wait. */
   #tick(): void {
     let isWaiting = false;
-    for (const contact of this.#contacts.values()) {
-      if (contact.activePeer !== undefined) continue;
-      contact.ticksWaited += 1;
-      if (contact.ticksWaited < ticksAloneMax) isWaiting = true;
-      else this.#cameUp(contact, contact.peerByTransport.votes ?? contact.peerByTransport.bulk);
+    for (const routes of this.#routes.values()) {
+      if (routes.activePeer !== undefined) continue;
+      routes.ticksWaited += 1;
+      if (routes.ticksWaited < waitTicksMax) isWaiting = true;
+      else this.#markUp(routes, routes.peerByTransport.votes ?? routes.peerByTransport.bulk);
     }
     if (isWaiting) return;
-    this.#stopTicking?.();
-    this.#stopTicking = undefined;
+    this.#stopTicks?.();
+    this.#stopTicks = undefined;
   }
 }

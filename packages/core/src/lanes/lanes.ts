@@ -1,24 +1,25 @@
+/** Combines two transports into one, so that votes never queue behind bulk data. */
 import type { Clock } from '../ports/clock.ts';
 import type { Port, ProcessContext } from '../ports/port.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 
-/** Which transport carries what; neither may be a part of the other. */
+/** The transport for each lane. The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
-  /** Votes, heartbeats, and whatever else is small and urgent. */
+  /** Carries votes, heartbeats and other small, latency-sensitive messages. */
   readonly votes: Port<Votes, ProcessContext>;
-  /** What carries commands: proposals, what is learned later, snapshots. */
+  /** Carries proposals, catch-up data and snapshots. */
   readonly bulk: Port<Bulk, ProcessContext>;
 }
 
-/** Two transports as one. */
+/** The combined transport that `lanes` opens. */
 export interface LanesTransport<
   Votes extends Transport = Transport,
   Bulk extends Transport = Transport,
 > extends Transport {
-  /** That of `votes`; peers need the address of `bulk` too. */
+  /** The address of `votes`. Peers also need the address of `bulk`. */
   readonly address: string;
-  /** For what each tells of itself, as `counters()` of TCP. They are closed together. */
+  /** Exposed for diagnostics, such as `counters()` on TCP. Both are closed with this transport. */
   readonly votes: Votes;
   readonly bulk: Bulk;
 }
@@ -29,11 +30,12 @@ const remoteFile = new URL(
 );
 
 /**
- * Makes one transport of two: votes go over one of them, what carries commands over the other. A
- * peer is up once both reach it. One that only one of them reaches for a second is up as well, and
- * that one carries both lanes until the other reaches it too: a lane may then overtake itself once.
- * So members can change their transport one after the other. When one of the two breaks, the peer
- * is down, and up again by the same rule. Opening rejects as theirs does, and leaves none open.
+ * Sends votes over one transport and bulk data over another.
+ *
+ * A peer is up as soon as both transports reach it, or after one second if only one does. That
+ * transport then carries both lanes, which allows a rolling migration between transports. A lane
+ * may be reordered once when it moves back. If a transport in use fails, the peer goes down and
+ * comes up again by the same rule. If either transport fails to open, neither is left open.
  */
 export function lanes<Votes extends Transport, Bulk extends Transport>({
   votes,
@@ -41,11 +43,11 @@ export function lanes<Votes extends Transport, Bulk extends Transport>({
 }: LanesOptions<Votes, Bulk>): Port<LanesTransport<Votes, Bulk>, ProcessContext> {
   const port: Port<LanesTransport<Votes, Bulk>, ProcessContext> = {
     open: async (context) => {
-      const first = await votes.open(context);
+      const votesTransport = await votes.open(context);
       try {
-        return new TwoTransports(first, await bulk.open(context), context.clock);
+        return new CombinedTransport(votesTransport, await bulk.open(context), context.clock);
       } catch (error) {
-        await first.close();
+        await votesTransport.close();
         throw error;
       }
     },
@@ -55,7 +57,7 @@ export function lanes<Votes extends Transport, Bulk extends Transport>({
   return { ...port, remote: { module: remoteFile.href, name: 'remoteLanes', options } };
 }
 
-class TwoTransports<Votes extends Transport, Bulk extends Transport>
+class CombinedTransport<Votes extends Transport, Bulk extends Transport>
   implements LanesTransport<Votes, Bulk>
 {
   readonly votes: Votes;
@@ -82,7 +84,7 @@ class TwoTransports<Votes extends Transport, Bulk extends Transport>
   }
 
   async close(): Promise<void> {
-    // Neither tells anything while the other closes; and what is queued still leaves.
+    // Detach first, to suppress events during shutdown. Queued frames are still sent.
     for (const endpoint of this.#endpoints) endpoint.detach();
     this.#endpoints.clear();
     await Promise.all([this.votes.close(), this.bulk.close()]);

@@ -1,29 +1,28 @@
+/** Tracks how two transports reach one peer. Each transport is named after its default lane. */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
-/** One peer on two transports, each named after the lane that is its own. */
 export class PeerRoutes {
-  /** Who is at the other end of each. */
   readonly peerByTransport: Record<Lane, ConnectedPeer | undefined> = {
     votes: undefined,
     bulk: undefined,
   };
-  /** Which of the transports carries which lane, while it is up. */
+  /** Which transport currently carries each lane. Undefined while the peer is down. */
   readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
-  /** Whom others have been told of. */
+  /** The peer that was reported as up, if any. */
   activePeer: ConnectedPeer | undefined;
-  /** So long it is waited for. */
+  /** Ticks spent waiting for the second transport. */
   ticksWaited = 0;
 
-  /** Whoever is up is at the other end of this transport. */
-  isActiveOn(way: Lane): boolean {
-    return isSame(this.activePeer, this.peerByTransport[way]);
+  /** Whether this transport is connected to the active peer. */
+  isActiveOn(transport: Lane): boolean {
+    return isSameInstance(this.activePeer, this.peerByTransport[transport]);
   }
 
   get isSamePeerOnBoth(): boolean {
-    return isSame(this.peerByTransport.votes, this.peerByTransport.bulk);
+    return isSameInstance(this.peerByTransport.votes, this.peerByTransport.bulk);
   }
 
-  /** To be called after each change: a lane takes its own transport where it can. */
+  /** Call after every change. Each lane prefers its own transport. */
   updateRoutes(): void {
     const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
     this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;
@@ -31,8 +30,7 @@ export class PeerRoutes {
   }
 }
 
-/** The same start of the same store. */
-function isSame(one: ConnectedPeer | undefined, other: ConnectedPeer | undefined): boolean {
-  if (one === undefined || other === undefined) return false;
-  return one === other || (one.store === other.store && one.instance === other.instance);
+function isSameInstance(a: ConnectedPeer | undefined, b: ConnectedPeer | undefined): boolean {
+  if (a === undefined || b === undefined) return false;
+  return a === b || (a.store === b.store && a.instance === b.instance);
 }

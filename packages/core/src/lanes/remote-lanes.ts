@@ -1,19 +1,14 @@
-import { remotePort } from '../worker/remote-port.ts';
-import type { RemotePortSpec } from '../worker/messages.ts';
+/** Recreates a `lanes` port on a worker thread; see `Port.remote`. */
 import type { Port, ProcessContext } from '../ports/port.ts';
-import type { Transport } from '../ports/transport.ts';
+import { remotePort, type RemotePortSpec } from '../ports/remote-port.ts';
+import type { Lane, Transport } from '../ports/transport.ts';
 import { lanes, type LanesTransport } from './lanes.ts';
 
-/** What `lanes` is on another thread; see `Port.remote`. */
-export function remoteLanes({
-  votes,
-  bulk,
-}: {
-  readonly votes: RemotePortSpec;
-  readonly bulk: RemotePortSpec;
-}): Port<LanesTransport, ProcessContext> {
+export function remoteLanes(
+  specs: Readonly<Record<Lane, RemotePortSpec>>,
+): Port<LanesTransport, ProcessContext> {
   return lanes({
-    votes: remotePort<Transport, ProcessContext>(votes),
-    bulk: remotePort<Transport, ProcessContext>(bulk),
+    votes: remotePort<Transport, ProcessContext>(specs.votes),
+    bulk: remotePort<Transport, ProcessContext>(specs.bulk),
   });
 }

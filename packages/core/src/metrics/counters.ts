@@ -1,4 +1,4 @@
-/** Counts events by name, from the start of this replica. */
+/** Counts events by name since the replica started. */
 export class Counters {
   readonly counts: Record<string, number> = {};
 

@@ -1,17 +1,16 @@
+/**
+ * An HDR-style histogram of integers, accurate to three significant figures. Buckets are allocated
+ * in pages on first use, so the histograms of an idle group stay small (docs/decisions/0021).
+ */
 import type { Distribution } from '../api.ts';
 
-/** An hour in microseconds. What is more counts as this much. */
+/** One hour in microseconds. Larger values are clamped. */
 const valueMax = 3_600_000_000;
-/** A power of two is counted in at most 2^10 steps, which is three figures of any value. */
-const stepBits = 10;
-/** So many steps are one page: 2^7 counts, 512 bytes. */
+/** Each power of two has at most 2^10 buckets. */
+const bucketBits = 10;
+/** A page holds 2^7 buckets, or 512 bytes. */
 const pageBits = 7;
 
-/**
- * How a quantity is distributed: integers of 1 … valueMax with three figures, counted as in an HDR
- * histogram. Its pages are made when the first value comes that lies in them: a quantity of an idle
- * group takes a few of them (decision 21).
- */
 export class Histogram {
   #pages: (Uint32Array | undefined)[] = [];
   #count = 0;
@@ -19,28 +18,35 @@ export class Histogram {
   #min = Infinity;
   #max = 0;
 
-  /** What is less than 1 counts as 1. */
+  /** Values below 1 count as 1. */
   record(value: number): void {
-    const v = Math.min(valueMax, Math.max(1, Math.round(value)));
-    // Every value of its own up to 2^11; then each power of two has steps twice as wide.
-    const shift = Math.max(0, 31 - stepBits - Math.clz32(v));
-    const step = (shift << stepBits) + (v >>> shift);
-    const page = this.#pages[step >>> pageBits] ?? this.#made(step >>> pageBits);
-    const at = step & (page.length - 1);
-    page[at] = (page[at] as number) + 1;
+    const clamped = Math.min(valueMax, Math.max(1, Math.round(value)));
+    // Up to 2^11, each value has a bucket. Above that, the width doubles with each power of two.
+    const shift = Math.max(0, 31 - bucketBits - Math.clz32(clamped));
+    const bucket = (shift << bucketBits) + (clamped >>> shift);
+    const page = this.#pages[bucket >>> pageBits] ?? this.#allocatePage(bucket >>> pageBits);
+    const offset = bucket & (page.length - 1);
+    page[offset] = (page[offset] as number) + 1;
     this.#count += 1;
-    this.#sum += v;
-    if (v < this.#min) this.#min = v;
-    if (v > this.#max) this.#max = v;
+    this.#sum += clamped;
+    if (clamped < this.#min) this.#min = clamped;
+    if (clamped > this.#max) this.#max = clamped;
   }
 
-  /** All zero if there was nothing. */
+  /** All fields are zero if nothing was recorded. */
   distribution(): Distribution {
-    if (this.#count === 0) return nothing;
-    const at = (percent: number): number => this.#percentile(percent);
-    const ends = { count: this.#count, min: this.#min, max: this.#max };
+    if (this.#count === 0) return empty;
+    const percentile = (percent: number): number => this.#percentile(percent);
+    const range = { count: this.#count, min: this.#min, max: this.#max };
     const mean = this.#sum / this.#count;
-    return { ...ends, mean, p50: at(50), p90: at(90), p99: at(99), p999: at(99.9) };
+    return {
+      ...range,
+      mean,
+      p50: percentile(50),
+      p90: percentile(90),
+      p99: percentile(99),
+      p999: percentile(99.9),
+    };
   }
 
   reset(): void {
@@ -51,42 +57,33 @@ export class Histogram {
     this.#max = 0;
   }
 
-  #made(index: number): Uint32Array {
-    // A list with holes would be slow.
+  #allocatePage(index: number): Uint32Array {
+    // Avoid a sparse array, which V8 handles slowly.
     while (this.#pages.length <= index) this.#pages.push(undefined);
     const page = new Uint32Array(1 << pageBits);
     this.#pages[index] = page;
     return page;
   }
 
-  /** Of the nearest rank; the end of its step, but not more than there was. */
+  /** The upper bound of the bucket at the nearest rank, capped at the recorded maximum. */
   #percentile(percent: number): number {
-    let left = Math.max(1, Math.floor((percent / 100) * this.#count + 0.5));
-    // By place: an iterator makes an object for each count, and a thread shows this all the time.
+    let remaining = Math.max(1, Math.floor((percent / 100) * this.#count + 0.5));
+    // Pages are indexed, because an iterator would allocate per bucket and the worker polls this.
     for (const [index, page] of this.#pages.entries()) {
       if (page === undefined) continue;
-      for (let at = 0; at < page.length; at += 1) {
-        left -= page[at] as number;
-        if (left <= 0) return Math.min(this.#max, endOf((index << pageBits) + at));
+      for (let offset = 0; offset < page.length; offset += 1) {
+        remaining -= page[offset] as number;
+        if (remaining <= 0) return Math.min(this.#max, upperBoundOf((index << pageBits) + offset));
       }
     }
     return this.#max;
   }
 }
 
-/** The largest value that is counted in this step. */
-function endOf(step: number): number {
-  const shift = Math.max(0, (step >>> stepBits) - 1);
-  return (step - (shift << stepBits) + 1) * 2 ** shift - 1;
+/** The largest value that falls in a bucket. */
+function upperBoundOf(bucket: number): number {
+  const shift = Math.max(0, (bucket >>> bucketBits) - 1);
+  return (bucket - (shift << bucketBits) + 1) * 2 ** shift - 1;
 }
 
-const nothing: Distribution = {
-  count: 0,
-  min: 0,
-  mean: 0,
-  p50: 0,
-  p90: 0,
-  p99: 0,
-  p999: 0,
-  max: 0,
-};
+const empty: Distribution = { count: 0, min: 0, mean: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };

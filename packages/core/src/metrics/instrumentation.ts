@@ -1,3 +1,4 @@
+/** Creates the counters and metrics for one thread of a replica. */
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -10,7 +11,6 @@ export interface Instrumentation {
   readonly metrics: Metrics;
 }
 
-/** What counts and measures one thread of a replica. */
 export function createInstrumentation(
   { slow, limits, timings }: { readonly slow: SlowThresholds; limits: Limits; timings: Timings },
   clock: Clock,

@@ -1,3 +1,4 @@
+/** Tests `Metrics` and `Histogram` with a manual clock. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
@@ -10,136 +11,136 @@ import { SlowWarnings } from './slow-warnings.ts';
 
 const tickMs = 10;
 
-function stage(slotsInFlightMax = 4) {
+function setUp(slotsInFlightMax = 4) {
   let nowMs = 1_000;
-  let looks = 0;
+  let readCount = 0;
   const clock = {
     nowMs: () => {
-      looks += 1;
+      readCount += 1;
       return nowMs;
     },
     wallMs: () => 0,
     everyMs: () => () => {},
     defer: () => {},
   };
-  const warned: object[] = [];
-  const logger = { ...silentLogger, warn: (fields: object) => void warned.push(fields) };
+  const warnings: object[] = [];
+  const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) };
   const slow = new SlowWarnings(defaultSlowThresholds, clock, logger, new Counters());
   const metrics = new Metrics(clock, slow, slotsInFlightMax, tickMs);
   return {
     clock,
     metrics,
-    warned,
+    warnings,
     wait: (ms: number) => (metrics.nowMs = nowMs += ms),
-    looks: () => looks,
-    now: (reset = false) => metrics.snapshot({}, reset),
+    clockReads: () => readCount,
+    snapshot: (reset = false) => metrics.snapshot({}, reset),
   };
 }
 
-test('one command in 64 is measured, however they are called', () => {
-  const { metrics, now } = stage();
+test('samples one command in 64, regardless of call sizes', () => {
+  const { metrics, snapshot } = setUp();
   const property = fc.property(fc.array(fc.integer({ min: 1, max: 300 })), (counts) => {
-    now(true);
+    snapshot(true);
     let commands = 0;
     for (const count of counts) {
       const sample = metrics.sample(count);
       for (let i = 0; i < count; i += 1) sample?.onResult(i);
       commands += count;
     }
-    const { count } = now().commandUs;
+    const { count } = snapshot().commandUs;
     expect(Math.abs(count - commands / commandsPerSample)).toBeLessThanOrEqual(1);
   });
   fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-test('a command that is not measured costs no look at the clock and no object', () => {
-  const { looks, metrics } = stage();
+test('an unsampled command causes no clock read and no allocation', () => {
+  const { clockReads, metrics } = setUp();
   expect(metrics.sample(1)).toBeDefined();
-  const before = looks();
+  const before = clockReads();
   for (let i = 1; i < commandsPerSample; i += 1) expect(metrics.sample(1)).toBeUndefined();
-  expect(looks()).toBe(before);
+  expect(clockReads()).toBe(before);
   expect(metrics.sample(1)).toBeDefined();
 });
 
-test('a command is measured from the call to its result', () => {
-  const { metrics, now, wait } = stage();
+test('measures a command from the call to the result', () => {
+  const { metrics, snapshot, wait } = setUp();
   const sample = metrics.sample(65);
   wait(0.25);
   sample?.onResult(0);
   wait(0.75);
   sample?.onResult(1);
-  expect(now().commandUs).toMatchObject({ count: 1, min: 250, max: 250 });
+  expect(snapshot().commandUs).toMatchObject({ count: 1, min: 250, max: 250 });
   sample?.onResult(64);
-  expect(now().commandUs).toMatchObject({ count: 2, min: 250, max: 1_000 });
+  expect(snapshot().commandUs).toMatchObject({ count: 2, min: 250, max: 1_000 });
 });
 
-test('a slot is measured from its proposal to its decision, while this replica leads', () => {
-  const { metrics, now, wait } = stage();
+test('measures a slot from proposal to decision, but only while leading', () => {
+  const { metrics, snapshot, wait } = setUp();
   metrics.onProposed(11);
   wait(1);
   metrics.onProposed(12);
-  // Nothing new was taken.
+  // A repeated report for the same slot is ignored.
   metrics.onProposed(12);
   wait(1);
   metrics.onDecided(11);
   metrics.onDecided(12);
-  expect(now().decideUs).toMatchObject({ count: 2, min: 1_000, max: 2_000 });
+  expect(snapshot().decideUs).toMatchObject({ count: 2, min: 1_000, max: 2_000 });
 
-  // What somebody else decides, or this replica did not propose, says nothing of the group.
+  // Slots decided after losing leadership, or not proposed here, are not measured.
   metrics.onProposed(13);
   metrics.onLeadershipLost();
   metrics.onDecided(13);
   metrics.onDecided(14);
-  expect(now().decideUs.count).toBe(2);
+  expect(snapshot().decideUs.count).toBe(2);
 });
 
-test('an append is measured until it is durable; a barrier without records is not', () => {
-  const { metrics, now, wait } = stage();
+test('measures an append until it is durable, unless it has no records', () => {
+  const { metrics, snapshot, wait } = setUp();
   const first = metrics.onAppendStart();
   wait(1);
   const second = metrics.onAppendStart();
   wait(2);
   metrics.onAppendEnd(first, 1, 100);
   metrics.onAppendEnd(second, 0, 0);
-  expect(now().appendUs).toMatchObject({ count: 1, min: 3_000, max: 3_000 });
+  expect(snapshot().appendUs).toMatchObject({ count: 1, min: 3_000, max: 3_000 });
 });
 
-test('a log that has stalled is told of at a tick; one that goes on is not', () => {
-  const { clock, metrics, wait, warned } = stage();
+test('warns on a tick about a stalled log, but not about one that makes progress', () => {
+  const { clock, metrics, wait, warnings } = setUp();
   metrics.onTick();
-  const begun = [metrics.onAppendStart(), metrics.onAppendStart(), metrics.onAppendStart()];
-  for (const each of begun) {
+  const startTimes = [metrics.onAppendStart(), metrics.onAppendStart(), metrics.onAppendStart()];
+  for (const startedMs of startTimes) {
     wait(400);
     metrics.onTurnStart(clock.nowMs());
-    metrics.onAppendEnd(each, 0, 0);
+    metrics.onAppendEnd(startedMs, 0, 0);
   }
   wait(5_000);
   metrics.onTurnStart(clock.nowMs());
-  expect(warned).toEqual([]);
+  expect(warnings).toEqual([]);
   metrics.onAppendStart();
   wait(600);
   metrics.onTurnStart(clock.nowMs());
-  expect(warned).toEqual([{ slow: 'append', ms: 600, outstanding: true, leftOut: 0 }]);
+  expect(warnings).toEqual([{ slow: 'append', ms: 600, outstanding: true, suppressed: 0 }]);
 });
 
-test('slots are measured in the state machine, but not while the log is replayed', () => {
-  const { clock, metrics, now, wait, warned } = stage();
+test('measures live slots but not replayed ones', () => {
+  const { clock, metrics, snapshot, wait, warnings } = setUp();
   const machine = { execute: () => void wait(60) } as unknown as StateMachine;
-  const measured = new InstrumentedStateMachine(machine, clock, metrics);
+  const instrumented = new InstrumentedStateMachine(machine, clock, metrics);
   const batch = { slot: 5, live: true, count: 3, bytes: new Uint8Array(90) } as unknown as Batch;
   const results = { isWanted: () => false, push() {} };
-  measured.execute({ ...batch, live: false } as Batch, results);
-  measured.execute(batch, results);
-  measured.execute({ ...batch, count: 0, bytes: new Uint8Array(32) } as Batch, results);
-  const { executeUs, batchCommands, batchBytes } = now();
+  instrumented.execute({ ...batch, live: false } as Batch, results);
+  instrumented.execute(batch, results);
+  instrumented.execute({ ...batch, count: 0, bytes: new Uint8Array(32) } as Batch, results);
+  const { executeUs, batchCommands, batchBytes } = snapshot();
   expect(executeUs.count).toBe(2);
   expect(batchCommands).toMatchObject({ count: 1, max: 3 });
   expect(batchBytes).toMatchObject({ count: 1, max: 90 });
-  expect(warned).toMatchObject([{ slow: 'execute', slot: 5, ms: 60 }]);
+  expect(warnings).toMatchObject([{ slow: 'execute', slot: 5, ms: 60 }]);
 });
 
-test('turns of ticks are measured, and how late they begin', () => {
-  const { clock, metrics, now, wait, warned } = stage();
+test('measures the duration and delay of tick turns', () => {
+  const { clock, metrics, snapshot, wait, warnings } = setUp();
   const tick = (lateMs: number, waitMs: number, tookMs: number): void => {
     wait(tickMs + lateMs);
     metrics.onTick();
@@ -147,58 +148,58 @@ test('turns of ticks are measured, and how late they begin', () => {
     metrics.onTurnStart(clock.nowMs());
     wait(tookMs);
     metrics.onTurnEnd();
-    // The clock does not wait for a turn.
+    // The tick timer keeps its period regardless of how long the turn takes.
     wait(-waitMs - tookMs);
   };
-  // A start may take long: the first tick is due when it comes.
+  // Startup may be slow, so the first tick never counts as late.
   tick(5_000, 0, 0);
   tick(2, 1, 4);
-  expect(now().turnDelayUs).toMatchObject({ count: 2, min: 1, max: 3_000 });
-  expect(now().turnUs).toMatchObject({ count: 2, min: 1, max: 4_000 });
-  expect(warned).toEqual([]);
+  expect(snapshot().turnDelayUs).toMatchObject({ count: 2, min: 1, max: 3_000 });
+  expect(snapshot().turnUs).toMatchObject({ count: 2, min: 1, max: 4_000 });
+  expect(warnings).toEqual([]);
   tick(0, 0, 160);
-  expect(warned).toEqual([{ slow: 'turn', delayMs: 0, tookMs: 160, leftOut: 0 }]);
+  expect(warnings).toEqual([{ slow: 'turn', delayMs: 0, tookMs: 160, suppressed: 0 }]);
   wait(1_200 - tickMs);
   tick(140, 5, 6);
-  expect(warned[1]).toMatchObject({ slow: 'turn', delayMs: 1_335 });
+  expect(warnings[1]).toMatchObject({ slow: 'turn', delayMs: 1_335 });
 });
 
-test('a reset begins anew, and what it gave is plain data', () => {
-  const { metrics, now, wait } = stage();
-  const beganMs = metrics.onAppendStart();
+test('returns plain data and clears it on reset', () => {
+  const { metrics, snapshot, wait } = setUp();
+  const startedMs = metrics.onAppendStart();
   wait(10);
-  metrics.onAppendEnd(beganMs, 1, 100);
-  const first = now(true);
+  metrics.onAppendEnd(startedMs, 1, 100);
+  const first = snapshot(true);
   expect(JSON.parse(JSON.stringify(first))).toEqual(first);
   expect([first.elapsedMs, first.appendUs.count]).toEqual([10, 1]);
-  const second = now();
+  const second = snapshot();
   expect([second.elapsedMs, second.appendUs.count, second.appendUs.mean]).toEqual([0, 0, 0]);
 });
 
-test('three figures of a distribution are exact', () => {
+test('a distribution is accurate to three significant figures', () => {
   const integer = fc.oneof(fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 1, max: 3e9 }));
   const property = fc.property(fc.array(integer, { minLength: 1, maxLength: 300 }), (values) => {
-    const quantity = new Histogram();
-    for (const value of values) quantity.record(value);
+    const histogram = new Histogram();
+    for (const value of values) histogram.record(value);
     const sorted = values.toSorted((a, b) => a - b);
-    // The value at the nearest rank, and the least for the rank 0.
+    // Nearest-rank percentiles, where rank 0 means the minimum.
     const rank = (percent: number): number => Math.floor((percent / 100) * values.length + 0.5);
-    const { count, min, mean, p50, p90, p99, p999, max } = quantity.distribution();
+    const { count, min, mean, p50, p90, p99, p999, max } = histogram.distribution();
     const sum = values.reduce((a, b) => a + b, 0);
-    const found = [min, p50, p90, p99, p999, max, mean];
+    const actual = [min, p50, p90, p99, p999, max, mean];
     const expected = [0, 50, 90, 99, 99.9, 100].map((p) => sorted[Math.max(1, rank(p)) - 1]);
     expect(count).toBe(values.length);
     for (const [i, exact = 0] of [...expected, sum / values.length].entries()) {
-      expect(Math.abs((found[i] ?? 0) - exact) / exact).toBeLessThan(0.001);
+      expect(Math.abs((actual[i] ?? 0) - exact) / exact).toBeLessThan(0.001);
     }
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('what is too small or too large to be counted is counted at the end of the range', () => {
-  const quantity = new Histogram();
-  for (const value of [0, 0.2, 1e12]) quantity.record(value);
-  const { count, min, p50, max } = quantity.distribution();
+test('clamps values outside the range', () => {
+  const histogram = new Histogram();
+  for (const value of [0, 0.2, 1e12]) histogram.record(value);
+  const { count, min, p50, max } = histogram.distribution();
   expect([count, min, p50]).toEqual([3, 1, 1]);
   expect(max / 3_600_000_000).toBeCloseTo(1, 3);
 });

@@ -1,3 +1,7 @@
+/**
+ * Latency and size distributions since startup or the last reset. To stay cheap, this reads the
+ * clock only once per append and twice per executed slot, and otherwise reuses the engine's time.
+ */
 import type { ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -6,16 +10,12 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
 import type { SlowWarnings } from './slow-warnings.ts';
 
-/** One of so many commands is measured. */
+/** One in this many commands is measured. */
 export const commandsPerSample = 64;
 
-/** A leader measures at most so many of its slots in flight. */
+/** The maximum number of slots in flight whose decision latency is measured. */
 const slotsMeasuredMax = 4_096;
 
-/**
- * How long things take, and how large they are, since the start or the last reset. Looks at the
- * clock once for each append, twice for each slot executed, and otherwise where the host has.
- */
 export class Metrics {
   readonly #clock: Clock;
   readonly #slow: SlowWarnings;
@@ -29,17 +29,17 @@ export class Metrics {
   readonly #batchBytes = new Histogram();
   readonly #proposed: ProposedSlots;
   readonly #tickMs: number;
-  /** The time of the host's newest step. */
+  /** The time of the engine's latest protocol step. */
   nowMs: number;
-  /** The first tick is never late. */
+  /** Starts at infinity, so that the first tick is never late. */
   #tickedAtMs = Infinity;
-  #tickBeganMs = 0;
+  #turnStartedMs = 0;
   #tickDelayMs = 0;
-  /** So many commands go by before the next one that is measured. */
-  #unmeasured = 0;
-  #appends = 0;
-  /** When the log began, or last went on, with what it still owes. */
-  #appendingSinceMs = 0;
+  /** The number of commands to pass over before the next sample. */
+  #untilSample = 0;
+  #pendingAppends = 0;
+  /** When the log last made progress on its pending appends. */
+  #logProgressMs = 0;
   #sinceMs: number;
 
   constructor(clock: Clock, slow: SlowWarnings, slotsInFlightMax: number, tickMs: number) {
@@ -53,18 +53,18 @@ export class Metrics {
 
   // ---- commands
 
-  /** What measures some of a call's commands; undefined for most calls of one command. */
+  /** Returns undefined if none of the call's `count` commands is sampled. */
   sample(count: number): CommandSample | undefined {
-    if (this.#unmeasured >= count) {
-      this.#unmeasured -= count;
+    if (this.#untilSample >= count) {
+      this.#untilSample -= count;
       return undefined;
     }
-    const first = this.#unmeasured;
-    this.#unmeasured = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
+    const first = this.#untilSample;
+    this.#untilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
     return new CommandSample(first, this.#clock, this.#commandUs);
   }
 
-  // ---- slots of a leader
+  // ---- slots proposed by this replica
 
   onProposed(slot: Slot): void {
     this.#proposed.add(slot, this.nowMs);
@@ -75,28 +75,28 @@ export class Metrics {
     if (proposedAtMs !== undefined) this.#decideUs.record(1_000 * (this.nowMs - proposedAtMs));
   }
 
-  /** It leads no more: what it proposed may be decided by somebody else. */
+  /** Stops measuring the slots in flight, since another leader may decide them. */
   onLeadershipLost(): void {
     this.#proposed.clear();
   }
 
   // ---- the log
 
-  /** Gives the time, which the same append gives back when it is durable. */
+  /** Returns the start time to pass to `onAppendEnd`. */
   onAppendStart(): number {
-    if (this.#appends === 0) this.#appendingSinceMs = this.nowMs;
-    this.#appends += 1;
+    if (this.#pendingAppends === 0) this.#logProgressMs = this.nowMs;
+    this.#pendingAppends += 1;
     return this.nowMs;
   }
 
-  onAppendEnd(beganMs: number, records: number, bytes: number): void {
+  onAppendEnd(startedMs: number, records: number, bytes: number): void {
     const nowMs = this.#clock.nowMs();
-    this.#appends -= 1;
-    this.#appendingSinceMs = nowMs;
-    // Without records it only waits for earlier ones.
+    this.#pendingAppends -= 1;
+    this.#logProgressMs = nowMs;
+    // An empty append is only a barrier for earlier ones.
     if (records === 0) return;
-    this.#appendUs.record(1_000 * (nowMs - beganMs));
-    this.#slow.checkAppend(nowMs - beganMs, bytes);
+    this.#appendUs.record(1_000 * (nowMs - startedMs));
+    this.#slow.checkAppend(nowMs - startedMs, bytes);
   }
 
   // ---- execution
@@ -112,39 +112,37 @@ export class Metrics {
 
   // ---- turns
 
-  /** The clock's tick has come: a turn is due. How late it is tells of the event loop. */
+  /** Called when the tick timer fires. Its lateness measures event loop delay. */
   onTick(): void {
     const nowMs = this.#clock.nowMs();
     this.#tickDelayMs = Math.max(0, nowMs - this.#tickedAtMs - this.#tickMs);
     this.#tickedAtMs = nowMs;
   }
 
-  /** There were no ticks for a while, and the first of others comes now: it is not late. */
+  /** Called when ticks resume after quiescence, so that the pause does not count as delay. */
   onTicksResumed(): void {
     this.#tickedAtMs = Infinity;
     this.onTick();
   }
 
-  /** The turn of a tick begins. */
+  /** Only turns that include a tick are measured. */
   onTurnStart(nowMs: number): void {
-    this.#tickBeganMs = nowMs;
+    this.#turnStartedMs = nowMs;
     this.#tickDelayMs += nowMs - this.#tickedAtMs;
     this.#turnDelayUs.record(1_000 * this.#tickDelayMs);
-    // A log that does not answer at all is told of while it does not.
-    if (this.#appends > 0) this.#slow.checkPendingAppend(nowMs - this.#appendingSinceMs);
+    // Warn about a stalled log during the stall, since the append may never complete.
+    if (this.#pendingAppends > 0) this.#slow.checkPendingAppend(nowMs - this.#logProgressMs);
   }
 
   onTurnEnd(): void {
-    const tookMs = this.#clock.nowMs() - this.#tickBeganMs;
+    const tookMs = this.#clock.nowMs() - this.#turnStartedMs;
     this.#turnUs.record(1_000 * tookMs);
     this.#slow.checkTurn(this.#tickDelayMs, tookMs);
   }
 
-  // ----
-
   snapshot(counters: Readonly<Record<string, number>>, reset: boolean): ReplicaMetrics {
     const nowMs = this.#clock.nowMs();
-    const quantities = {
+    const histograms = {
       commandUs: this.#commandUs,
       decideUs: this.#decideUs,
       appendUs: this.#appendUs,
@@ -155,39 +153,38 @@ export class Metrics {
       batchBytes: this.#batchBytes,
     };
     const distributions = Object.fromEntries(
-      Object.entries(quantities).map(([name, quantity]) => [name, quantity.distribution()]),
-    ) as { [K in keyof typeof quantities]: ReturnType<Histogram['distribution']> };
+      Object.entries(histograms).map(([name, histogram]) => [name, histogram.distribution()]),
+    ) as { [K in keyof typeof histograms]: ReturnType<Histogram['distribution']> };
     const elapsedMs = nowMs - this.#sinceMs;
     if (reset) {
-      for (const quantity of Object.values(quantities)) quantity.reset();
+      for (const histogram of Object.values(histograms)) histogram.reset();
       this.#sinceMs = nowMs;
     }
     return { elapsedMs, counters, ...distributions };
   }
 }
 
-/** Measures command `first` of a call and every 64th after it, from the call to the result. */
+/** Measures command `first` of a call, and every 64th after it, from the call to the result. */
 export class CommandSample {
   readonly #first: number;
   readonly #clock: Clock;
-  readonly #us: Histogram;
+  readonly #latencyUs: Histogram;
   readonly #calledAtMs: number;
 
-  constructor(first: number, clock: Clock, us: Histogram) {
+  constructor(first: number, clock: Clock, latencyUs: Histogram) {
     this.#first = first;
     this.#clock = clock;
-    this.#us = us;
+    this.#latencyUs = latencyUs;
     this.#calledAtMs = clock.nowMs();
   }
 
-  /** Command `i` of the call has its result. */
   onResult(i: number): void {
     if (i < this.#first || (i - this.#first) % commandsPerSample !== 0) return;
-    this.#us.record(1_000 * (this.#clock.nowMs() - this.#calledAtMs));
+    this.#latencyUs.record(1_000 * (this.#clock.nowMs() - this.#calledAtMs));
   }
 }
 
-/** When each slot in flight was proposed, by slot modulo the length of the ring. */
+/** A ring of the times at which the slots in flight were proposed. */
 class ProposedSlots {
   readonly #slots: Float64Array;
   readonly #atMs: Float64Array;
@@ -198,17 +195,17 @@ class ProposedSlots {
   }
 
   add(slot: Slot, nowMs: number): void {
-    const at = slot % this.#slots.length;
-    if (this.#slots[at] === slot) return;
-    this.#slots[at] = slot;
-    this.#atMs[at] = nowMs;
+    const index = slot % this.#slots.length;
+    if (this.#slots[index] === slot) return;
+    this.#slots[index] = slot;
+    this.#atMs[index] = nowMs;
   }
 
   take(slot: Slot): number | undefined {
-    const at = slot % this.#slots.length;
-    if (this.#slots[at] !== slot) return undefined;
-    this.#slots[at] = 0;
-    return this.#atMs[at];
+    const index = slot % this.#slots.length;
+    if (this.#slots[index] !== slot) return undefined;
+    this.#slots[index] = 0;
+    return this.#atMs[index];
   }
 
   clear(): void {
@@ -216,7 +213,7 @@ class ProposedSlots {
   }
 }
 
-/** The user's state machine, each live slot measured. */
+/** Wraps the user's state machine and measures each live slot. */
 export class InstrumentedStateMachine
   implements Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>
 {
@@ -241,7 +238,7 @@ export class InstrumentedStateMachine
     return this.#machine.wakeAtMs?.();
   }
 
-  sessionEnded(session: SessionId, at: SlotContext): void {
-    this.#machine.sessionEnded?.(session, at);
+  sessionEnded(session: SessionId, context: SlotContext): void {
+    this.#machine.sessionEnded?.(session, context);
   }
 }

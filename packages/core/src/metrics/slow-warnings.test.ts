@@ -1,10 +1,11 @@
+/** Tests the thresholds and rate limiting of `SlowWarnings`. */
 import { expect, test } from 'vitest';
 import { defaultSlowThresholds } from '../limits.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
 import { Counters } from './counters.ts';
 import { SlowWarnings } from './slow-warnings.ts';
 
-function stage() {
+function setUp() {
   const counters = new Counters();
   const warned: object[] = [];
   const logger: Logger = { ...silentLogger, warn: (fields) => void warned.push(fields) };
@@ -18,8 +19,8 @@ function stage() {
   };
 }
 
-test('what takes as long as its bound is told, what is below it is not', () => {
-  const { slow, warned } = stage();
+test('warns at the threshold but not below it', () => {
+  const { slow, warned } = setUp();
   slow.checkExecute(7, 49.9);
   slow.checkAppend(499, 10);
   slow.checkTurn(100, 49);
@@ -28,15 +29,14 @@ test('what takes as long as its bound is told, what is below it is not', () => {
   slow.checkAppend(500, 10);
   slow.checkTurn(100, 50);
   expect(warned).toEqual([
-    { slow: 'execute', slot: 8, ms: 50, leftOut: 0 },
-    { slow: 'append', ms: 500, bytes: 10, leftOut: 0 },
-    { slow: 'turn', delayMs: 100, tookMs: 50, leftOut: 0 },
+    { slow: 'execute', slot: 8, ms: 50, suppressed: 0 },
+    { slow: 'append', ms: 500, bytes: 10, suppressed: 0 },
+    { slow: 'turn', delayMs: 100, tookMs: 50, suppressed: 0 },
   ]);
 });
 
-test('each kind is told once in a second, and says how many were left out', () => {
-  // Whoever is slow already is not made slower by writing about it.
-  const { clock, counters, slow, warned } = stage();
+test('warns once per second for each kind, and reports the number suppressed', () => {
+  const { clock, counters, slow, warned } = setUp();
   for (let i = 0; i < 5; i += 1) slow.checkExecute(i, 60);
   slow.checkAppend(700, 1);
   clock.now = 999;
@@ -46,21 +46,21 @@ test('each kind is told once in a second, and says how many were left out', () =
   clock.now = 2_000;
   slow.checkExecute(10, 60);
   expect(warned).toMatchObject([
-    { slow: 'execute', slot: 0, leftOut: 0 },
+    { slow: 'execute', slot: 0, suppressed: 0 },
     { slow: 'append' },
-    { slow: 'execute', slot: 9, leftOut: 5 },
-    { slow: 'execute', slot: 10, leftOut: 0 },
+    { slow: 'execute', slot: 9, suppressed: 5 },
+    { slow: 'execute', slot: 10, suppressed: 0 },
   ]);
   const { slowExecutes, slowAppends, slowWarningsSuppressed } = counters.counts;
   expect([slowExecutes, slowAppends, slowWarningsSuppressed]).toEqual([8, 1, 5]);
 });
 
-test('a log that does not answer is told of while it does not, and counted when it does', () => {
-  const { clock, counters, slow, warned } = stage();
+test('warns about a stalled append while it is pending, and counts it on completion', () => {
+  const { clock, counters, slow, warned } = setUp();
   for (clock.now = 400; clock.now < 1_700; clock.now += 10) slow.checkPendingAppend(clock.now);
   expect(warned).toEqual([
-    { slow: 'append', ms: 500, outstanding: true, leftOut: 0 },
-    { slow: 'append', ms: 1_500, outstanding: true, leftOut: 0 },
+    { slow: 'append', ms: 500, outstanding: true, suppressed: 0 },
+    { slow: 'append', ms: 1_500, outstanding: true, suppressed: 0 },
   ]);
   expect(counters.counts).toEqual({});
   slow.checkAppend(1_700, 10);

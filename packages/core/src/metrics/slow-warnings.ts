@@ -1,3 +1,4 @@
+/** Logs slow operations, rate-limited so that the logging does not add to the problem. */
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -5,67 +6,66 @@ import type { Counters } from './counters.ts';
 
 export type SlowKind = 'append' | 'execute' | 'turn';
 
-/** A kind is warned of at most once in this time. */
-const quietMs = 1_000;
+/** The minimum interval between warnings of the same kind. */
+const intervalMs = 1_000;
 
 const counterOf = { append: 'slowAppends', execute: 'slowExecutes', turn: 'slowTurns' } as const;
 
 const messageOf = {
-  append: 'the log is slow to make durable what it was given',
-  execute: 'the state machine is slow: results wait, and votes too without isolation: thread',
-  turn: 'a turn began late or took long: something blocks the event loop',
+  append: 'slow log append',
+  execute: 'slow state machine; it delays results, and also votes unless isolation is "thread"',
+  turn: 'slow or late engine turn; something is blocking the event loop',
 } as const;
 
-/** Warns of what takes long, seldom enough that the warnings do not make it worse. */
 export class SlowWarnings {
-  readonly #slow: SlowThresholds;
+  readonly #thresholds: SlowThresholds;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #counters: Counters;
   readonly #warnedAtMs = { append: -Infinity, execute: -Infinity, turn: -Infinity };
-  readonly #leftOut = { append: 0, execute: 0, turn: 0 };
+  readonly #suppressed = { append: 0, execute: 0, turn: 0 };
 
-  constructor(slow: SlowThresholds, clock: Clock, logger: Logger, counters: Counters) {
-    this.#slow = slow;
+  constructor(thresholds: SlowThresholds, clock: Clock, logger: Logger, counters: Counters) {
+    this.#thresholds = thresholds;
     this.#clock = clock;
     this.#logger = logger;
     this.#counters = counters;
   }
 
   checkExecute(slot: number, ms: number): void {
-    if (ms >= this.#slow.executeMs) this.#over('execute', { slot, ms: Math.round(ms) });
+    if (ms >= this.#thresholds.executeMs) this.#onSlow('execute', { slot, ms: Math.round(ms) });
   }
 
   checkAppend(ms: number, bytes: number): void {
-    if (ms >= this.#slow.appendMs) this.#over('append', { ms: Math.round(ms), bytes });
+    if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** The log has owed an answer for so long, and still does. */
+  /** Warns about an append that is still pending. It is counted only when it completes. */
   checkPendingAppend(ms: number): void {
-    if (ms < this.#slow.appendMs || this.#isQuiet('append')) return;
+    if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });
   }
 
   checkTurn(delayMs: number, tookMs: number): void {
-    if (delayMs + tookMs < this.#slow.turnMs) return;
-    this.#over('turn', { delayMs: Math.round(delayMs), tookMs: Math.round(tookMs) });
+    if (delayMs + tookMs < this.#thresholds.turnMs) return;
+    this.#onSlow('turn', { delayMs: Math.round(delayMs), tookMs: Math.round(tookMs) });
   }
 
-  #over(kind: SlowKind, fields: object): void {
+  #onSlow(kind: SlowKind, fields: object): void {
     this.#counters.increment(counterOf[kind]);
-    if (!this.#isQuiet(kind)) return this.#warn(kind, fields);
-    this.#leftOut[kind] += 1;
+    if (!this.#isRateLimited(kind)) return this.#warn(kind, fields);
+    this.#suppressed[kind] += 1;
     this.#counters.increment('slowWarningsSuppressed');
   }
 
-  #isQuiet(kind: SlowKind): boolean {
-    return this.#clock.nowMs() - this.#warnedAtMs[kind] < quietMs;
+  #isRateLimited(kind: SlowKind): boolean {
+    return this.#clock.nowMs() - this.#warnedAtMs[kind] < intervalMs;
   }
 
   #warn(kind: SlowKind, fields: object): void {
-    const leftOut = this.#leftOut[kind];
+    const suppressed = this.#suppressed[kind];
     this.#warnedAtMs[kind] = this.#clock.nowMs();
-    this.#leftOut[kind] = 0;
-    this.#logger.warn({ slow: kind, ...fields, leftOut }, messageOf[kind]);
+    this.#suppressed[kind] = 0;
+    this.#logger.warn({ slow: kind, ...fields, suppressed }, messageOf[kind]);
   }
 }

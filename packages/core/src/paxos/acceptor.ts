@@ -1,5 +1,6 @@
+/** The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3). */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
-import { type Ballot, compareBallots, higherBallot, sameBallot, zeroBallot } from './ballot.ts';
+import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
 import { type AcceptorState, captureAcceptorState } from './contracts/acceptor-state.ts';
 import { on1aClauses } from './contracts/on-1a.ts';
 import { on2aClauses } from './contracts/on-2a.ts';
@@ -17,9 +18,9 @@ export interface AcceptorOptions {
   readonly self: ReplicaId;
   readonly firstSlot: Slot;
   readonly promised: Ballot;
-  /** Votes of other configurations are void (R1). */
+  /** Restored votes from any other configuration are discarded. */
   readonly configuration: number;
-  /** 1 unless given. */
+  /** Defaults to 1. */
   readonly configurationFirstSlot?: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -28,23 +29,19 @@ export interface AcceptorOptions {
   readonly learner: Learner;
 }
 
-/** Promises and votes (Paxos Made Simple, 2.2 and 2.3; P1–P3, P6). */
 export class Acceptor {
   readonly #options: AcceptorOptions;
   readonly #learner: Learner;
-  /** Newest votes of slots above `learner.dispatchedThrough`. */
+  /** The newest vote in each slot above `learner.dispatchedThrough`. */
   readonly #votes: Map<Slot, Vote>;
+  /** The ballots of votes whose values cannot be read from the log. */
   readonly #lost: Map<Slot, Ballot>;
   #promised: Ballot;
   #firstSlot: Slot;
   #forgottenThrough = 0;
-  /** How far the votes of one ballot reach without a gap; only a memo of `#votes`. */
-  #reach: { ballot: Ballot; base: Slot; through: Slot } = {
-    ballot: zeroBallot,
-    base: 0,
-    through: 0,
-  };
-  /** 64 bits for the application, sent with every 2b. */
+  /** The last result of `watermark`, from which the next call resumes its scan. */
+  #lastWatermark = { ballot: zeroBallot, base: 0, through: 0 };
+  /** 64 bits of application data, sent with every 2b. */
   payload = 0n;
 
   constructor(options: AcceptorOptions) {
@@ -52,10 +49,9 @@ export class Acceptor {
     this.#learner = options.learner;
     this.#promised = options.promised;
     this.#firstSlot = options.firstSlot;
-    const { configuration } = options;
-    const isOurs = ({ configuration: of }: Ballot): boolean => of === configuration;
-    this.#votes = new Map([...options.votes].filter(([, vote]) => isOurs(vote.ballot)));
-    this.#lost = new Map([...options.lost].filter(([, ballot]) => isOurs(ballot)));
+    const isCurrent = (ballot: Ballot): boolean => ballot.configuration === options.configuration;
+    this.#votes = new Map([...options.votes].filter(([, vote]) => isCurrent(vote.ballot)));
+    this.#lost = new Map([...options.lost].filter(([, ballot]) => isCurrent(ballot)));
     this.forgetDispatched();
   }
 
@@ -76,26 +72,20 @@ export class Acceptor {
   }
 
   /**
-   * Phase 1a: promise a ballot above every earlier one, and say what is known. A repeated 1a of
-   * the ballot already promised is answered again, behind every earlier write (P1, P2).
-   * True if the promise was given.
+   * Promises a higher ballot and reports the known slots. A repeated 1a for the promised ballot
+   * gets another 1b, after all earlier writes. Returns false if the 1a was rejected.
    */
   on1a(from: ReplicaId, message: Phase1a, out: Outbox): boolean {
-    const before = old(() => captureAcceptorState(this, this.#learner));
+    const before = old(() => this.#capture());
     const mark = old(() => out.length);
-    const isPromised = this.#promise(from, message, out);
+    const isPromised = this.#handle1a(from, message, out);
     ensuresAll(on1aClauses, () => {
-      return {
-        message,
-        before,
-        after: captureAcceptorState(this, this.#learner),
-        effects: out.since(mark),
-      };
+      return { message, before, after: this.#capture(), effects: out.since(mark) };
     });
     return isPromised;
   }
 
-  #promise(from: ReplicaId, { ballot, fromSlot }: Phase1a, out: Outbox): boolean {
+  #handle1a(from: ReplicaId, { ballot, fromSlot }: Phase1a, out: Outbox): boolean {
     const order = compareBallots(ballot, this.#promised);
     if (order < 0) {
       out.send(from, { kind: 'nack', ballot, promised: this.#promised });
@@ -103,64 +93,58 @@ export class Acceptor {
     }
     const records: LogRecord[] = order > 0 ? [{ kind: 'promise', ballot }] : [];
     this.#promised = ballot;
-    out.persist(records, [this.#answer(ballot, fromSlot, this.#options.replyValueBytesMax)]);
+    out.persist(records, [this.#create1b(ballot, fromSlot, this.#options.replyValueBytesMax)]);
     return true;
   }
 
   /**
-   * A proposer's own ballot: durable before its 1a's leave. The 1b to itself goes the same way, but
-   * never over a wire, and so in one part.
+   * Promises this replica's own ballot, and sends its 1a messages once that is durable. The 1b to
+   * itself also waits for the write, but is never split, because it does not cross the network.
    */
   promiseOwnBallot(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
     const { configuration, self } = this.#options;
     const { ballot, fromSlot } = message;
-    requires(() => compareBallots(ballot, this.#promised) > 0, 'stand-1 above every promise (P1)');
-    requires(() => ballot.proposer === self, 'stand-2 nobody stands in another’s ballot');
-    requires(() => ballot.configuration === configuration, 'stand-3 in its own configuration (R6)');
+    requires(() => compareBallots(ballot, this.#promised) > 0, 'campaign-1 above the promise (P1)');
+    requires(() => ballot.proposer === self, 'campaign-2 the ballot is this replica’s own');
+    requires(() => ballot.configuration === configuration, 'campaign-3 same configuration (R6)');
     this.#promised = ballot;
     const then: Send<DurableMessage>[] = others.map((to) => ({ to, message }));
-    then.push(this.#answer(ballot, fromSlot, Infinity));
+    then.push(this.#create1b(ballot, fromSlot, Infinity));
     out.persist([{ kind: 'promise', ballot }], then);
-    ensures(() => sameBallot(this.#promised, ballot), 'stand-4 it promises its own ballot (P1)');
+    ensures(() => sameBallot(this.#promised, ballot), 'campaign-4 the ballot is promised (P1)');
   }
 
-  /** Phase 2a: vote for the value unless a higher ballot has our promise. */
+  /** Votes for the proposed value, unless a higher ballot has been promised. */
   on2a(from: ReplicaId, message: Phase2a, out: Outbox): void {
     const { configuration } = this.#options;
     const { ballot, base, slot } = message;
-    requires(() => ballot.configuration === configuration, '2a-24 in its own configuration (R1)');
-    requires(() => slot >= base, '2a-25 nothing is proposed below the base (P6)');
-    const before = old(() => captureAcceptorState(this, this.#learner));
+    requires(() => ballot.configuration === configuration, '2a-24 same configuration (R1)');
+    requires(() => slot >= base, '2a-25 the slot is not below the base (P6)');
+    const before = old(() => this.#capture());
     const decided = old(() => this.#learner.valueOf(slot));
     const mark = old(() => out.length);
     const slotMax = this.#slotMax(message);
-    this.#answer2a(from, message, slotMax, out);
+    this.#handle2a(from, message, slotMax, out);
     ensuresAll(on2aClauses, () => {
       const effects = out.since(mark);
-      return {
-        message,
-        decided,
-        slotMax,
-        before,
-        after: captureAcceptorState(this, this.#learner),
-        effects,
-      };
+      return { message, decided, slotMax, before, after: this.#capture(), effects };
     });
   }
 
-  #answer2a(from: ReplicaId, message: Phase2a, slotMax: Slot, out: Outbox): void {
+  #handle2a(from: ReplicaId, message: Phase2a, slotMax: Slot, out: Outbox): void {
     const { ballot, base, slot, value } = message;
     if (compareBallots(ballot, this.#promised) < 0) {
       out.send(from, { kind: 'nack', ballot, promised: this.#promised });
       return;
     }
-    if (this.#learner.isDecided(slot)) this.#on2aOfDecided(from, message, out);
+    if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);
     else if (slot <= slotMax) this.vote(ballot, base, slot, value, out);
   }
 
   /**
-   * The last slot that a vote is taken in for. Who is new votes before it has learned (R3). What
-   * the message itself says to be decided takes no room if it is voted for here: it goes next.
+   * The highest slot to vote in. The window starts no earlier than the configuration, so that a new
+   * member can vote before it has caught up. Slots that this 2a reports as decided and that have a
+   * vote here are about to be dispatched, so they do not count against the window.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
@@ -170,56 +154,58 @@ export class Acceptor {
     return Math.max(known, next) + voteAheadSlotsMax;
   }
 
-  /** Votes in `ballot`, which is at or above the promise; the 2b leaves once it is durable. */
+  /** Votes in `ballot`, which is at or above the promise. Sends the 2b once the vote is durable. */
   vote(ballot: Ballot, base: Slot, slot: Slot, value: Value, out: Outbox): void {
     requires(
       () => compareBallots(ballot, this.#promised) >= 0,
       'vote-1 not below the promise (P1)',
     );
-    requires(() => !this.#learner.isDecided(slot), 'vote-2 not over a decided slot (P1)');
+    requires(() => !this.#learner.isDecided(slot), 'vote-2 not in a decided slot (P1)');
     requires(() => slot >= base, 'vote-3 not below the base (P6)');
     const voted = this.#votes.get(slot);
     if (voted !== undefined && sameBallot(voted.ballot, ballot)) {
       if (sameValue(voted.value, value)) return this.acknowledge(ballot, base, out);
-      return out.add({ kind: 'alarm', reason: `second value for slot ${slot} in one ballot (P3)` });
+      const reason = `rejected a second value for slot ${slot} in the same ballot`;
+      return out.add({ kind: 'alarm', reason });
     }
-    // A vote that may exist in a higher ballot than the promise would be a broken promise.
+    // Voting raises the promise; otherwise a later 1a below this vote could still be promised.
     const vote: Vote = { ballot, value };
     this.#promised = ballot;
     this.#votes.set(slot, vote);
     this.#lost.delete(slot);
-    out.persist([{ kind: 'vote', slot, vote }], [this.#acknowledgement(ballot, base)]);
+    out.persist([{ kind: 'vote', slot, vote }], [this.#create2b(ballot, base)]);
     ensures(() => sameBallot(this.#promised, ballot), 'vote-4 a vote raises the promise (P1)');
-    ensures(() => this.#votes.get(slot)?.value === value, 'vote-5 the vote is kept');
+    ensures(() => this.#votes.get(slot)?.value === value, 'vote-5 the vote is retained');
   }
 
-  /** A 2b behind every earlier write, for a heartbeat or a repeated 2a (P2, P6). */
+  /** Sends a 2b once all earlier writes are durable, for a heartbeat or a repeated 2a. */
   acknowledge(ballot: Ballot, base: Slot, out: Outbox): void {
-    out.persist([], [this.#acknowledgement(ballot, base)]);
+    out.persist([], [this.#create2b(ballot, base)]);
   }
 
-  /** "Every slot from base to here is voted for in this ballot, or decided, in my log" (P6). */
+  /** The highest slot such that all slots from `base` to it are decided or voted in `ballot`. */
   watermark(ballot: Ballot, base: Slot): Slot {
-    const known = sameBallot(this.#reach.ballot, ballot) && this.#reach.base === base;
+    const known =
+      sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;
     const { dispatchedThrough } = this.#learner;
-    let through = Math.max(base - 1, dispatchedThrough, known ? this.#reach.through : 0);
+    let through = Math.max(base - 1, dispatchedThrough, known ? this.#lastWatermark.through : 0);
     while (this.#holds(ballot, through + 1)) through += 1;
-    this.#reach = { ballot, base, through };
+    this.#lastWatermark = { ballot, base, through };
     ensures(
-      () => this.#isHeld(ballot, Math.max(base, dispatchedThrough + 1), through),
-      'watermark-1 every slot from the base on is voted for in the ballot, or decided (P6)',
+      () => this.#holdsRange(ballot, Math.max(base, dispatchedThrough + 1), through),
+      'watermark-1 every slot from the base on is decided or has a vote in the ballot (P6)',
     );
     return through;
   }
 
-  /** A learned value is in the log now, as decided: the vote of that slot means nothing more. */
+  /** Drops the vote in a slot whose decided value has been written to the log. */
   forget(slot: Slot): void {
-    requires(() => this.#learner.isDecided(slot), 'forget-1 only votes of decided slots go (P11)');
+    requires(() => this.#learner.isDecided(slot), 'forget-1 the slot is decided (P11)');
     this.#votes.delete(slot);
     this.#lost.delete(slot);
   }
 
-  /** Released slots are decided; their values are in the log and in the learner's cache. */
+  /** Drops the votes in dispatched slots, whose values are in the log and the learner's cache. */
   forgetDispatched(): void {
     const through = this.#learner.dispatchedThrough;
     if (through - this.#forgottenThrough <= this.#votes.size) {
@@ -233,43 +219,47 @@ export class Acceptor {
     this.#forgottenThrough = through;
     ensures(
       () => [...this.#votes.keys(), ...this.#lost.keys()].every((s) => s > through),
-      'forget-2 nothing is kept of released slots',
+      'forget-2 no votes remain for dispatched slots',
     );
   }
 
   truncate(before: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => before <= dispatchedThrough + 1, 'truncate-1 only released slots are cut (P11)');
-    const known = old(() => captureAcceptorState(this, this.#learner));
+    requires(() => before <= dispatchedThrough + 1, 'truncate-1 only dispatched slots (P11)');
+    const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, before);
-    ensures(() => this.#firstSlot >= known.firstSlot, 'truncate-2 firstSlot never goes back');
+    ensures(() => this.#firstSlot >= previous.firstSlot, 'truncate-2 firstSlot never decreases');
     ensures(
-      () => this.#keeps(known, known.dispatchedThrough),
-      'truncate-3 slots are forgotten and nothing else: promise and votes stay (P11)',
+      () => this.#isUnchangedAbove(previous, previous.dispatchedThrough),
+      'truncate-3 the promise and the votes are unchanged (P11)',
     );
   }
 
   onInstalled(slot: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => slot <= dispatchedThrough, 'install-1 what is installed is released first (R8)');
-    const known = old(() => captureAcceptorState(this, this.#learner));
+    requires(() => slot <= dispatchedThrough, 'install-1 the executor installs first (R8)');
+    const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.forgetDispatched();
     ensures(
-      () => this.#keeps(known, dispatchedThrough),
-      'install-2 slots are forgotten and nothing else: promise and later votes stay (P11)',
+      () => this.#isUnchangedAbove(previous, dispatchedThrough),
+      'install-2 the promise and later votes are unchanged (P11)',
     );
   }
 
-  #keeps({ lost, promised, votes }: AcceptorState, through: Slot): boolean {
-    const isKept = (slot: Slot): boolean =>
-      this.#votes.get(slot) === votes.get(slot) && this.#lost.get(slot) === lost.get(slot);
-    const later = [...votes.keys(), ...lost.keys()].filter((slot) => slot > through);
-    return sameBallot(this.#promised, promised) && later.every(isKept);
+  #capture(): AcceptorState {
+    return captureAcceptorState(this, this.#learner);
   }
 
-  /** P1: the same value counts as durable here, another one is answered with the decided value. */
-  #on2aOfDecided(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
+  #isUnchangedAbove({ lost, promised, votes }: AcceptorState, through: Slot): boolean {
+    const isUnchanged = (slot: Slot): boolean =>
+      this.#votes.get(slot) === votes.get(slot) && this.#lost.get(slot) === lost.get(slot);
+    const later = [...votes.keys(), ...lost.keys()].filter((slot) => slot > through);
+    return sameBallot(this.#promised, promised) && later.every(isUnchanged);
+  }
+
+  /** Acknowledges a 2a that matches the decided value; otherwise replies with that value. */
+  #handleDecided2a(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
     const decided = this.#learner.valueOf(slot);
     if (decided !== undefined && !sameValue(decided, value)) {
       const decidedThrough = this.#learner.dispatchedThrough;
@@ -285,7 +275,7 @@ export class Acceptor {
     this.acknowledge(ballot, base, out);
   }
 
-  #isHeld(ballot: Ballot, from: Slot, through: Slot): boolean {
+  #holdsRange(ballot: Ballot, from: Slot, through: Slot): boolean {
     for (let slot = from; slot <= through; slot += 1) if (!this.#holds(ballot, slot)) return false;
     return true;
   }
@@ -296,14 +286,14 @@ export class Acceptor {
     return vote !== undefined && sameBallot(vote.ballot, ballot);
   }
 
-  #acknowledgement(ballot: Ballot, base: Slot): Send<DurableMessage> {
+  #create2b(ballot: Ballot, base: Slot): Send<DurableMessage> {
     const through = this.watermark(ballot, base);
     return { to: ballot.proposer, message: { kind: '2b', ballot, through, payload: this.payload } };
   }
 
-  /** What it knows from `fromSlot` on, as far as `bytesMax` of values reach. */
-  #answer(ballot: Ballot, fromSlot: Slot, bytesMax: number): Send<DurableMessage> {
-    const known = this.#report(fromSlot);
+  /** Builds a 1b that reports the slots from `fromSlot` on, up to `bytesMax` bytes of values. */
+  #create1b(ballot: Ballot, fromSlot: Slot, bytesMax: number): Send<DurableMessage> {
+    const known = this.#collectReports(fromSlot);
     const reports = known.slice(0, countWithin(known, bytesMax));
     const message: Phase1b = {
       kind: '1b',
@@ -317,30 +307,30 @@ export class Acceptor {
     return { to: ballot.proposer, message };
   }
 
-  #report(fromSlot: Slot): SlotReport[] {
+  #collectReports(fromSlot: Slot): SlotReport[] {
     const first = Math.max(fromSlot, this.#learner.dispatchedThrough + 1);
     const bySlot = new Map<Slot, SlotReport>();
     for (const [slot, ballot] of this.#lost) bySlot.set(slot, { slot, state: 'lost', ballot });
     for (const [slot, { ballot, value }] of this.#votes) {
       const lost = this.#lost.get(slot);
-      // An older vote never stands in for a lost one (S3).
-      if (lost !== undefined && !sameBallot(higherBallot(ballot, lost), ballot)) continue;
+      // An older vote must not hide a lost one, whose value may have been different.
+      if (lost !== undefined && compareBallots(ballot, lost) < 0) continue;
       bySlot.set(slot, { slot, state: 'voted', ballot, value });
     }
     for (const [slot, value] of this.#learner.undispatched) {
       bySlot.set(slot, { slot, state: 'decided', value });
     }
-    const reported = [...bySlot.values()].filter(({ slot }) => slot >= first);
-    return reported.sort((a, b) => a.slot - b.slot);
+    const reports = [...bySlot.values()].filter(({ slot }) => slot >= first);
+    return reports.sort((a, b) => a.slot - b.slot);
   }
 }
 
-/** How many of them fit, at least one. */
-function countWithin(reported: readonly SlotReport[], bytesMax: number): number {
+/** Counts the leading reports whose values fit in `bytesMax`. The first one always fits. */
+function countWithin(reports: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
-  const tooMany = reported.findIndex((one, i) => {
-    bytes += one.state === 'lost' ? 0 : one.value.bytes.length;
+  const firstExcess = reports.findIndex((report, i) => {
+    bytes += report.state === 'lost' ? 0 : report.value.bytes.length;
     return i > 0 && bytes > bytesMax;
   });
-  return tooMany < 0 ? reported.length : tooMany;
+  return firstExcess < 0 ? reports.length : firstExcess;
 }

@@ -1,9 +1,10 @@
+/** Tests the ordering and formatting of ballots. */
 import { expect, test } from 'vitest';
 import { compareBallots, formatBallot, higherBallot, sameBallot, zeroBallot } from './ballot.ts';
 import { ballot } from '../../test/paxos/fixture.ts';
 
 test('ballots are ordered by configuration, then round, then proposer', () => {
-  // A later configuration deposes whatever the rounds (R6), and two proposers never tie.
+  // A later configuration wins regardless of the round (R6), and two proposers never tie.
   const ascending = [
     zeroBallot,
     ballot(1, 1),
@@ -21,6 +22,6 @@ test('ballots are ordered by configuration, then round, then proposer', () => {
   }
 });
 
-test('a ballot reads as configuration.round.proposer', () => {
+test('formats a ballot as configuration.round.proposer', () => {
   expect(formatBallot(ballot(7, 3, 2))).toBe('2.7.3');
 });

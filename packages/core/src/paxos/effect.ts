@@ -1,41 +1,41 @@
-import type { PeerAddress } from '../ports/transport.ts';
+/** The outputs of the protocol, which the engine performs. */
 import type { Ballot } from './ballot.ts';
 import type { ReadId } from './input.ts';
 import type { LogRecord } from './log-record.ts';
-import type { Membership, ReplicaId } from './membership.ts';
+import type { Membership, PeerAddress, ReplicaId } from './membership.ts';
 import type { DurableMessage, VolatileMessage } from './messages.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
-/** A message on its way to one replica, itself among them. */
+/** A message and its recipient, which may be the sender itself. */
 export interface Send<M> {
   readonly to: ReplicaId;
   readonly message: M;
 }
 
 /**
- * What a protocol asks its host to do. A promise, a vote and a proposer's own ballot are revealed
- * by `persist.then` only: a 1a, 1b or 2b outside of it does not compile (P2).
+ * An action for the engine to perform. A promise or vote must be durable before a message reveals
+ * it, so the types allow a 1a, 1b, 2b or lease-grant only in `persist.then`.
  */
 export type Effect =
-  /** With no records it is still a barrier: `then` leaves after everything persisted earlier. */
+  /** Append `records` (possibly none). Send `then` once they and all earlier ones are durable. */
   | {
       readonly kind: 'persist';
       readonly records: readonly LogRecord[];
       readonly then: readonly Send<DurableMessage>[];
     }
   | { readonly kind: 'send'; readonly to: ReplicaId; readonly message: VolatileMessage }
-  /** The slot is released to the state machine, in slot order, each once (P7). */
+  /** Dispatch a slot to the state machine. Slots are dispatched in order, exactly once. */
   | {
       readonly kind: 'execute';
       readonly slot: Slot;
       readonly value: Value;
       readonly membership: Membership;
     }
-  /** The proposed value was not taken and never will be. */
+  /** The value was not proposed and never will be. */
   | { readonly kind: 'reject'; readonly value: Value; readonly leader: ReplicaId | undefined }
   | { readonly kind: 'read-ready'; readonly read: ReadId }
-  /** Send `to` what the log has from `fromSlot` up to `through`, as a learn-reply. */
+  /** Read the slots `fromSlot` … `through` from the log and send them as a learn-reply. */
   | {
       readonly kind: 'serve';
       readonly to: ReplicaId;
@@ -45,23 +45,20 @@ export type Effect =
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
     }
-  /** Nobody asked so far keeps slot `need` any more. */
+  /** `peer` has truncated `neededSlot`, which this replica still has to learn. */
   | { readonly kind: 'behind'; readonly neededSlot: Slot; readonly peer: ReplicaId }
-  /** The configuration ended with the value of this slot, which was released right before. */
+  /** The stop in this slot, which was just dispatched, ended the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
-  /**
-   * The replica is in this configuration from now on: frames say so, and connections are kept with
-   * its members.
-   */
+  /** The replica entered this configuration: put it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
-  /** Every member has everything from before its configuration: nobody else is needed (R5). */
+  /** Every member has all slots before this configuration, so former members are not needed. */
   | { readonly kind: 'settled' }
-  /** Connections are kept with these as well, in place of those that were named before. */
+  /** Also stay connected to these peers. Replaces the list from the previous `add-peers`. */
   | { readonly kind: 'add-peers'; readonly peers: readonly PeerAddress[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** The state machine is at exactly `slot`; what is executed next comes after it. */
+  /** The state machine was restored to exactly `slot`; execution continues with the next slot. */
   | { readonly kind: 'installed'; readonly slot: Slot }
-  /** In the own words of the layer of that channel. */
+  /** Send a message of the layer that owns `channel`. */
   | {
       readonly kind: 'layer-send';
       readonly channel: number;
@@ -69,8 +66,8 @@ export type Effect =
       readonly message: object;
     }
   /**
-   * The same, once everything that was persisted before is durable: it reveals that (P2). Whoever
-   * says it to itself hears it then, too.
+   * Like `layer-send`, but waits until all earlier records are durable, so the message may reveal
+   * them. A message to this replica itself is delivered at the same point.
    */
   | {
       readonly kind: 'layer-send-durable';
@@ -78,12 +75,12 @@ export type Effect =
       readonly to: ReplicaId;
       readonly message: object;
     }
-  /** For its half beside the state machine; performed in the order of effects. */
+  /** Pass a request to the layer's application side, in order with the other effects. */
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
-  /** Leads from now on, may propose at once; `recovered` follows, or `following` (L2). */
+  /** This replica became leader and may propose. `recovered` or `following` comes later. */
   | { readonly kind: 'leading'; readonly ballot: Ballot }
-  /** Has executed everything that earlier leaders may have decided. */
+  /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
-  /** Something that must never happen was seen and refused; counted and logged by the host. */
+  /** A safety violation was detected and rejected. The engine counts and logs it. */
   | { readonly kind: 'alarm'; readonly reason: string };

@@ -1,10 +1,11 @@
+/** Tests the dispatch of slots to the state machine. */
 import { expect, test } from 'vitest';
 import { Executor } from './executor.ts';
 import { Outbox } from './outbox.ts';
 import { batch, group, stop } from '../../test/paxos/fixture.ts';
 
-test('released slots are handed on with the membership that governs them', () => {
-  // A snapshot taken after a slot names that membership (R8).
+test('dispatches each slot with the membership in effect for it', () => {
+  // A snapshot taken after the slot records that membership (R8).
   const executor = new Executor(group(3), 4);
   const out = new Outbox();
   executor.dispatch(5, batch('x'), out);
@@ -14,7 +15,7 @@ test('released slots are handed on with the membership that governs them', () =>
   expect([executor.dispatchedThrough, executor.executedThrough]).toEqual([5, 4]);
 });
 
-test('executed is what the state machine reported, and never goes back', () => {
+test('tracks the highest slot that the state machine reported as executed', () => {
   const executor = new Executor(group(3), 0);
   for (const slot of [1, 2, 3]) executor.dispatch(slot, batch('x'), new Outbox());
   executor.onExecuted(2);
@@ -31,14 +32,14 @@ test('a stop ends the configuration', () => {
   expect(out.drain()).toContainEqual({ kind: 'stopped', slot: 1 });
 });
 
-test('the stop of an earlier configuration is a value like any other', () => {
-  // It lies below this configuration's first slot, and is learned with the rest (R2).
+test('does not stop at the stop of an earlier configuration', () => {
+  // That stop is below this configuration's first slot and is learned like any other value (R2).
   const executor = new Executor(group(3, { number: 2, firstSlot: 2 }), 0);
   executor.dispatch(1, stop, new Outbox());
   expect(executor.stoppedAt).toBeUndefined();
 });
 
-test('an installed snapshot moves both pointers, forward only', () => {
+test('an installed snapshot advances both pointers and never rewinds them', () => {
   const executor = new Executor(group(3), 3);
   executor.onInstalled(2);
   expect(executor.dispatchedThrough).toBe(3);
@@ -46,7 +47,7 @@ test('an installed snapshot moves both pointers, forward only', () => {
   expect([executor.dispatchedThrough, executor.executedThrough]).toEqual([9, 9]);
 });
 
-test.runIf(CONTRACTS)('slots are released in order, and none past a stop', () => {
+test.runIf(CONTRACTS)('requires slots to be dispatched in order, and none after a stop', () => {
   // P7, R9.
   const executor = new Executor(group(3), 0);
   expect(() => executor.dispatch(2, batch('x'), new Outbox())).toThrow('execute-1');

@@ -1,10 +1,10 @@
+/** Dispatches each slot to the state machine exactly once, in order, and none after a stop. */
 import { ensures, old, requires } from '@rsl/contracts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import type { Slot } from './slot.ts';
 import { valueKindOf, type Value } from './value.ts';
 
-/** Slot order, each slot once (P7), and nothing past a stop (R9). */
 export class Executor {
   readonly #membership: Membership;
   #dispatchedThrough: Slot;
@@ -21,28 +21,25 @@ export class Executor {
     this.#executedThrough = executedThrough;
   }
 
-  /** Handed to the state machine. */
+  /** The last slot passed to the state machine. */
   get dispatchedThrough(): Slot {
     return this.#dispatchedThrough;
   }
 
-  /** Reported back by the state machine. */
+  /** The last slot that the state machine has reported as executed. */
   get executedThrough(): Slot {
     return this.#executedThrough;
   }
 
-  /** The slot of this configuration's stop, once it is released; or of a snapshot past it. */
+  /** The slot of this configuration's stop once dispatched, or of a snapshot taken after it. */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
   }
 
-  /** Releases the next slot. The caller knows that `value` is decided there. */
+  /** Dispatches the next slot. The caller must know that `value` is decided there. */
   dispatch(slot: Slot, value: Value, out: Outbox): void {
-    requires(
-      () => slot === this.#dispatchedThrough + 1,
-      'execute-1 slots are released in their order (P7)',
-    );
-    requires(() => this.#stoppedAt === undefined, 'execute-2 nothing is released past a stop (R9)');
+    requires(() => slot === this.#dispatchedThrough + 1, 'execute-1 slots are in order (P7)');
+    requires(() => this.#stoppedAt === undefined, 'execute-2 nothing runs after a stop (R9)');
     this.#dispatchedThrough = slot;
     out.add({ kind: 'execute', slot, value, membership: this.#membership });
     if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {
@@ -52,21 +49,15 @@ export class Executor {
   }
 
   onExecuted(through: Slot): void {
-    requires(
-      () => through <= this.#dispatchedThrough,
-      'execute-3 only what was released is executed (P7)',
-    );
+    requires(() => through <= this.#dispatchedThrough, 'execute-3 the slots were dispatched (P7)');
     const before = old(() => this.#executedThrough);
     this.#executedThrough = Math.max(this.#executedThrough, through);
-    ensures(
-      () => this.#executedThrough >= before,
-      'execute-4 what is executed stays executed (P7)',
-    );
+    ensures(() => this.#executedThrough >= before, 'execute-4 progress is never undone (P7)');
   }
 
   /**
-   * The state is that of a snapshot which goes on in `next`. If that is a later configuration, the
-   * stop of this one is in the snapshot and is never released: it has ended all the same (R2, R9).
+   * Handles the membership of an installed snapshot. If it is a later configuration, the snapshot
+   * covers this one's stop, which will never be dispatched, so the configuration ends here.
    */
   onSnapshotMembership(next: Membership, out: Outbox): void {
     if (next.number <= this.#membership.number) return;
@@ -74,15 +65,12 @@ export class Executor {
     out.persist([{ kind: 'configuration', membership: next }]);
   }
 
-  /** The state machine was restored to exactly `slot`. */
+  /** Skips ahead to `slot`, to which the state machine was restored. */
   onInstalled(slot: Slot): void {
     if (slot <= this.#dispatchedThrough) return;
     const before = old(() => this.#executedThrough);
     this.#dispatchedThrough = slot;
     this.#executedThrough = slot;
-    ensures(
-      () => this.#executedThrough > before,
-      'install-3 a snapshot takes the state machine forward only (P7)',
-    );
+    ensures(() => this.#executedThrough > before, 'install-3 a snapshot only moves forward (P7)');
   }
 }

@@ -1,15 +1,16 @@
+/** Tests a follower's watermark and the retransmission timer. */
 import { expect, test } from 'vitest';
 import { FollowerProgress } from './follower-progress.ts';
 
-/** Of a follower that has answered in this ballot already. */
-function answering(): FollowerProgress {
+/** The progress of a follower that has already replied in this ballot. */
+function createResponsive(): FollowerProgress {
   const progress = new FollowerProgress(2, 1, 200, 0);
   progress.hasReplied = true;
   return progress;
 }
 
-test('to a follower that never answered nothing is sent twice', () => {
-  // It is probably away; its first answer says what it needs.
+test('does not resend to a follower that has never replied', () => {
+  // The follower is probably down, and its first reply will show what it needs.
   const progress = new FollowerProgress(2, 1, 200, 0);
   progress.markSent(1, 0);
   expect(progress.shouldResend(9_000)).toBe(false);
@@ -17,14 +18,14 @@ test('to a follower that never answered nothing is sent twice', () => {
   expect(progress.shouldResend(9_001)).toBe(true);
 });
 
-test('a follower begins one below the base', () => {
-  // What lies below is decided and is learned, not proposed (P6).
+test('starts the watermark one slot below the base', () => {
+  // Slots below the base are decided, so they are learned rather than proposed (P6).
   const progress = new FollowerProgress(2, 5, 200, 0);
   expect([progress.id, progress.through, progress.next]).toEqual([2, 4, 5]);
 });
 
-test('a watermark moves forward only, and takes the next slot along', () => {
-  // 2b's overtake each other; a restarted follower may know more than it was sent.
+test('only raises the watermark, and advances the next slot with it', () => {
+  // 2b messages can be reordered, and a restarted follower may have more than it was sent.
   const progress = new FollowerProgress(2, 1, 200, 0);
   progress.markSent(1, 0);
   progress.on2b(3, 0);
@@ -33,9 +34,9 @@ test('a watermark moves forward only, and takes the next slot along', () => {
   expect([progress.through, progress.next]).toEqual([3, 4]);
 });
 
-test('what brought nothing is sent again, less and less often', () => {
-  // From the first slot that is missing there, with a bounded interval (L6).
-  const progress = answering();
+test('resends unacknowledged slots with exponential backoff', () => {
+  // Each retry starts at the first missing slot, and the interval is bounded (L6).
+  const progress = createResponsive();
   expect(progress.shouldResend(10_000)).toBe(false);
   let nowMs = 10_000;
   const intervals: number[] = [];
@@ -49,8 +50,8 @@ test('what brought nothing is sent again, less and less often', () => {
   expect(intervals).toEqual([200, 400, 800, 1600, 2000, 2000]);
 });
 
-test('progress makes it patient again', () => {
-  const progress = answering();
+test('resets the backoff when the follower makes progress', () => {
+  const progress = createResponsive();
   progress.markSent(1, 0);
   expect(progress.shouldResend(200)).toBe(true);
   progress.markSent(1, 200);
@@ -61,8 +62,8 @@ test('progress makes it patient again', () => {
   expect(progress.next).toBe(2);
 });
 
-test('the time-out of a 2a counts from when it was sent, not from long ago', () => {
-  const progress = answering();
+test('measures the resend timeout from the first unacknowledged 2a', () => {
+  const progress = createResponsive();
   progress.markSent(1, 5_000);
   progress.markSent(2, 5_100);
   expect(progress.shouldResend(5_199)).toBe(false);
@@ -75,8 +76,8 @@ test.runIf(CONTRACTS)('slots are sent in order', () => {
   );
 });
 
-test('a log owes from the first thing that it was sent, however often it is sent again', () => {
-  const progress = answering();
+test('measures outstanding time from the first send, despite retransmissions', () => {
+  const progress = createResponsive();
   expect(progress.outstandingMs(100)).toBe(0);
   progress.markSent(1, 100);
   expect(progress.outstandingMs(400)).toBe(300);

@@ -1,27 +1,26 @@
+/** The leader's view of one follower in the current ballot, with go-back-N retransmission. */
 import { ensures, old, requires } from '@rsl/contracts';
 import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 
 const resendMsMax = 2_000;
 
-/** What a leader knows of one follower in its ballot, and what to send it next (go-back-N). */
 export class FollowerProgress {
   readonly id: ReplicaId;
-  /** Every slot from the base to here is durable there (P6). */
+  /** The follower's watermark: every slot from the base to this one is durable there. */
   through: Slot;
   /** The next slot to send. */
   next: Slot;
   executedThrough: Slot = 0;
-  /** Its log has no room for values (S5). */
   isDiskFull = false;
-  /** It has answered in this ballot: to whoever never did, nothing is sent twice. */
+  /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
   payload = 0n;
   readonly #resendMsMin: number;
   #resendMs: number;
   #progressAtMs: number;
-  /** Since when its log owes something, sent again or not. */
-  #owedSinceMs: number | undefined;
+  /** When the current wait for a 2b began. Retransmission does not reset it. */
+  #outstandingSinceMs: number | undefined;
 
   constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
     this.id = id;
@@ -37,38 +36,38 @@ export class FollowerProgress {
     if (through <= this.through) return;
     const before = old(() => this.through);
     this.through = through;
-    ensures(() => this.through > before, 'progress-5 what is durable there only grows (P6)');
+    ensures(() => this.through > before, 'progress-5 the watermark only increases (P6)');
     this.next = Math.max(this.next, through + 1);
     this.#resendMs = this.#resendMsMin;
     this.#progressAtMs = nowMs;
-    this.#owedSinceMs = this.next === through + 1 ? undefined : nowMs;
-    ensures(() => this.next > this.through, 'progress-1 nothing is sent that is known to be there');
+    this.#outstandingSinceMs = this.next === through + 1 ? undefined : nowMs;
+    ensures(() => this.next > this.through, 'progress-1 acknowledged slots are not sent again');
   }
 
   markSent(slot: Slot, nowMs: number): void {
     requires(() => slot === this.next, 'progress-2 slots are sent in order (P6)');
     if (this.next === this.through + 1) this.#progressAtMs = nowMs;
-    this.#owedSinceMs ??= nowMs;
+    this.#outstandingSinceMs ??= nowMs;
     this.next = slot + 1;
   }
 
-  /** For how long something that was sent has been waiting for its log. */
+  /** How long the follower has had unacknowledged slots without progress; 0 if it has none. */
   outstandingMs(nowMs: number): number {
-    return this.#owedSinceMs === undefined ? 0 : nowMs - this.#owedSinceMs;
+    return this.#outstandingSinceMs === undefined ? 0 : nowMs - this.#outstandingSinceMs;
   }
 
   /**
-   * True if what was sent has brought nothing for a while: it is sent again from the first slot
-   * that is missing there, less and less often while nothing comes of it (L6).
+   * If the follower has made no progress within the timeout, rewinds `next` to its first missing
+   * slot, doubles the timeout up to a limit, and returns true.
    */
   shouldResend(nowMs: number): boolean {
     if (this.next === this.through + 1 || !this.hasReplied) return false;
     if (nowMs - this.#progressAtMs < this.#resendMs) return false;
-    ensures(() => this.hasReplied, 'progress-3 nothing is sent twice to who never answered (L6)');
+    ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
     this.next = this.through + 1;
     this.#progressAtMs = nowMs;
     this.#resendMs = Math.min(resendMsMax, 2 * this.#resendMs);
-    ensures(() => this.#resendMs <= resendMsMax, 'progress-4 the back-off is bounded (L6)');
+    ensures(() => this.#resendMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
     return true;
   }
 }

@@ -1,3 +1,4 @@
+/** Tracks the followers of one ballot and sends each the proposals that it is missing. */
 import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
 import type { ReplicaId } from './membership.ts';
@@ -7,31 +8,30 @@ import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
-/** What a leader proposes, as far as its followers are sent it. */
+/** The part of the leader's state that is needed to build a 2a. */
 export interface LeaderState {
   readonly ballot: Ballot;
   readonly base: Slot;
   readonly proposedThrough: Slot;
   readonly cookie: Uint8Array;
-  /** What was proposed or decided there, if it is at hand. */
+  /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined;
 }
 
-/** The others, as the leader of one ballot sees them: what each has, and is sent next (P6). */
 export class FollowerTracker {
-  readonly #lead: LeaderState;
+  readonly #leader: LeaderState;
   readonly #settings: PaxosSettings;
   readonly #learner: Learner;
   readonly #others: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
 
   constructor(
-    lead: LeaderState,
+    leader: LeaderState,
     settings: PaxosSettings,
     learner: Learner,
     others: readonly ReplicaId[],
   ) {
-    this.#lead = lead;
+    this.#leader = leader;
     this.#settings = settings;
     this.#learner = learner;
     this.#others = others;
@@ -49,7 +49,7 @@ export class FollowerTracker {
     return this.#progress.get(id);
   }
 
-  /** A ballot begins at `base`. */
+  /** Starts tracking a new ballot whose first slot is `base`. */
   begin(base: Slot, nowMs: number): void {
     const resendMs = 4 * this.#settings.timings.heartbeatMs;
     for (const id of this.#others)
@@ -60,26 +60,25 @@ export class FollowerTracker {
     this.#progress.clear();
   }
 
-  /** Sends each what it was not sent. */
   replicateToAll(nowMs: number, out: Outbox): void {
     for (const progress of this.#progress.values()) this.replicateTo(progress, nowMs, out);
   }
 
-  /** Sends again what got lost. */
+  /** Retransmits to the followers that have stopped making progress. */
   onTick(nowMs: number, out: Outbox): void {
     for (const progress of this.#progress.values()) {
       if (progress.shouldResend(nowMs)) this.replicateTo(progress, nowMs, out);
     }
   }
 
-  /** Sends a follower what it was not sent, within bounds; what is not at hand it must learn. */
+  /** Sends unsent slots, within a window. The follower must learn values no longer in memory. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
-    const { ballot, base, cookie, proposedThrough } = this.#lead;
+    const { ballot, base, cookie, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;
     const last = Math.min(proposedThrough, progress.through + 2 * slotsInFlightMax);
     while (progress.next <= last) {
       const slot = progress.next;
-      const value = this.#lead.valueAt(slot);
+      const value = this.#leader.valueAt(slot);
       if (value === undefined) return;
       progress.markSent(slot, nowMs);
       const decidedThrough = this.#learner.dispatchedThrough;

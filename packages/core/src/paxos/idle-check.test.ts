@@ -1,3 +1,4 @@
+/** Tests when a replica is idle, and how it behaves after waking. */
 import { expect, test } from 'vitest';
 import {
   ballot,
@@ -18,149 +19,149 @@ import {
   createReplica,
 } from '../../test/paxos/replica-fixture.ts';
 
-/** Longer than any election time-out: what was heard before is forgotten. */
+/** Longer than any election timeout, so all earlier contact has expired. */
 const longMs = 60_000;
-/** By then the log is told at once what is decided. */
+/** After this long, a decision is recorded in the log immediately. */
 const recordMs = 500;
 
-/** Replica 1 leads, has proposed `x`, and nothing is left to be done. */
-function restingLeader() {
-  const b = createLeader();
-  const effects = b.step({ kind: 'propose', value: batch('x') });
-  for (const own of durableMessagesOf(effects, 1)) b.hear(1, own);
-  b.hear(2, phase2b(firstBallot, 1), recordMs);
-  b.step({ kind: 'executed', through: 1 });
-  return b;
+/** Creates leader 1, which has proposed `x` and has no work left. */
+function createIdleLeader() {
+  const leader = createLeader();
+  const effects = leader.step({ kind: 'propose', value: batch('x') });
+  for (const own of durableMessagesOf(effects, 1)) leader.receive(1, own);
+  leader.receive(2, phase2b(firstBallot, 1), recordMs);
+  leader.step({ kind: 'executed', through: 1 });
+  return leader;
 }
 
-test('a leader is idle once all that it proposed is decided, executed and recorded', () => {
-  const b = createLeader();
-  expect(b.r.isIdle).toBe(true);
-  const effects = b.step({ kind: 'propose', value: batch('x') });
-  expect(b.r.isIdle).toBe(false);
-  b.hear(2, phase2b(firstBallot, 1));
-  expect(b.r.isIdle).toBe(false);
-  // A quorum of others would do, but its own log owes it a vote still.
-  b.hear(3, phase2b(firstBallot, 1), recordMs);
-  expect(b.r.view.dispatchedThrough).toBe(1);
-  b.step({ kind: 'executed', through: 1 });
-  expect(b.r.isIdle).toBe(false);
-  for (const own of durableMessagesOf(effects, 1)) b.hear(1, own);
-  expect(b.r.isIdle).toBe(true);
+test('a leader is idle once its proposals are decided, executed and recorded', () => {
+  const leader = createLeader();
+  expect(leader.paxos.isIdle).toBe(true);
+  const effects = leader.step({ kind: 'propose', value: batch('x') });
+  expect(leader.paxos.isIdle).toBe(false);
+  leader.receive(2, phase2b(firstBallot, 1));
+  expect(leader.paxos.isIdle).toBe(false);
+  // The followers alone are a quorum, but the leader's own vote is not durable yet.
+  leader.receive(3, phase2b(firstBallot, 1), recordMs);
+  expect(leader.paxos.view.dispatchedThrough).toBe(1);
+  leader.step({ kind: 'executed', through: 1 });
+  expect(leader.paxos.isIdle).toBe(false);
+  for (const own of durableMessagesOf(effects, 1)) leader.receive(1, own);
+  expect(leader.paxos.isIdle).toBe(true);
 });
 
-test('what only the leader has voted for, or no log tells of, is not done with', () => {
-  const b = createLeader();
-  const effects = b.step({ kind: 'propose', value: batch('x') });
-  for (const own of durableMessagesOf(effects, 1)) b.hear(1, own);
-  expect(b.r.isIdle).toBe(false);
-  b.hear(2, phase2b(firstBallot, 1));
-  b.step({ kind: 'executed', through: 1 });
-  expect(b.r.isIdle).toBe(false);
-  replyToHeartbeats(b.hear, b.step({ kind: 'tick' }, 290), 300);
-  b.step({ kind: 'tick' }, recordMs);
-  expect(b.r.isIdle).toBe(true);
+test('a leader is not idle while a slot is undecided or its decision is unrecorded', () => {
+  const leader = createLeader();
+  const effects = leader.step({ kind: 'propose', value: batch('x') });
+  for (const own of durableMessagesOf(effects, 1)) leader.receive(1, own);
+  expect(leader.paxos.isIdle).toBe(false);
+  leader.receive(2, phase2b(firstBallot, 1));
+  leader.step({ kind: 'executed', through: 1 });
+  expect(leader.paxos.isIdle).toBe(false);
+  replyToHeartbeats(leader.receive, leader.step({ kind: 'tick' }, 290), 300);
+  leader.step({ kind: 'tick' }, recordMs);
+  expect(leader.paxos.isIdle).toBe(true);
 });
 
-test('a leader that somebody asks for a read is not idle until the read is answered', () => {
-  const b = restingLeader();
-  expect(b.r.isIdle).toBe(true);
-  const effects = b.hear(3, { kind: 'read-request', number: 7 });
-  expect(b.r.isIdle).toBe(false);
-  replyToHeartbeats(b.hear, effects);
-  expect(b.r.isIdle).toBe(true);
+test('a leader is not idle until it has answered a read request', () => {
+  const leader = createIdleLeader();
+  expect(leader.paxos.isIdle).toBe(true);
+  const effects = leader.receive(3, { kind: 'read-request', number: 7 });
+  expect(leader.paxos.isIdle).toBe(false);
+  replyToHeartbeats(leader.receive, effects);
+  expect(leader.paxos.isIdle).toBe(true);
 });
 
-test('whoever waits to read is not idle', () => {
-  const { r, step, hear } = createReplica(2);
-  hear(1, heartbeat(firstBallot));
-  expect(r.isIdle).toBe(true);
+test('a follower with a pending read is not idle', () => {
+  const { paxos, step, receive } = createReplica(2);
+  receive(1, heartbeat(firstBallot));
+  expect(paxos.isIdle).toBe(true);
   step({ kind: 'read', read: 5 });
-  expect(r.isIdle).toBe(false);
+  expect(paxos.isIdle).toBe(false);
   step({ kind: 'cancel-read', read: 5 });
-  // Its request is on its way for so long.
-  expect(r.isIdle).toBe(false);
-  hear(1, heartbeat(firstBallot), 1_000);
-  expect(r.isIdle).toBe(true);
+  // The request stays in flight until it times out.
+  expect(paxos.isIdle).toBe(false);
+  receive(1, heartbeat(firstBallot), 1_000);
+  expect(paxos.isIdle).toBe(true);
 });
 
-test('a leader past its stop, or without room, is not idle', () => {
-  const stopped = restingLeader();
+test('a leader is not idle after proposing a stop or with a full disk', () => {
+  const stopped = createIdleLeader();
   stopped.step({ kind: 'propose', value: stop });
-  expect(stopped.r.isIdle).toBe(false);
-  const full = restingLeader();
+  expect(stopped.paxos.isIdle).toBe(false);
+  const full = createIdleLeader();
   full.step({ kind: 'storage', isDiskFull: true });
-  expect(full.r.isIdle).toBe(false);
+  expect(full.paxos.isIdle).toBe(false);
 });
 
-test('a follower is idle once it has executed what it knows to be decided', () => {
-  const { r, step, hear } = createReplica(2);
-  expect(r.isIdle).toBe(false);
-  hear(1, heartbeat(firstBallot));
-  expect(r.isIdle).toBe(true);
-  hear(1, heartbeat(firstBallot, { decidedThrough: 1 }));
-  expect(r.isIdle).toBe(false);
-  hear(3, learnReply(1, ['x']), recordMs);
-  expect(r.isIdle).toBe(false);
+test('a follower is idle once it has executed every slot known to be decided', () => {
+  const { paxos, step, receive } = createReplica(2);
+  expect(paxos.isIdle).toBe(false);
+  receive(1, heartbeat(firstBallot));
+  expect(paxos.isIdle).toBe(true);
+  receive(1, heartbeat(firstBallot, { decidedThrough: 1 }));
+  expect(paxos.isIdle).toBe(false);
+  receive(3, learnReply(1, ['x']), recordMs);
+  expect(paxos.isIdle).toBe(false);
   step({ kind: 'executed', through: 1 });
-  expect(r.isIdle).toBe(true);
+  expect(paxos.isIdle).toBe(true);
 });
 
-test('a vote that nobody decided keeps a follower no longer awake than its leader', () => {
-  const { r, hear } = createReplica(2);
-  hear(1, phase2a(firstBallot, 1, 'x'));
-  hear(1, heartbeat(firstBallot));
-  expect(r.isIdle).toBe(true);
+test('a follower with an undecided vote can be idle', () => {
+  const { paxos, receive } = createReplica(2);
+  receive(1, phase2a(firstBallot, 1, 'x'));
+  receive(1, heartbeat(firstBallot));
+  expect(paxos.isIdle).toBe(true);
 });
 
-test('whoever has promised more than its leader has is not idle', () => {
-  const { r, hear } = createReplica(2);
-  hear(1, heartbeat(firstBallot));
-  // Somebody else leads, and has said so by a vote that it asks for.
-  hear(3, phase2a(ballot(2, 3), 1, 'x'));
-  expect(r.isIdle).toBe(false);
+test('a follower is not idle after promising a ballot above its leader’s', () => {
+  const { paxos, receive } = createReplica(2);
+  receive(1, heartbeat(firstBallot));
+  // A 2a from a new leader raises the promise.
+  receive(3, phase2a(ballot(2, 3), 1, 'x'));
+  expect(paxos.isIdle).toBe(false);
 });
 
-test('past its stop nobody is idle', () => {
-  const { r, step, hear } = createReplica(2);
-  hear(1, heartbeat(firstBallot));
-  hear(1, phase2a(firstBallot, 1, stop));
-  hear(1, heartbeat(firstBallot, { decidedThrough: 1 }), recordMs);
+test('a replica is never idle after a stop', () => {
+  const { paxos, step, receive } = createReplica(2);
+  receive(1, heartbeat(firstBallot));
+  receive(1, phase2a(firstBallot, 1, stop));
+  receive(1, heartbeat(firstBallot, { decidedThrough: 1 }), recordMs);
   step({ kind: 'executed', through: 1 });
-  expect(r.isIdle).toBe(false);
+  expect(paxos.isIdle).toBe(false);
 });
 
-test('a leader that wakes leads on, and gives up if nobody answers then (L2)', () => {
-  const { r, step } = restingLeader();
+test('a woken leader keeps leading, and steps down if it then gets no replies (L2)', () => {
+  const { paxos, step } = createIdleLeader();
   step({ kind: 'woken' }, longMs);
   const effects = step({ kind: 'tick' }, longMs);
   expect(filterByKind(sentMessagesOf(effects, 2), 'heartbeat')).toHaveLength(1);
-  expect(r.view.role).toBe('phase2');
+  expect(paxos.view.role).toBe('phase2');
   step({ kind: 'tick' }, longMs + 400);
-  expect(r.view.role).toBe('phase2');
+  expect(paxos.view.role).toBe('phase2');
   step({ kind: 'tick' }, longMs + 500);
-  expect(r.view.role).toBe('follower');
+  expect(paxos.view.role).toBe('follower');
 });
 
-test('a leader that wakes is deposed by nobody who asks at once (L1)', () => {
-  const { step, hear } = restingLeader();
+test('a woken leader refuses an immediate pre-vote (L1)', () => {
+  const { step, receive } = createIdleLeader();
   step({ kind: 'woken' }, longMs);
-  const asks = hear(2, { kind: 'pre-vote', ballot: firstBallot }, longMs + 1);
-  expect(sentMessagesOf(asks, 2)).toEqual([]);
+  const effects = receive(2, { kind: 'pre-vote', ballot: firstBallot }, longMs + 1);
+  expect(sentMessagesOf(effects, 2)).toEqual([]);
 });
 
-test('who wakes neither stands nor has others stand before a time-out has passed', () => {
-  const { r, step, hear } = createReplica(2);
-  hear(1, heartbeat(firstBallot));
+test('a woken follower neither campaigns nor grants pre-votes until the timeout passes', () => {
+  const { paxos, step, receive } = createReplica(2);
+  receive(1, heartbeat(firstBallot));
   step({ kind: 'woken' }, longMs);
   step({ kind: 'tick' }, longMs + 299);
-  expect(r.view.role).toBe('follower');
+  expect(paxos.view.role).toBe('follower');
   expect(
-    sentMessagesOf(hear(3, { kind: 'pre-vote', ballot: firstBallot }, longMs + 299), 3),
+    sentMessagesOf(receive(3, { kind: 'pre-vote', ballot: firstBallot }, longMs + 299), 3),
   ).toEqual([]);
   expect(
-    sentMessagesOf(hear(3, { kind: 'pre-vote', ballot: firstBallot }, longMs + 300), 3),
+    sentMessagesOf(receive(3, { kind: 'pre-vote', ballot: firstBallot }, longMs + 300), 3),
   ).toHaveLength(1);
   step({ kind: 'tick' }, longMs + 600);
-  expect(r.view.role).toBe('pre-candidate');
+  expect(paxos.view.role).toBe('pre-candidate');
 });

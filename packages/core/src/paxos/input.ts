@@ -1,22 +1,22 @@
+/** The inputs of the protocol, which the engine delivers. */
 import type { LeaderView } from './ballot.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
 import type { Message } from './messages.ts';
-
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
-/** Names a read until it is answered; unique while it waits. */
+/** Identifies a read. Unique among the pending reads of a replica. */
 export type ReadId = number;
 
-/** Everything that can happen to a replica. Time comes with it: `step(input, nowMs)`. */
+/** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** At least every `tickMs`. */
+  /** Delivered at least every `tickMs`. */
   | { readonly kind: 'tick' }
-  /** From a store that the configuration names; the host has checked that. */
+  /** A message from a member. The engine has checked that the configuration names its store. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * From a replica in another configuration of this group, which may be a later one: for the layer
-   * that knows of more than one (R6). The store is the sender's.
+   * A message from another configuration of this group, possibly a later one, for the layer that
+   * handles configuration changes. `store` is the sender's store.
    */
   | {
       readonly kind: 'cross-config-message';
@@ -27,8 +27,8 @@ export type Input =
       readonly message: Message;
     }
   /**
-   * `from` can tell of every slot up to `through`, whatever configuration either is in (R1). For
-   * whoever has no vote, to whom no leader speaks, also who leads.
+   * `from` can serve every slot up to `through`, regardless of configuration. Replicas that cannot
+   * vote receive no heartbeats, so they also learn the leader from this hint.
    */
   | {
       readonly kind: 'decided-hint';
@@ -36,36 +36,36 @@ export type Input =
       readonly through: Slot;
       readonly leader: LeaderView | undefined;
     }
-  /** Only a leader with `view.room > 0` takes it; otherwise it is rejected. */
+  /** Rejected unless this replica is the leader and `view.freeSlots > 0`. */
   | { readonly kind: 'propose'; readonly value: Value }
   | { readonly kind: 'read'; readonly read: ReadId }
-  /** Nobody waits for this read any more. */
+  /** The caller has stopped waiting for this read. */
   | { readonly kind: 'cancel-read'; readonly read: ReadId }
-  /** The state machine has executed every slot up to here. */
+  /** The state machine has executed every slot up to `through`. */
   | { readonly kind: 'executed'; readonly through: Slot }
-  /** Whether the log has room for more values (S5). Said again only when it changes. */
+  /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
-  /** Others have said that they remember no later life of its store: it may vote (S2a). */
+  /** Peers confirmed that this replica's store was not rolled back, so it may vote. */
   | { readonly kind: 'admitted' }
-  /** It got no ticks for a while, because nothing happened; from now on it gets them again. */
+  /** Ticks resume after a period of quiescence. */
   | { readonly kind: 'woken' }
-  /** Its monotonic clock has stood still since the last step, with the whole machine (Q2). */
+  /** The machine was suspended since the last step, and its monotonic clock did not advance. */
   | { readonly kind: 'suspended' }
-  /** The inputs of one turn of the host are over: say what was held back. */
+  /** The engine has delivered all inputs of this turn, so deferred messages can be sent. */
   | { readonly kind: 'turn-end' }
-  /** The election timer fires now: safety must not depend on timers. */
+  /** Start phase 1 immediately. This is always safe, because safety does not depend on timers. */
   | { readonly kind: 'campaign' }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }
-  /** From any store of the group, in a layer's own words: for the layer of that channel. */
+  /** A message for the layer that owns `channel`, from any store of the group. */
   | {
       readonly kind: 'layer-message';
       readonly channel: number;
       readonly from: ReplicaId;
       readonly message: object;
     }
-  /** What the layer of that channel hears from its half beside the state machine. */
+  /** A response from the application side of the layer that owns `channel`. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
-  /** A connection with a store of the group stands, or has ended. */
+  /** A connection to a store of the group was established or lost. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -1,3 +1,4 @@
+/** Tests how the learner recognizes and dispatches decided slots. */
 import { expect, test } from 'vitest';
 import { Executor } from './executor.ts';
 import { Learner } from './learner.ts';
@@ -10,110 +11,122 @@ import { ballot, batch, executedOf, group, stop } from '../../test/paxos/fixture
 const noVotes: ReadonlyMap<Slot, Vote> = new Map();
 const b1 = ballot(1, 1);
 const b2 = ballot(2, 2);
-const learner = (restored: ReadonlyMap<Slot, Value> = new Map(), executedThrough = 0) =>
+const createLearner = (restored: ReadonlyMap<Slot, Value> = new Map(), executedThrough = 0) =>
   new Learner(new Executor(group(3), executedThrough), restored, 1_000);
-const votesIn = (of: typeof b1, ...slots: Slot[]): ReadonlyMap<Slot, Vote> =>
-  new Map(slots.map((slot) => [slot, { ballot: of, value: batch(`v${slot}`) }]));
+const votesIn = (voteBallot: typeof b1, ...slots: Slot[]): ReadonlyMap<Slot, Vote> =>
+  new Map(slots.map((slot) => [slot, { ballot: voteBallot, value: batch(`v${slot}`) }]));
 
-function released(l: Learner, votes = noVotes): readonly string[] {
+function dispatch(learner: Learner, votes = noVotes): readonly string[] {
   const out = new Outbox();
-  l.dispatchDecided(votes, out);
+  learner.dispatchDecided(votes, out);
   return executedOf(out.drain());
 }
 
-test('decided values are released in order, each once', () => {
-  const l = learner();
-  l.decide(2, batch('b'));
-  expect(released(l)).toEqual([]);
-  expect([l.isDecided(1), l.isDecided(2), l.knownThrough]).toEqual([false, true, 2]);
-  expect([...l.undispatched.keys()]).toEqual([2]);
-  l.decide(1, batch('a'));
-  l.decide(1, batch('a'));
-  expect(released(l)).toEqual(['a', 'b']);
-  l.decide(1, batch('a'));
-  expect(released(l)).toEqual([]);
-  expect([l.valueOf(1), l.undispatched.size, l.cacheFirstSlot]).toEqual([batch('a'), 0, 1]);
+test('dispatches decided values in order, each once', () => {
+  const learner = createLearner();
+  learner.decide(2, batch('b'));
+  expect(dispatch(learner)).toEqual([]);
+  expect([learner.isDecided(1), learner.isDecided(2), learner.knownThrough]).toEqual([
+    false,
+    true,
+    2,
+  ]);
+  expect([...learner.undispatched.keys()]).toEqual([2]);
+  learner.decide(1, batch('a'));
+  learner.decide(1, batch('a'));
+  expect(dispatch(learner)).toEqual(['a', 'b']);
+  learner.decide(1, batch('a'));
+  expect(dispatch(learner)).toEqual([]);
+  expect([learner.valueOf(1), learner.undispatched.size, learner.cacheFirstSlot]).toEqual([
+    batch('a'),
+    0,
+    1,
+  ]);
 });
 
-test('what the log gave back counts, above what is executed', () => {
+test('restores the decided values above the executed prefix', () => {
   const restored = new Map([
     [2, batch('old')],
     [4, batch('d')],
   ]);
-  const l = learner(restored, 2);
-  expect([l.knownThrough, l.dispatchedThrough, [...l.undispatched.keys()]]).toEqual([4, 2, [4]]);
-  l.decide(3, batch('c'));
-  expect(released(l)).toEqual(['c', 'd']);
+  const learner = createLearner(restored, 2);
+  expect([
+    learner.knownThrough,
+    learner.dispatchedThrough,
+    [...learner.undispatched.keys()],
+  ]).toEqual([4, 2, [4]]);
+  learner.decide(3, batch('c'));
+  expect(dispatch(learner)).toEqual(['c', 'd']);
 });
 
-test('however much is decided behind a slot that cannot be read, it begins (S3)', () => {
+test('starts with very many decided slots after an unreadable one (S3)', () => {
   const last = 200_000;
   const restored = new Map<Slot, Value>();
   for (let slot = 2; slot <= last; slot += 1) restored.set(slot, noOp);
-  expect(learner(restored).knownThrough).toBe(last);
+  expect(createLearner(restored).knownThrough).toBe(last);
 });
 
-test('a leader’s word releases only votes of its ballot, from its base through its word', () => {
-  // P8, and each of the three limits by itself.
-  const l = learner();
-  l.onLeaderDecided(b2, 2, 3);
-  expect(released(l, votesIn(b1, 1, 2, 3, 4))).toEqual([]);
-  expect(released(l, votesIn(b2, 1, 2, 3, 4))).toEqual([]);
-  l.decide(1, batch('a'));
-  expect(released(l, votesIn(b1, 1, 2, 3, 4))).toEqual(['a']);
-  expect(released(l, votesIn(b2, 2, 3, 4))).toEqual(['v2', 'v3']);
+test('an announcement proves only votes of its ballot, from its base to its last slot', () => {
+  // Checks each of the three conditions separately (P8).
+  const learner = createLearner();
+  learner.onLeaderDecided(b2, 2, 3);
+  expect(dispatch(learner, votesIn(b1, 1, 2, 3, 4))).toEqual([]);
+  expect(dispatch(learner, votesIn(b2, 1, 2, 3, 4))).toEqual([]);
+  learner.decide(1, batch('a'));
+  expect(dispatch(learner, votesIn(b1, 1, 2, 3, 4))).toEqual(['a']);
+  expect(dispatch(learner, votesIn(b2, 2, 3, 4))).toEqual(['v2', 'v3']);
 });
 
-test('the word of a lower ballot, or an older word, changes nothing', () => {
-  const l = learner();
-  l.onLeaderDecided(b2, 1, 2);
-  l.onLeaderDecided(b1, 1, 9);
-  l.onLeaderDecided(b2, 1, 1);
-  expect(released(l, votesIn(b1, 1, 2))).toEqual([]);
-  expect(released(l, votesIn(b2, 1, 2, 3))).toEqual(['v1', 'v2']);
-  expect(l.knownThrough).toBe(9);
+test('ignores a stale announcement or one from a lower ballot', () => {
+  const learner = createLearner();
+  learner.onLeaderDecided(b2, 1, 2);
+  learner.onLeaderDecided(b1, 1, 9);
+  learner.onLeaderDecided(b2, 1, 1);
+  expect(dispatch(learner, votesIn(b1, 1, 2))).toEqual([]);
+  expect(dispatch(learner, votesIn(b2, 1, 2, 3))).toEqual(['v1', 'v2']);
+  expect(learner.knownThrough).toBe(9);
 });
 
-test('a decided value outranks the vote that its leader’s word would prove', () => {
-  // It was learned: that is stronger evidence than any vote (P11).
-  const l = learner();
-  l.decide(1, batch('learned'));
-  l.onLeaderDecided(b1, 1, 1);
-  expect(released(l, votesIn(b1, 1))).toEqual(['learned']);
+test('prefers a learned value to a vote that an announcement proves', () => {
+  // A learned value is stronger evidence than any vote (P11).
+  const learner = createLearner();
+  learner.decide(1, batch('learned'));
+  learner.onLeaderDecided(b1, 1, 1);
+  expect(dispatch(learner, votesIn(b1, 1))).toEqual(['learned']);
 });
 
-test('what anybody has is known to exist', () => {
-  const l = learner();
-  l.noteDecidedThrough(7);
-  l.noteDecidedThrough(3);
-  expect(l.knownThrough).toBe(7);
-  expect(released(l)).toEqual([]);
+test('tracks the highest slot that any replica reports as decided', () => {
+  const learner = createLearner();
+  learner.noteDecidedThrough(7);
+  learner.noteDecidedThrough(3);
+  expect(learner.knownThrough).toBe(7);
+  expect(dispatch(learner)).toEqual([]);
 });
 
-test('nothing is released past a stop', () => {
-  // What was voted beyond it is void (R9); what somebody has learned is of a later configuration.
-  const l = learner();
-  l.decide(2, batch('later'));
-  l.decide(1, stop);
-  l.onLeaderDecided(b1, 1, 3);
-  expect(released(l, votesIn(b1, 3))).toEqual(['(stop)']);
-  expect([...l.undispatched.keys()]).toEqual([2]);
-  expect(released(l, votesIn(b1, 2, 3))).toEqual([]);
+test('dispatches nothing after a stop', () => {
+  // Votes after the stop are void (R9), and values learned there belong to a later configuration.
+  const learner = createLearner();
+  learner.decide(2, batch('later'));
+  learner.decide(1, stop);
+  learner.onLeaderDecided(b1, 1, 3);
+  expect(dispatch(learner, votesIn(b1, 3))).toEqual(['(stop)']);
+  expect([...learner.undispatched.keys()]).toEqual([2]);
+  expect(dispatch(learner, votesIn(b1, 2, 3))).toEqual([]);
 });
 
-test('an installed snapshot covers what waited below it', () => {
+test('drops waiting values that an installed snapshot covers', () => {
   const executor = new Executor(group(3), 0);
-  const l = new Learner(executor, new Map(), 1_000);
-  for (const slot of [3, 6]) l.decide(slot, batch(`v${slot}`));
+  const learner = new Learner(executor, new Map(), 1_000);
+  for (const slot of [3, 6]) learner.decide(slot, batch(`v${slot}`));
   executor.onInstalled(5);
-  l.onInstalled(5);
-  expect([...l.undispatched.keys()]).toEqual([6]);
-  expect([l.knownThrough, l.cacheFirstSlot]).toEqual([6, 6]);
-  expect(released(l)).toEqual(['v6']);
+  learner.onInstalled(5);
+  expect([...learner.undispatched.keys()]).toEqual([6]);
+  expect([learner.knownThrough, learner.cacheFirstSlot]).toEqual([6, 6]);
+  expect(dispatch(learner)).toEqual(['v6']);
 });
 
 test.runIf(CONTRACTS)('a slot has one decided value', () => {
-  const l = learner();
-  l.decide(1, batch('a'));
-  expect(() => l.decide(1, batch('b'))).toThrow('one decided value');
+  const learner = createLearner();
+  learner.decide(1, batch('a'));
+  expect(() => learner.decide(1, batch('b'))).toThrow('one decided value');
 });

@@ -1,3 +1,4 @@
+/** The learner role: tracks which slots are decided and dispatches them in order. */
 import { ensures, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
 import type { Executor } from './executor.ts';
@@ -7,22 +8,20 @@ import { sameValue, type Value } from './value.ts';
 import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
-/** A leader's word on what is decided: a vote of the same ballot is then the decided value (P8). */
-interface Heard {
+/** A leader's announcement that the votes of its ballot in `base` … `through` are decided. */
+interface Announcement {
   readonly ballot: Ballot;
   readonly base: Slot;
   readonly through: Slot;
 }
 
-/** Knows which slots are decided, and releases them to the executor in order. */
 export class Learner {
   readonly #executor: Executor;
-  /** Decided and not yet released, because an earlier slot is missing. */
+  /** Decided values that wait for an earlier slot before they can be dispatched. */
   readonly #decided: Map<Slot, Value>;
   readonly #cache: ValueCache;
-  /** Decided in this ballot, by its leader's word. */
-  #heard: Heard = { ballot: zeroBallot, base: 0, through: 0 };
-  /** The highest slot that anybody said to be decided. */
+  /** The latest announcement from the highest ballot seen. */
+  #announcement: Announcement = { ballot: zeroBallot, base: 0, through: 0 };
   #knownThrough: Slot;
 
   constructor(executor: Executor, decided: ReadonlyMap<Slot, Value>, cacheBytesMax: number) {
@@ -30,7 +29,7 @@ export class Learner {
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // One by one: behind a value that cannot be read there may be more than a call takes (S3).
+    // Not a spread call: the slots after an unreadable one can exceed the argument limit.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
   }
 
@@ -38,7 +37,7 @@ export class Learner {
     return this.#executor.dispatchedThrough;
   }
 
-  /** At least one slot up to here is not released yet, if it is above `dispatchedThrough`. */
+  /** The highest slot known to be decided, here or on any other replica. */
   get knownThrough(): Slot {
     return this.#knownThrough;
   }
@@ -47,7 +46,7 @@ export class Learner {
     return this.#cache.firstSlot;
   }
 
-  /** Decided values above `dispatchedThrough`; reported in a 1b (P4). */
+  /** The decided values above `dispatchedThrough`, which a 1b must report. */
   get undispatched(): ReadonlyMap<Slot, Value> {
     return this.#decided;
   }
@@ -56,64 +55,61 @@ export class Learner {
     return slot <= this.dispatchedThrough || this.#decided.has(slot);
   }
 
-  /** The decided value if it is at hand; undefined if unknown, or only in the log. */
+  /** The decided value, or undefined if it is unknown or only in the log. */
   valueOf(slot: Slot): Value | undefined {
     return this.#decided.get(slot) ?? this.#cache.at(slot);
   }
 
-  /** The value is decided: the caller has counted a quorum, or was told the value (R1). */
+  /** Records a decision. The caller has counted a quorum or received the value from a peer. */
   decide(slot: Slot, value: Value): void {
     const known = this.valueOf(slot);
     requires(
       () => known === undefined || sameValue(known, value),
-      'decide-1 one decided value in a slot (P5)',
+      'decide-1 a slot has one decided value (P5)',
     );
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     if (slot > this.dispatchedThrough && known === undefined) this.#decided.set(slot, value);
     ensures(() => this.isDecided(slot), 'decide-2 a decided slot stays decided');
-    ensures(
-      () => this.#knownThrough >= slot,
-      'decide-3 what is missing below a decided slot is looked for (L6)',
-    );
+    ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
   }
 
-  /** The leader of `ballot` says that everything up to `through` is decided. */
+  /** Records that the leader of `ballot` announced all slots up to `through` as decided. */
   onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
-    const before = old(() => this.#heard);
+    const before = old(() => this.#announcement);
     this.#knownThrough = Math.max(this.#knownThrough, through);
-    const order = compareBallots(ballot, this.#heard.ballot);
-    if (order < 0 || (order === 0 && through <= this.#heard.through)) return;
-    this.#heard = { ballot, base, through };
+    const order = compareBallots(ballot, this.#announcement.ballot);
+    if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;
+    this.#announcement = { ballot, base, through };
     ensures(
-      () => compareBallots(this.#heard.ballot, before.ballot) >= 0,
-      'hear-1 the word of an older ballot never replaces that of a newer one (P8)',
+      () => compareBallots(this.#announcement.ballot, before.ballot) >= 0,
+      'announce-1 an older ballot’s announcement never replaces a newer one (P8)',
     );
     ensures(
-      () => this.#heard.through >= before.through,
-      'hear-2 within a ballot the word of its leader never goes back (P8)',
-      () => sameBallot(this.#heard.ballot, before.ballot),
+      () => this.#announcement.through >= before.through,
+      'announce-2 the announced slot never decreases within a ballot (P8)',
+      () => sameBallot(this.#announcement.ballot, before.ballot),
     );
   }
 
-  /** Somebody has decided values up to here. */
+  /** Records that some replica has decided values up to `through`. */
   noteDecidedThrough(through: Slot): void {
     const before = old(() => this.#knownThrough);
     this.#knownThrough = Math.max(this.#knownThrough, through);
-    ensures(() => this.#knownThrough >= before, 'hear-3 what was said to be decided stays so (L6)');
+    ensures(() => this.#knownThrough >= before, 'announce-3 knownThrough never decreases (L6)');
   }
 
   /**
-   * Releases whatever is decided without a gap. A vote is evidence only in the ballot of the
-   * leader that says what is decided, and only from that ballot's base on (P8).
+   * Dispatches decided slots up to the first gap. A vote proves a decision only if it is in the
+   * ballot of the announcing leader, and at or above that ballot's base.
    */
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined) {
       const slot = this.dispatchedThrough + 1;
-      const value = this.#decided.get(slot) ?? this.#provedBy(votes.get(slot), slot);
+      const value = this.#decided.get(slot) ?? this.#provenValue(votes.get(slot), slot);
       if (value === undefined) return;
       requires(
-        () => this.#isProved(slot, votes.get(slot)),
-        'release-1 a vote proves a slot only in the ballot of the word, from its base on (P8)',
+        () => this.#isProven(slot, votes.get(slot)),
+        'dispatch-1 a vote proves a decision only in the announced ballot and range (P8)',
         () => !this.#decided.has(slot),
       );
       this.#decided.delete(slot);
@@ -123,27 +119,24 @@ export class Learner {
   }
 
   onInstalled(slot: Slot): void {
-    requires(
-      () => this.dispatchedThrough === slot,
-      'install-4 the executor is at the snapshot when the learner hears of it (R8)',
-    );
+    requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
     const later = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
     this.#cache.skipTo(slot);
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     ensures(
       () => later.every((s) => this.#decided.has(s)),
-      'install-5 what is decided beyond the snapshot is not forgotten (P11)',
+      'install-5 decisions after the snapshot are retained (P11)',
     );
   }
 
-  #isProved(slot: Slot, vote: Vote | undefined): boolean {
-    const { ballot, base, through } = this.#heard;
+  #isProven(slot: Slot, vote: Vote | undefined): boolean {
+    const { ballot, base, through } = this.#announcement;
     return vote !== undefined && sameBallot(vote.ballot, ballot) && slot >= base && slot <= through;
   }
 
-  #provedBy(vote: Vote | undefined, slot: Slot): Value | undefined {
-    const { ballot, base, through } = this.#heard;
+  #provenValue(vote: Vote | undefined, slot: Slot): Value | undefined {
+    const { ballot, base, through } = this.#announcement;
     if (vote === undefined || slot < base || slot > through) return undefined;
     return sameBallot(vote.ballot, ballot) ? vote.value : undefined;
   }

@@ -1,28 +1,29 @@
+/** The records that a replica writes to its log. */
 import type { Ballot } from './ballot.ts';
 import type { Membership, StoreId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
-/** What a replica must not forget. Slots are those of votes and decided values only. */
+/** State that must survive a restart. Only `vote` and `decided` records belong to a slot. */
 export type LogRecord =
   | { readonly kind: 'promise'; readonly ballot: Ballot }
   | { readonly kind: 'vote'; readonly slot: Slot; readonly vote: Vote }
-  /** Learned, not voted. Wins over any vote of the slot (P11). */
+  /** A value learned to be decided. Takes precedence over any vote in the slot. */
   | { readonly kind: 'decided'; readonly slot: Slot; readonly value: Value }
-  /** The newest stored value of every slot up to here is the decided one (P11). */
+  /** The newest stored value of every slot up to `slot` is the decided value. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
   | { readonly kind: 'configuration'; readonly membership: Membership }
-  /** The one set of members that this store agreed to form a group with (S10). */
+  /** The only membership with which this store agreed to bootstrap a group. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** One for each start that took part (S2a): a count, and a random number of 48 bits. */
+  /** Written on each start that joins the group: a start count and a random 48-bit nonce. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
-  /** What others have said of their stores (S2a). The newest record says all of it. */
+  /** The versions that peers reported for their stores. Supersedes earlier such records. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
-  /** Leases of up to so many milliseconds were granted: whoever starts again waits as long (Q2). */
+  /** The longest lease ever granted. After a restart, the replica waits this long to promise. */
   | { readonly kind: 'lease'; readonly leaseMs: number };
 
-/** Where a store stood: its start, and a position that only grows with what it stores (S2a). */
+/** A store's latest `start` record and log position, which peers use to detect a rollback. */
 export interface StoreVersion {
   readonly store: StoreId;
   readonly count: number;
@@ -30,5 +31,5 @@ export interface StoreVersion {
   readonly position: number;
 }
 
-/** The name of each kind of record. */
+/** The discriminant of `LogRecord`. */
 export type LogRecordKind = LogRecord['kind'];

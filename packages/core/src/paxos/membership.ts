@@ -1,20 +1,27 @@
+/** Groups, their members and their configurations. */
 import type { Slot } from './slot.ts';
 
-/** One process's part in a group: 1 … 65,535. 0 is nobody. */
+/** Identifies a replica within its group: 1 … 65,535. Zero means no replica. */
 export type ReplicaId = number;
 
-/** The random name of a store, drawn when it is created: 16 lower-case hexadecimal digits. */
+/** Identifies a store: 16 lower-case hex digits, chosen at random when it is created. */
 export type StoreId = string;
 
-/** Names a formed group: 16 lower-case hexadecimal digits, from its name and members (S10). */
+/** Identifies a group: 16 lower-case hex digits, a hash of its name and initial members. */
 export type GroupId = string;
 
-/** By transport: `{ tcp: 'db1.example:7001' }`. */
+/** A replica's addresses by transport name, for example `{ tcp: 'db1.example:7001' }`. */
 export type Addresses = Readonly<Record<string, string>>;
 
+/** A replica and the addresses at which it can be reached. */
+export interface PeerAddress {
+  readonly id: ReplicaId;
+  readonly addresses: Addresses;
+}
+
 /**
- * A member is a *store*, not a replica id: a wiped, replaced or copied store is not the member it
- * was, and may neither promise nor vote (S2).
+ * A member is identified by its store as well as its replica ID. A wiped, replaced or copied store
+ * may have forgotten promises, so it is not the same member and may not promise or vote.
  */
 export interface Member {
   readonly id: ReplicaId;
@@ -23,41 +30,41 @@ export interface Member {
   readonly addresses: Addresses;
 }
 
-/** One configuration of a group: who votes for the slots from `firstSlot` on. */
+/** A configuration of a group: the members that decide the slots from `firstSlot` on. */
 export interface Membership {
   readonly group: GroupId;
-  /** 1 for the first configuration; 0 means that none is known. */
+  /** 1 for the first configuration; 0 if no configuration is known. */
   readonly number: number;
   readonly firstSlot: Slot;
   readonly members: readonly Member[];
-  /** Members of the configuration before this one: they have what came before (R5). */
+  /** The members of the previous configuration, which can serve the earlier slots. */
   readonly previous: readonly Member[];
-  /** Whatever the application wants to be known of it on every replica: at most 8 KiB of UTF-8. */
+  /** Application data that every replica receives: at most 8 KiB of UTF-8. */
   readonly cookie?: string;
-  /** The state that the group began with, in all its configurations; absent: an empty one. */
+  /** The state that the group started from, in every configuration. Absent if it was empty. */
   readonly initialState?: InitialState;
 }
 
-/** A state that a group is formed on: each of its first members has this very one (S10). */
+/** The state that a group is bootstrapped from. All initial members must have the same one. */
 export interface InitialState {
-  /** The group's first slot is the one behind it. */
+  /** The last slot that the state reflects. The group's log starts at the next slot. */
   readonly slot: Slot;
-  /** SHA-256 of the image: 64 lower-case hexadecimal digits. */
+  /** SHA-256 of the image, as 64 lower-case hex digits. */
   readonly digest: string;
-  /** The group whose state it was, after that slot (S9); absent: it is not known. */
+  /** The group that the state was taken from, if known. */
   readonly from?: GroupId;
 }
 
-/** The same state, or none on both sides. */
+/** True if the slots and digests match, or if both states are absent. */
 export const sameInitialState = (
   a: InitialState | undefined,
   b: InitialState | undefined,
 ): boolean => a?.slot === b?.slot && a?.digest === b?.digest;
 
-/** Who has not been formed into a group yet. */
+/** The group ID of a replica that has not been bootstrapped. */
 export const noGroup: GroupId = '0000000000000000';
 
-/** Whoever knows no configuration may learn nothing and vote for nothing: it asks first (S10). */
+/** The membership of a replica that knows no configuration yet and so cannot learn or vote. */
 export const emptyMembership: Membership = {
   group: noGroup,
   number: 0,
@@ -66,21 +73,21 @@ export const emptyMembership: Membership = {
   previous: [],
 };
 
-/** The members whose votes count. */
+/** Returns the members that have the voter role. */
 export const votersOf = (membership: Membership): readonly Member[] =>
   membership.members.filter((m) => m.role === 'voter');
 
-/** Only a store that a configuration names promises, votes and stands in it (S2). */
+/** True if the configuration names this store as a voter, so it may promise, vote and campaign. */
 export const isVoter = (
   membership: Membership,
   { self, store }: { readonly self: ReplicaId; readonly store: StoreId },
 ): boolean => memberOf(membership, self, store)?.role === 'voter';
 
-/** Their ids, but for one's own. */
+/** Returns the IDs of all members except `self`. */
 export const peerIdsOf = (members: readonly Member[], self: ReplicaId): readonly ReplicaId[] =>
   members.map(({ id }) => id).filter((id) => id !== self);
 
-/** The member whose id and store both match, or undefined: an id alone proves nothing (S2). */
+/** Finds the member with this ID and store. The ID alone does not identify a member. */
 export function memberOf(
   membership: Membership,
   id: ReplicaId,

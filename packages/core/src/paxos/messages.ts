@@ -1,68 +1,67 @@
 /**
- * What replicas of one configuration say to each other.
+ * The messages that replicas of one configuration exchange.
  *
- *   candidate                    the others               leader               the others
- *      │ ── pre-vote ───────────────▶ │                         │ ── 2a (slot 17) ───▶ │ vote, sync
- *      │ ◀─────────────── pre-vote-granted ─│                         │ ── 2a (slot 18) ───▶ │
- *      │ own promise durable       │                         │ ◀─ 2b (through 18) ─ │
- *      │ ── 1a ──────────────────▶ │ promise durable         │ quorum: 17, 18 decided
- *      │ ◀──────────── 1b / nack ──│                         │ ── 2a / heartbeat ─▶ │ execute
- *      │ more to tell: 1a again    │
- *      ▼ leads: 2a for what 1b's reported, no-op for holes   │ ◀─ heartbeat-reply, grant ─│
+ *   candidate                acceptors      leader                   followers
+ *      │ ── pre-vote ─────────▶ │              │ ── 2a (slot 17) ─────▶ │
+ *      │ ◀─ pre-vote-granted ── │              │ ── 2a (slot 18) ─────▶ │ persist votes
+ *      │ persist own promise    │              │ ◀─ 2b (through 18) ─── │
+ *      │ ── 1a ───────────────▶ │ persist      │ quorum: 17, 18 decided │
+ *      │ ◀─ 1b or nack ──────── │              │ ── 2a or heartbeat ──▶ │ execute
+ *      ▼ quorum: lead                          │ ◀─ heartbeat-reply ─── │
  *
- * Whoever missed slots asks any replica: learn-request ▸ learn-reply.
+ * A replica that missed slots can send a learn-request to any other replica.
  */
 import type { Ballot } from './ballot.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
-/** What one acceptor knows of one slot when it promises (P4). */
+/** What an acceptor knows about one slot at the time of its promise. */
 export type SlotReport =
   | { readonly slot: Slot; readonly state: 'voted'; readonly ballot: Ballot; readonly value: Value }
   | { readonly slot: Slot; readonly state: 'decided'; readonly value: Value }
-  /** A vote was cast here in `ballot`, but its value can no longer be read (S3). */
+  /** The acceptor voted in `ballot`, but the value cannot be read from its log. */
   | { readonly slot: Slot; readonly state: 'lost'; readonly ballot: Ballot };
 
-/** A proposer asks for promises for its ballot, and what is known from `fromSlot` on (P4). */
+/** Prepare: requests a promise for `ballot` and a report on the slots from `fromSlot` on. */
 export interface Phase1a {
   readonly kind: '1a';
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** The leader of this ballot, of no other, has given its lease up (L4); zero: of none. */
+  /** The one ballot whose leader has relinquished its lease, or `zeroBallot` if there is none. */
   readonly releasedLease: Ballot;
-  /** Room for what an application wants to send along; at most `cookieBytesMax`. */
+  /** Application data, at most `cookieBytesMax` bytes. */
   readonly cookie: Uint8Array;
 }
 
-/** A promise, or a part of one: it counts once every slot from the first 1a's on is told of. */
+/** A promise. A large one is split into parts and counts only when all parts have arrived. */
 export interface Phase1b {
   readonly kind: '1b';
   readonly ballot: Ballot;
-  /** The first slot that it tells of, as the 1a asked. */
+  /** The first slot that this part covers, as requested in the 1a. */
   readonly fromSlot: Slot;
-  /** The first slot that it knows of and leaves out, for the proposer to ask on from there. */
+  /** The first known slot that did not fit, if any. The proposer requests the rest from there. */
   readonly nextSlot: Slot | undefined;
-  /** Slots below are truncated here, so they are decided, but cannot be learned here (R7). */
+  /** The acceptor has truncated all earlier slots: they are decided, but it cannot serve them. */
   readonly firstSlot: Slot;
-  /** Every slot up to here is decided, and can be learned here from `firstSlot` on. */
+  /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
-  /** Every slot from max(fromSlot, decidedThrough + 1) to nextSlot that this acceptor knows of. */
+  /** Every known slot from max(fromSlot, decidedThrough + 1) up to, but excluding, `nextSlot`. */
   readonly reports: readonly SlotReport[];
 }
 
-/** "Every slot from the ballot's base to `through` is voted for or decided, durably" (P6). */
+/** Accepted: each slot from the ballot's base to `through` has a durable vote or decision. */
 export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
   readonly through: Slot;
-  /** 64 bits for the application, last value only. */
+  /** 64 bits of application data. The leader retains only the latest value. */
   readonly payload: bigint;
 }
 
 /**
- * "From when heartbeat `round` came I give no 1b against you, and do not stand against you, for its
- * leaseMs of my clock" (Q2). A restart must wait as long, so it must know how long.
+ * The sender will not promise to another proposer, or campaign itself, for `leaseMs` on its own
+ * clock after receiving heartbeat `round`. The duration is persisted to hold across a restart.
  */
 export interface LeaseGrant {
   readonly kind: 'lease-grant';
@@ -70,14 +69,14 @@ export interface LeaseGrant {
   readonly round: number;
 }
 
-/** Reveal what must not be forgotten: they leave only once it is durable (P2). */
+/** Messages that reveal persistent state, and so are sent only after that state is durable. */
 export type DurableMessage = Phase1a | Phase1b | Phase2b | LeaseGrant;
 
-/** A proposer asks for votes for one value in one slot (P3). Counts as hearing from the leader. */
+/** Accept: requests a vote for `value` in `slot`. Also resets the receiver's election timer. */
 export interface Phase2a {
   readonly kind: '2a';
   readonly ballot: Ballot;
-  /** The first slot that the proposer proposed in this ballot (P6). */
+  /** The first slot that the leader proposes in this ballot. */
   readonly base: Slot;
   readonly slot: Slot;
   readonly value: Value;
@@ -85,27 +84,27 @@ export interface Phase2a {
   readonly cookie: Uint8Array;
 }
 
-/** A higher ballot was promised: the one that is refused has no more to hope for here (P1). */
+/** Rejects a message because the acceptor has promised a higher ballot. */
 export interface Nack {
   readonly kind: 'nack';
-  /** The ballot that is refused. */
+  /** The rejected ballot. */
   readonly ballot: Ballot;
   readonly promised: Ballot;
 }
 
-/** "I lead in this ballot." Every one is answered, and with a 2b as well (L1, P6). */
+/** Asserts leadership in `ballot`. A voter responds with a heartbeat-reply and a 2b. */
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly ballot: Ballot;
   readonly base: Slot;
   readonly decidedThrough: Slot;
-  /** Counts up; the answers carry it back (Q1, Q2). */
+  /** An increasing number that heartbeat-replies and lease-grants echo. */
   readonly round: number;
-  /** The lease that it asks for, in milliseconds; 0: none (Q2). */
+  /** The requested lease duration in milliseconds, or 0 for no lease. */
   readonly leaseMs: number;
 }
 
-/** Between heartbeats, for followers to execute at once; not answered. */
+/** Announces decisions between heartbeats so that followers execute promptly. Has no reply. */
 export interface DecidedMessage {
   readonly kind: 'decided';
   readonly ballot: Ballot;
@@ -113,64 +112,64 @@ export interface DecidedMessage {
   readonly decidedThrough: Slot;
 }
 
-/** "I had promised nothing above this ballot when heartbeat `round` came." */
+/** Confirms that the sender had promised no higher ballot when it received heartbeat `round`. */
 export interface HeartbeatReply {
   readonly kind: 'heartbeat-reply';
   readonly ballot: Ballot;
   readonly round: number;
   readonly executedThrough: Slot;
-  /** Its medium has no room for more values (S5): it is no successor. */
+  /** The sender has no space for new values, so leadership must not be transferred to it. */
   readonly isDiskFull: boolean;
 }
 
-/** Pre-vote (L1): would you promise a ballot above this one? */
+/** Asks whether the receiver would promise a ballot above `ballot`. */
 export interface PreVoteRequest {
   readonly kind: 'pre-vote';
   readonly ballot: Ballot;
 }
-/** The answer to a pre-vote by whoever hears of no leader: that ballot may be exceeded (L1). */
+/** Grants a pre-vote: the sender has not heard from a leader recently. This is not a promise. */
 export interface PreVoteGranted {
   readonly kind: 'pre-vote-granted';
   readonly ballot: Ballot;
 }
 
-/** A leader's word to one member: stand at once, it gives its place up to it (L3, L4). */
+/** Transfers leadership: the leader of `ballot` asks the receiver to campaign immediately. */
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly ballot: Ballot;
 }
 
-/** Whoever missed slots asks for their values, any replica that may have them (R1). */
+/** Requests the decided values from `fromSlot` on. May be sent to any replica. */
 export interface LearnRequest {
   readonly kind: 'learn-request';
   readonly fromSlot: Slot;
-  /** The answer holds at most this many bytes of values, but at least one value if there is one. */
+  /** Limits the value bytes in the reply, which still includes at least one value if it can. */
   readonly bytesMax: number;
 }
-/** Of released slots only, and so whatever configuration either is in (R1). */
+/** Carries dispatched slots only, so it is valid across ballots and configurations. */
 export interface LearnReply {
   readonly kind: 'learn-reply';
   readonly fromSlot: Slot;
-  /** Decided values of consecutive slots from `fromSlot`; facts of the log, whatever the ballot. */
+  /** The decided values of consecutive slots, starting at `fromSlot`. */
   readonly values: readonly Value[];
   readonly firstSlot: Slot;
   readonly decidedThrough: Slot;
 }
 
-/** Asks a leader for a slot at which a read that began before the request is linearizable (Q1). */
+/** Asks the leader for a slot at which reads that began before this request are linearizable. */
 export interface ReadRequest {
   readonly kind: 'read-request';
   readonly number: number;
 }
-/** The answer of a leader to a read-request, under its number. */
+/** The response to the read-request with the same `number`. */
 export interface ReadReply {
   readonly kind: 'read-reply';
   readonly number: number;
-  /** Read after executing through here; undefined: refused, ask again. */
+  /** The slot to execute through before reading. Undefined if rejected; the sender retries. */
   readonly slot: Slot | undefined;
 }
 
-/** Promise nothing that a restart could break: they leave at once. */
+/** Messages that promise nothing a restart could break, and so are sent immediately. */
 export type VolatileMessage =
   | Phase2a
   | Nack
@@ -185,7 +184,7 @@ export type VolatileMessage =
   | ReadRequest
   | ReadReply;
 
-/** All that replicas of one configuration say to each other. */
+/** Any message between replicas of one configuration. */
 export type Message = DurableMessage | VolatileMessage;
-/** The name of each message, as the tables of the wire format have it. */
+/** The discriminant of `Message`, as listed in the wire format documentation. */
 export type MessageKind = Message['kind'];

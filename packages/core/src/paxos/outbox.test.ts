@@ -1,7 +1,8 @@
+/** Tests the collection of effects. */
 import { expect, test } from 'vitest';
 import { Outbox } from './outbox.ts';
 
-test('effects come in the order of their making, and a mark tells the later ones', () => {
+test('returns effects in the order they were added, in full or since a mark', () => {
   const out = new Outbox();
   out.add({ kind: 'alarm', reason: 'first' });
   const mark = out.length;

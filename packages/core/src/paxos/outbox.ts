@@ -1,12 +1,12 @@
+/** Collects the effects of one step, in order. */
 import type { Effect, Send } from './effect.ts';
 import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';
 import type { DurableMessage, VolatileMessage } from './messages.ts';
 
-/** What most steps give. */
+/** The shared result of steps without effects, which avoids an allocation. */
 export const noEffects: readonly Effect[] = [];
 
-/** Collects the effects of one step, in order. */
 export class Outbox {
   #effects: Effect[] = [];
 
@@ -22,17 +22,16 @@ export class Outbox {
     this.#effects.push({ kind: 'persist', records, then });
   }
 
-  /** How many effects there are so far: a mark for `since`. */
+  /** The number of effects so far, usable as a mark for `since`. */
   get length(): number {
     return this.#effects.length;
   }
 
-  /** The effects that came after the mark. */
   since(mark: number): readonly Effect[] {
     return this.#effects.slice(mark);
   }
 
-  /** The effects so far; the next step begins with none. */
+  /** Returns the collected effects and empties the outbox. */
   drain(): readonly Effect[] {
     const effects = this.#effects;
     if (effects.length === 0) return noEffects;

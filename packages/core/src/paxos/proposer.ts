@@ -1,14 +1,15 @@
+/** The proposer role: runs both phases and counts votes (Paxos Made Simple, 2.2 and 3). */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
-import type { Adoption } from './election/adoption.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
-import { Candidacy } from './election/candidacy.ts';
 import { leadClauses, type LeadStep } from './contracts/lead.ts';
+import type { Adoption } from './election/adoption.ts';
+import { Candidacy } from './election/candidacy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
-import { LeaderReads } from './reads/leader-reads.ts';
 import type { Learner } from './learner.ts';
-import type { Membership, ReplicaId } from './membership.ts';
-import type { LeaseGrant, Heartbeat, HeartbeatReply, Phase1b, Phase2b } from './messages.ts';
+import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
+import type { Heartbeat, HeartbeatReply, LeaseGrant, Phase1b, Phase2b } from './messages.ts';
+import { LeaderReads } from './reads/leader-reads.ts';
 import type { Outbox } from './outbox.ts';
 import type { FollowerProgress } from './follower-progress.ts';
 import type { Quorum } from './quorum.ts';
@@ -24,12 +25,11 @@ export interface ProposerOptions {
   readonly learner: Learner;
 }
 
-/** Phase 1, phase 2, and which value for which slot (Paxos Made Simple, 2.2 and 3; P4, P5, P8). */
 export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
   readonly #others: readonly ReplicaId[];
   readonly #followers: FollowerTracker;
-  /** Proposed in this ballot and not yet decided, in slot order. */
+  /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
   #ballot: Ballot = zeroBallot;
   #candidacy: Candidacy | undefined;
@@ -38,20 +38,20 @@ export class Proposer implements LeaderState {
   #barrier: Slot = 0;
   #nextSlot: Slot = 0;
   #stopProposed = false;
-  /** The leader's own votes that its log has confirmed (P5). */
+  /** The leader's own watermark. Its votes count only once they are durable. */
   #ownThrough: Slot = 0;
-  /** Since when its own log has owed it something. */
-  #ownSinceMs = 0;
+  /** When the leader's own log last made progress, or was given work while idle. */
+  #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
-  #toldDecided: Slot = 0;
+  #announcedThrough: Slot = 0;
   #learningSinceMs = 0;
-  /** Room for what an application wants to send with every 1a and 2a. */
+  /** Application data, sent with every 1a and 2a. */
   cookie: Uint8Array = new Uint8Array(0);
 
   constructor(options: ProposerOptions) {
     this.#options = options;
     const { learner, membership, settings } = options;
-    this.#others = membership.members.map((m) => m.id).filter((id) => id !== settings.self);
+    this.#others = peerIdsOf(membership.members, settings.self);
     this.#followers = new FollowerTracker(this, settings, learner, this.#others);
   }
 
@@ -63,6 +63,7 @@ export class Proposer implements LeaderState {
     return this.#base;
   }
 
+  /** The last slot adopted in phase 1. Earlier leaders cannot have decided anything after it. */
   get barrier(): Slot {
     return this.#barrier;
   }
@@ -79,7 +80,7 @@ export class Proposer implements LeaderState {
     return this.#candidacy !== undefined;
   }
 
-  /** Stands, but its log has not yet said so: its 1a's have not left. */
+  /** True while a candidate's own promise is being written, so no 1a has been sent yet. */
   get isPersistingPromise(): boolean {
     return this.#candidacy?.isPersistingPromise ?? false;
   }
@@ -88,50 +89,46 @@ export class Proposer implements LeaderState {
     return this.isLeading ? this.#nextSlot - 1 : 0;
   }
 
-  /** How many slots may be proposed now. */
+  /** The number of slots that may be proposed now. */
   get freeSlots(): number {
     if (!this.isLeading || this.#stopProposed) return 0;
-    const { slotsInFlightMax, voteAheadSlotsMax } = this.#options.settings.limits;
-    // What is decided, but waits for an earlier slot to be learned, takes memory too.
-    const ahead =
-      this.#nextSlot - Math.max(this.#options.learner.dispatchedThrough + 1, this.#base);
+    const { learner, settings } = this.#options;
+    const { slotsInFlightMax, voteAheadSlotsMax } = settings.limits;
+    // Decided slots that wait for an earlier slot to be learned also take memory.
+    const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
   }
 
-  /** What was proposed or decided there, if it is at hand. */
+  /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined {
     return this.#proposed.get(slot) ?? this.#options.learner.valueOf(slot);
   }
 
-  /** Phase 1a, in a ballot above everything seen. The leader of `freed` has given its lease up. */
-  startPhase1(round: number, nowMs: number, out: Outbox, freed = zeroBallot): void {
+  /** `round` must exceed every round seen. The leader of `releasedLease` gave up its lease. */
+  startPhase1(round: number, nowMs: number, out: Outbox, releasedLease = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
     this.stepDown();
-    this.#ballot = { configuration: membership.number, round, proposer: settings.self };
-    const floor = Math.max(learner.dispatchedThrough + 1, membership.firstSlot, acceptor.firstSlot);
+    const ballot = { configuration: membership.number, round, proposer: settings.self };
+    this.#ballot = ballot;
     this.#learningSinceMs = nowMs;
-    const asked = {
-      quorum,
-      acceptor,
-      others: this.#others,
-      cookie: this.cookie,
-      releasedLease: freed,
-    };
-    this.#candidacy = new Candidacy({ ...asked, ballot: this.#ballot, fromSlot: floor }, out);
-    ensures(() => compareBallots(this.#ballot, before) > 0, 'stand-5 a ballot is used once (P1)');
+    const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
+    const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
+    const request = { ballot, fromSlot, cookie: this.cookie, releasedLease };
+    this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#others }, out);
+    ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(
       () => !this.isLeading && this.#proposed.size === 0 && this.#followers.count === 0,
-      'stand-6 nothing of an earlier ballot is counted in the next (P5)',
+      'campaign-6 no state from an earlier ballot carries over (P5)',
     );
   }
 
-  /** False if there is nothing to ask for, or it was asked for in vain: time to stand anew. */
+  /** Returns false if not a candidate, or if phase 1 is stuck and needs a new ballot. */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
   }
 
-  /** True if a quorum has promised, and this replica leads now. */
+  /** Returns true if this 1b completes phase 1 and makes the replica leader. */
   on1b(from: ReplicaId, message: Phase1b, nowMs: number, out: Outbox): boolean {
     const candidacy = this.#candidacy;
     if (candidacy === undefined || !sameBallot(message.ballot, this.#ballot)) return false;
@@ -145,8 +142,8 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * What it has learned since it stood says that somebody leads, or led, above it: a decided value
-   * that the promises do not tell of. It may not propose anything else there (P8).
+   * True if this replica has since learned a decided value that the promises do not include. A
+   * higher ballot must have decided it, and proposing anything else in that slot would be unsafe.
    */
   #isOutdated({ base, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
@@ -156,54 +153,46 @@ export class Proposer implements LeaderState {
     return false;
   }
 
-  /** Proposes in the next slot; its own vote is on its way to the log meanwhile. */
+  /** Proposes `value` in the next slot. The leader's own vote is written in parallel. */
   propose(value: Value, nowMs: number, out: Outbox): void {
-    const { learner: known } = this.#options;
-    requires(() => this.#nextSlot > known.dispatchedThrough, 'propose-1 not over a decision (P8)');
+    const { acceptor, learner } = this.#options;
+    requires(() => this.#nextSlot > learner.dispatchedThrough, 'propose-1 not yet dispatched (P8)');
     requires(
-      () => sameValue(known.valueOf(this.#nextSlot) ?? value, value),
-      'propose-2 nor another value where one is known to be decided (P8)',
+      () => sameValue(learner.valueOf(this.#nextSlot) ?? value, value),
+      'propose-2 the value does not conflict with a known decision (P8)',
     );
     requires(() => this.isLeading, 'propose-3 only after phase 1 (P4)');
     requires(() => !this.#stopProposed, 'propose-4 not past a stop (R9)');
-    const { acceptor } = this.#options;
     const slot = this.#nextSlot;
-    if (this.#ownThrough === slot - 1) this.#ownSinceMs = nowMs;
+    if (this.#ownThrough === slot - 1) this.#ownProgressAtMs = nowMs;
     this.#nextSlot = slot + 1;
     if (valueKindOf(value) === 'stop') {
       this.#stopProposed = true;
-      // Once it is decided others may lead what comes after it, and owe this ballot nothing (R10).
+      // Once the stop is decided, the next configuration can elect a leader despite this lease.
       this.#reads?.lease.relinquish();
     }
     this.#proposed.set(slot, value);
     this.#followers.replicateToAll(nowMs, out);
-    this.#toldDecided = this.#options.learner.dispatchedThrough;
-    if (this.#options.learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
+    this.#announcedThrough = learner.dispatchedThrough;
+    if (learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
     else acceptor.vote(this.#ballot, this.#base, slot, value, out);
-    ensures(
-      () => this.#nextSlot === slot + 1,
-      'propose-5 each slot is proposed once in a ballot (P3)',
-    );
+    ensures(() => this.#nextSlot === slot + 1, 'propose-5 each slot is proposed once (P3)');
     ensures(
       () => valueKindOf(value) !== 'stop' || this.freeSlots === 0,
       'propose-6 a stop closes the window (R9)',
     );
   }
 
-  /** True if it was about this ballot: whoever counts must look what is decided now. */
-  on2b(
-    from: ReplicaId,
-    { ballot, through, payload }: Phase2b,
-    nowMs: number,
-    out: Outbox,
-  ): boolean {
+  /** Returns true if the 2b is for this ballot, in which case the caller runs `countVotes`. */
+  on2b(from: ReplicaId, message: Phase2b, nowMs: number, out: Outbox): boolean {
+    const { ballot, through, payload } = message;
     if (!this.isLeading || !sameBallot(ballot, this.#ballot)) return false;
     if (from === this.#options.settings.self) {
-      if (through > this.#ownThrough) this.#ownSinceMs = nowMs;
+      if (through > this.#ownThrough) this.#ownProgressAtMs = nowMs;
       this.#ownThrough = Math.max(this.#ownThrough, through);
       ensures(
         () => through < this.#nextSlot || through <= this.#options.learner.dispatchedThrough,
-        'count-2 the leader’s own vote counts once its own log has said so (P5)',
+        'count-2 the leader’s own watermark covers only proposed or dispatched slots (P5)',
       );
     } else {
       const progress = this.#followers.get(from);
@@ -215,14 +204,14 @@ export class Proposer implements LeaderState {
     return true;
   }
 
-  /** Counts watermarks: a slot is decided when a quorum has everything up to it (P5, P6). */
+  /** Decides every slot up to the highest watermark that a quorum has reached. */
   countVotes(): void {
-    requires(() => this.isLeading, 'count-3 only a leader counts, in its own ballot (P5)');
+    requires(() => this.isLeading, 'count-3 only a leader counts votes (P5)');
     const { learner, quorum } = this.#options;
-    const through = quorum.highestReached((m) => this.#heldBy(m));
+    const through = quorum.highestReached((m) => this.#watermarkOf(m));
     ensures(
-      () => this.#countHolding(through) >= quorum.size,
-      'count-1 a quorum of distinct voters has every decided slot in its log (P5)',
+      () => this.#countVotersAt(through) >= quorum.size,
+      'count-1 every decided slot is durable on a quorum of distinct voters (P5)',
       () => through >= this.#base,
     );
     for (const [slot, value] of this.#proposed) {
@@ -232,24 +221,23 @@ export class Proposer implements LeaderState {
     }
     ensures(
       () => [...this.#proposed.keys()].every((slot) => slot > through),
-      'count-4 everything that a quorum holds is decided at once (P5)',
+      'count-4 every slot that a quorum holds is decided immediately (P5)',
     );
   }
 
-  /** Through where a member says that it holds everything from the base on. */
-  #heldBy(id: ReplicaId): Slot {
+  #watermarkOf(id: ReplicaId): Slot {
     const { self } = this.#options.settings;
     return id === self ? this.#ownThrough : (this.#followers.get(id)?.through ?? 0);
   }
 
-  #countHolding(through: Slot): number {
+  #countVotersAt(through: Slot): number {
     const { voters } = this.#options.quorum;
-    return new Set(voters.filter((id) => this.#heldBy(id) >= through)).size;
+    return new Set(voters.filter((id) => this.#watermarkOf(id) >= through)).size;
   }
 
   /**
-   * A decided value came from elsewhere. A leader that learns another value for a slot from its
-   * base on, or a decision for a slot that it has not proposed, is no leader (P8).
+   * True if a value decided elsewhere proves that this leader was deposed: the slot is at or above
+   * its base, and it has proposed a different value there or none yet.
    */
   contradicts(slot: Slot, value: Value): boolean {
     if (!this.isLeading || slot < this.#base) return false;
@@ -268,13 +256,13 @@ export class Proposer implements LeaderState {
     this.#reads.onHeartbeatReply(from, message.round);
   }
 
-  /** A grant of another ballot, or of a round that was not begun, is of no use (Q2). */
+  /** Ignores grants for another ballot or for a round that has not started. */
   onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;
     if (this.#others.includes(from) && round <= this.#reads.round) this.#reads.onGrant(from, round);
   }
 
-  /** Heartbeats in time, and again what got lost. */
+  /** Retransmits unacknowledged proposals and sends a heartbeat if one is due. */
   onTick(nowMs: number, out: Outbox): void {
     if (!this.isLeading) return;
     this.#followers.onTick(nowMs, out);
@@ -283,18 +271,18 @@ export class Proposer implements LeaderState {
     }
   }
 
-  /** For how long its own log has owed it something; 0 if it owes nothing (L3). */
+  /** How long the leader's own log has had pending votes without progress; 0 if it has none. */
   ownOutstandingMs(nowMs: number): number {
     if (!this.isLeading || this.#ownThrough >= this.#nextSlot - 1) return 0;
-    return nowMs - this.#ownSinceMs;
+    return nowMs - this.#ownProgressAtMs;
   }
 
-  /** True if a quorum has answered a heartbeat that is not older than this. */
+  /** True if a quorum has replied to a heartbeat sent within the last `withinMs`. */
   hasQuorum(withinMs: number, nowMs: number): boolean {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
-  /** Voters that answer, and hold everything that is decided here. */
+  /** The responsive voters that hold every slot dispatched here. */
   transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner, quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
@@ -307,24 +295,24 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** A leader that cannot learn what lies below its base has to stand again (R7). */
+  /** True if the leader cannot learn the slots below its base and has to campaign again. */
   isLearningStalled(nowMs: number): boolean {
     return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
   }
 
-  /** For how long it has learned nothing of what it lacks below its base; 0 if it lacks nothing. */
+  /** Time since the leader last learned a missing slot below its base; 0 if none is missing. */
   learnStalledMs(nowMs: number): number {
     if (!this.isLeading || this.#options.learner.dispatchedThrough + 1 >= this.#base) return 0;
     return nowMs - this.#learningSinceMs;
   }
 
-  /** Learning goes on: the stall is counted from here. */
+  /** Restarts the timer behind `learnStalledMs`. */
   onLearned(nowMs: number): void {
     this.#learningSinceMs = nowMs;
   }
 
   sendHeartbeat(nowMs: number, out: Outbox): void {
-    requires(() => this.isLeading, 'beat-1 only a leader beats (P6)');
+    requires(() => this.isLeading, 'heartbeat-1 only a leader sends heartbeats (P6)');
     const message: Heartbeat = {
       kind: 'heartbeat',
       ballot: this.#ballot,
@@ -334,15 +322,15 @@ export class Proposer implements LeaderState {
       leaseMs: this.#reads?.lease.requestedMs ?? 0,
     };
     this.#heartbeatAtMs = nowMs;
-    this.#toldDecided = message.decidedThrough;
+    this.#announcedThrough = message.decidedThrough;
     for (const to of this.#others) out.send(to, message);
   }
 
-  /** Followers execute as soon as they are told: by the next 2a, or else by a word of its own. */
+  /** Announces the decisions that no 2a or heartbeat has carried, so followers can execute them. */
   onTurnEnd(out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
-    if (!this.isLeading || decidedThrough <= this.#toldDecided) return;
-    this.#toldDecided = decidedThrough;
+    if (!this.isLeading || decidedThrough <= this.#announcedThrough) return;
+    this.#announcedThrough = decidedThrough;
     const { ballot, base } = this;
     for (const to of this.#others) out.send(to, { kind: 'decided', ballot, base, decidedThrough });
   }
@@ -356,21 +344,21 @@ export class Proposer implements LeaderState {
     this.#ownThrough = 0;
   }
 
-  /** For status: how far each follower is. */
+  /** Exposes a follower's progress for status reports. */
   progressOf(id: ReplicaId): FollowerProgress | undefined {
     return this.#followers.get(id);
   }
 
   #startPhase2({ base, values, decided }: Adoption, nowMs: number, out: Outbox): void {
     const { learner, quorum, settings } = this.#options;
-    requires(() => this.isCandidate, 'lead-7 nobody leads but from phase 1 (P4)');
+    requires(() => this.isCandidate, 'lead-7 only a candidate becomes leader (P4)');
     this.#candidacy = undefined;
     this.#reads = new LeaderReads(settings.self, quorum, nowMs, settings.lease);
     this.#base = base;
     this.#nextSlot = base;
     this.#barrier = base + values.length - 1;
     this.#ownThrough = base - 1;
-    this.#toldDecided = 0;
+    this.#announcedThrough = 0;
     this.#followers.begin(base, nowMs);
     this.sendHeartbeat(nowMs, out);
     for (const [slot, value] of decided) {
@@ -379,12 +367,12 @@ export class Proposer implements LeaderState {
       learner.decide(slot, value);
     }
     for (const value of values) if (!this.#stopProposed) this.propose(value, nowMs, out);
-    // Nothing past an adopted stop was proposed: it is void (R9).
+    // Values after an adopted stop are void and were not proposed.
     this.#barrier = this.#nextSlot - 1;
-    ensuresAll(leadClauses, () => this.#leadStep({ base, values, decided }));
+    ensuresAll(leadClauses, () => this.#captureLeadStep({ base, values, decided }));
   }
 
-  #leadStep(adoption: Adoption): LeadStep {
+  #captureLeadStep(adoption: Adoption): LeadStep {
     return {
       adoption,
       dispatchedThrough: this.#options.learner.dispatchedThrough,

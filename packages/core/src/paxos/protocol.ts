@@ -1,4 +1,5 @@
-import type { Ballot, LeaderView } from './ballot.ts';
+/** The interface between the engine and the protocol, and the state that a protocol starts from. */
+import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
@@ -7,75 +8,75 @@ import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
 /**
- * The one shape of everything that decides. Pure: the same inputs at the same times give the same
- * effects. `nowMs` is monotonic and read after the input was taken from the queue (L5).
+ * Implemented by `MultiPaxos` and by the layers that wrap it. It performs no I/O and is
+ * deterministic: the same inputs at the same times produce the same effects.
  */
 export interface Protocol {
-  /** Takes one input in; the effects are to be performed in their order. */
+  /**
+   * Handles one input and returns effects that must be performed in order. `nowMs` is monotonic
+   * time, read after the input was dequeued.
+   */
   step(input: Input, nowMs: number): readonly Effect[];
   readonly view: ReplicaView;
-  /**
-   * It leads or follows, and nothing is on its way through it: whoever stops its ticks now keeps
-   * nobody waiting.
-   */
+  /** True if the replica leads or follows and has no pending work, so its ticks can stop. */
   readonly isIdle: boolean;
 }
 
-/** What it does in its ballot; `asking` is before it stands (L1), `phase2` is leading. */
+/** A `pre-candidate` collects pre-votes, `phase1` is a candidate, and `phase2` is a leader. */
 export type Role = 'follower' | 'pre-candidate' | 'phase1' | 'phase2';
 
-/** What a host may know of a replica. Read only; true until the next `step`. */
+/** The protocol state that the engine can read. Valid until the next `step`. */
 export interface ReplicaView {
   readonly role: Role;
-  /** The ballot this replica stands or leads in, the last one if it does neither. */
+  /** The ballot that this replica campaigns or leads in, or else the last one it used. */
   readonly ballot: Ballot;
   readonly promised: Ballot;
-  /** False: its store is not named by the configuration, so it learns and executes only (S2). */
+  /** False if this store may not vote, in which case the replica only learns and executes. */
   readonly isVoter: boolean;
   readonly leader: LeaderView | undefined;
   readonly membership: Membership;
   readonly firstSlot: Slot;
-  /** Handed to the state machine. */
+  /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
-  /** Reported back by the state machine. */
+  /** The last slot that the state machine has reported as executed. */
   readonly executedThrough: Slot;
-  /** The last slot proposed by this leader; 0 if it does not lead. */
+  /** The last slot that this leader proposed; 0 if the replica is not the leader. */
   readonly proposedThrough: Slot;
-  /** How many slots a leader may propose now; 0 if it does not lead. */
+  /** The number of slots that may be proposed now; 0 if the replica is not the leader. */
   readonly freeSlots: number;
 }
 
-/** What a log gives back at start (P11). */
+/** The protocol state recovered from the log at startup. */
 export interface RestoredState {
   readonly promised: Ballot;
-  /** Newest votes above `decidedThrough`. */
+  /** The newest vote in each slot above `decidedThrough`. */
   readonly votes: ReadonlyMap<Slot, Vote>;
-  /** Learned above `decidedThrough`. */
+  /** The decided values above `decidedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
-  /** Voted, but unreadable (S3). */
+  /** The ballots of votes whose values cannot be read. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly firstSlot: Slot;
-  /** Every slot up to here is decided, and executed by the state machine. */
+  /** Every slot up to this one is decided and has been dispatched to the state machine. */
   readonly decidedThrough: Slot;
-  /** What the state machine has executed of it, if that is less: the rest is on its way there. */
+  /** The last slot that the state machine has finished. Defaults to `decidedThrough`. */
   readonly executedThrough?: Slot;
-  /** The longest lease that was ever granted, in milliseconds; 0: none (Q2). */
+  /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * Its store is given a vote that it did not have when it started, and may be an older copy of one
-   * that had it: it neither promises nor votes before it is `admitted` (S2a).
+   * The store became a voter after startup and may have been rolled back, so it must not promise or
+   * vote before the `admitted` input.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
-   * The state that the log goes on behind is lost: nothing was executed, whatever `decidedThrough`
-   * says. A layer gets a state before any protocol of its own begins (S6).
+   * The state that precedes the log is lost, so nothing has been executed, regardless of
+   * `decidedThrough`. A layer must obtain a snapshot before it creates the inner protocol.
    */
   readonly isAwaitingSnapshot?: true;
 }
 
-/** What a new store gives back. */
+/** The state of a new store. */
 export const emptyRestoredState: RestoredState = {
-  promised: { configuration: 0, round: 0, proposer: 0 },
+  promised: zeroBallot,
   votes: new Map(),
   decided: new Map(),
   lost: new Map(),
@@ -84,11 +85,11 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Who a replica is. A renewed store has another `store`. */
+/** Identifies a replica. `store` changes when the store is renewed. */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;
 }
 
-/** Makes what decides for one configuration, from what the log remembers. */
+/** Creates the protocol for one configuration from the recovered state. */
 export type ProtocolFactory = (membership: Membership, restored: RestoredState) => Protocol;

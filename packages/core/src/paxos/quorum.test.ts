@@ -1,15 +1,16 @@
+/** Tests majority quorums. */
 import { expect, test } from 'vitest';
 import { emptyMembership } from './membership.ts';
 import { Quorum, quorumSizeOf } from './quorum.ts';
 import { group, member } from '../../test/paxos/fixture.ts';
 
 test('a quorum is any majority', () => {
-  // One less, and two quorums might share nobody.
+  // With one voter fewer, two quorums could be disjoint.
   expect([1, 2, 3, 4, 5, 6, 7].map(quorumSizeOf)).toEqual([1, 2, 2, 3, 3, 4, 4]);
 });
 
-test('only voters count, and each once', () => {
-  // Observers and strangers are no part of it (P5).
+test('counts only voters toward a quorum', () => {
+  // Observers and non-members do not count (P5).
   const members = [member(1), member(2), member(3), member(4, 'observer')];
   const quorum = new Quorum(group(4, { members }));
   expect(quorum.voters).toEqual([1, 2, 3]);
@@ -18,14 +19,14 @@ test('only voters count, and each once', () => {
   expect(quorum.isMetBy(new Set([1, 3]))).toBe(true);
 });
 
-test('a member that is listed twice is one voter', () => {
+test('counts a member that is listed twice as one voter', () => {
   const quorum = new Quorum(group(2, { members: [member(1), member(1), member(2)] }));
   expect(quorum.size).toBe(2);
   expect(quorum.isMetBy(new Set([1]))).toBe(false);
 });
 
-test('a quorum has reached what the majority has reached', () => {
-  // Of three: the second highest. Of four: the third highest, because two are no majority.
+test('returns the highest number that a majority has reached', () => {
+  // The second highest of three, and the third highest of four, where two are not a majority.
   const reached = (count: number, through: readonly number[]) =>
     new Quorum(group(count)).highestReached((voter) => through[voter - 1] ?? 0);
   expect(reached(3, [5, 9, 2])).toBe(5);
@@ -35,9 +36,9 @@ test('a quorum has reached what the majority has reached', () => {
   expect(reached(3, [10, 9, 100])).toBe(10);
 });
 
-test('without voters there is no quorum', () => {
-  // Whoever knows no configuration decides nothing (S10).
-  const nobody = new Quorum(emptyMembership);
-  expect(nobody.isMetBy(new Set())).toBe(false);
-  expect(nobody.highestReached(() => 7)).toBe(-Infinity);
+test('has no quorum without voters', () => {
+  // A replica without a configuration must not decide anything (S10).
+  const quorum = new Quorum(emptyMembership);
+  expect(quorum.isMetBy(new Set())).toBe(false);
+  expect(quorum.highestReached(() => 7)).toBe(-Infinity);
 });

@@ -1,10 +1,10 @@
-import type { Membership, ReplicaId } from './membership.ts';
-import { votersOf } from './membership.ts';
+/** Majority quorums. */
+import { type Membership, type ReplicaId, votersOf } from './membership.ts';
 
-/** Any majority of `count` voters: two of them always share a voter. */
+/** The size of a majority of `count` voters. Any two majorities share a voter. */
 export const quorumSizeOf = (count: number): number => Math.floor(count / 2) + 1;
 
-/** Who votes in one configuration, and how many of them decide. Counts each voter once (P5). */
+/** The distinct voters of a configuration, and how many of them form a quorum. */
 export class Quorum {
   readonly voters: readonly ReplicaId[];
   readonly size: number;
@@ -14,23 +14,22 @@ export class Quorum {
     this.size = quorumSizeOf(this.voters.length);
   }
 
-  /** True if a quorum of distinct voters is among `ids`. An empty configuration has no quorum. */
+  /** True if `ids` includes a quorum of voters. An empty configuration has no quorum. */
   isMetBy(ids: ReadonlySet<ReplicaId>): boolean {
     let count = 0;
     for (const voter of this.voters) if (ids.has(voter)) count += 1;
     return this.voters.length > 0 && count >= this.size;
   }
 
-  /** The highest value that a quorum of voters has reached; who reported nothing counts lowest. */
-  highestReached(reported: (voter: ReplicaId) => number): number {
-    // In order as they come: this is asked all the time, and of few.
+  /** The highest number that a quorum of voters has reached; -Infinity if there are no voters. */
+  highestReached(progressOf: (voter: ReplicaId) => number): number {
+    // Insertion sort, descending: this is a hot path and there are few voters.
     const values: number[] = [];
     for (const voter of this.voters) {
-      const value = reported(voter);
-      let at = values.length;
-      for (; at > 0 && (values[at - 1] as number) < value; at -= 1)
-        values[at] = values[at - 1] as number;
-      values[at] = value;
+      const value = progressOf(voter);
+      let i = values.length;
+      for (; i > 0 && (values[i - 1] as number) < value; i--) values[i] = values[i - 1] as number;
+      values[i] = value;
     }
     return values[this.size - 1] ?? -Infinity;
   }

@@ -1,3 +1,4 @@
+/** Creates the Paxos roles of a replica, and applies changes that span several of them. */
 import { requires } from '@rsl/contracts';
 import { Acceptor } from './acceptor.ts';
 import { Election } from './election/election.ts';
@@ -12,7 +13,6 @@ import { Quorum } from './quorum.ts';
 import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
 
-/** The roles that one replica plays, each knowing those it may ask. */
 export interface Roles {
   readonly executor: Executor;
   readonly learner: Learner;
@@ -22,28 +22,24 @@ export interface Roles {
   readonly leaseGrantor: LeaseGrantor;
 }
 
-/** All of them go on behind a durable snapshot of `slot`, the executor first (R8). */
-export function installSnapshot(
-  { acceptor, executor, learner }: Roles,
-  slot: Slot,
-  out: Outbox,
-): void {
-  executor.onInstalled(slot);
-  learner.onInstalled(slot);
-  acceptor.onInstalled(slot);
-  // What came before is in the snapshot, and the log may have a hole there.
+/** Advances every role past a durable snapshot of `slot`. The executor must go first. */
+export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
+  roles.executor.onInstalled(slot);
+  roles.learner.onInstalled(slot);
+  roles.acceptor.onInstalled(slot);
+  // The snapshot covers all earlier slots, and the log may have gaps among them.
   out.add({ kind: 'installed', slot });
   out.add({ kind: 'truncate-log', before: slot + 1 });
 }
 
-/** Forgets executed slots; what cannot go yet stays. */
+/** Drops the slots below `before`. Does nothing unless all of them have been executed. */
 export function truncateLog({ acceptor, executor }: Roles, before: Slot, out: Outbox): void {
   if (before <= acceptor.firstSlot || before > executor.executedThrough + 1) return;
   acceptor.truncate(before);
   out.add({ kind: 'truncate-log', before });
 }
 
-/** The roles of a replica that begins with what its log gave back. */
+/** Creates the roles from the state recovered from the log. */
 export function createRoles(
   membership: Membership,
   restored: RestoredState,
@@ -51,14 +47,14 @@ export function createRoles(
   nowMs: number,
 ): Roles {
   const { decidedThrough, firstSlot, promised, votes, lost } = restored;
-  requires(() => !restored.isAwaitingSnapshot, 'start-2 nothing begins without a state (S6)');
-  requires(() => decidedThrough + 1 >= firstSlot, 'start-1 nothing undecided was cut (P11)');
+  requires(() => !restored.isAwaitingSnapshot, 'start-2 the state is not missing (S6)');
+  requires(() => decidedThrough + 1 >= firstSlot, 'start-1 no undecided slot is truncated (P11)');
   const { self, limits, timings, random } = settings;
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
   const quorum = new Quorum(membership);
   const executor = new Executor(membership, decidedThrough, restored.executedThrough);
   const learner = new Learner(executor, restored.decided, limits.cacheBytesMax);
-  // Whoever is in a configuration knows that the one before has ended, if nothing else (R4).
+  // This configuration exists, so every slot before it must be decided.
   learner.noteDecidedThrough(membership.firstSlot - 1);
   const acceptor = new Acceptor({
     self,

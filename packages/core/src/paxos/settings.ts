@@ -1,15 +1,16 @@
+/** The settings that all roles of a replica share. */
 import type { Limits, Timings } from '../limits.ts';
-import type { Random } from '../ports/random.ts';
-import type { LeaseTerms } from './reads/lease.ts';
 import type { ReplicaId, StoreId } from './membership.ts';
+import type { Random } from './random.ts';
+import type { LeaseTerms } from './reads/lease.ts';
 
-/** What every role is told when it begins. */
+/** The identity, tuning and source of randomness of a `MultiPaxos` instance. */
 export interface PaxosSettings {
   readonly self: ReplicaId;
   readonly store: StoreId;
   readonly limits: Limits;
   readonly timings: Timings;
   readonly random: Random;
-  /** As leader it asks for leases (Q2). Without them it grants those that others ask for. */
+  /** The lease to request when leading. A replica grants leases to others even without this. */
   readonly lease?: LeaseTerms;
 }

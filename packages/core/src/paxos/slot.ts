@@ -1,13 +1,15 @@
+/** Positions in the replicated log. */
+
 /**
- * A position in the replicated log, 1, 2, 3 …; 0 means "before the first". A safe integer (below
- * 2^53): at a million slots a second that lasts 285 years. One slot holds one value, which holds
- * any number of commands.
+ * A position in the replicated log, starting at 1; 0 means "before the first slot". It is a safe
+ * integer (below 2^53), enough for 285 years at a million slots per second. A slot holds one value,
+ * which holds any number of commands.
  */
 export type Slot = number;
 
-/** Before the first slot. */
+/** The position before the first slot. */
 export const noSlot: Slot = 0;
 
-/** True for a safe integer from 0 on: for guards of what comes from outside. */
+/** True for a non-negative safe integer. Use it to validate untrusted input. */
 export const isSlot = (value: unknown): value is Slot =>
   Number.isSafeInteger(value) && (value as number) >= 0;

@@ -1,68 +1,68 @@
 /**
- * Connections between clients and replicas. Not between replicas: there frames may be lost, and two
- * lanes overtake each other (`Transport`). Here a frame arrives in order or the connection breaks.
+ * The port for connections between clients and replicas. Unlike `Transport`, it is reliable: frames
+ * arrive in order, or the connection is closed.
  */
 
-/** What happens on one connection. Nothing comes after `closed`. */
+/** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
-  /** `frame` is valid only during the call. If it throws, the connection is closed. */
+  /** A frame arrived. It is valid only during the call. Throwing closes the connection. */
   frame(frame: Uint8Array): void;
-  /** Follows a `send` that returned false: there is room again, also for what was refused. */
+  /** Follows a `send` that returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
-   * It is over, once; not told to whoever closed it. Whatever the error is: `connectClient` gives
-   * it to callers as a cause only.
+   * The connection ended. Called at most once, and not on the side that called `close`. `error` may
+   * be of any type: `connectClient` exposes it only as the `cause` of its own errors.
    */
   closed(error: Error | undefined): void;
 }
 
-/** One side of a connection. */
+/** One end of a client connection. */
 export interface ClientConnection {
-  /** Where the other side is, for logs. */
+  /** The address of the other end, for logging. */
   readonly remote: string;
   /**
-   * Queues one frame, the parts one after the other, or returns false: more than
-   * `sendQueueBytesMax` would wait, or it is over, or not open; nothing was queued. The caller
-   * never writes the parts again. RangeError unless a frame is 1 … `frameBytesMax` bytes long, of
-   * the side that takes less.
+   * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
+   * Returns false and queues nothing if the connection is not open or the queue would exceed
+   * `sendQueueBytesMax`. Throws RangeError unless the frame is 1 … `frameBytesMax` bytes long,
+   * using the lower limit of the two ends.
    */
   send(parts: readonly Uint8Array[]): boolean;
-  /** Bytes that wait to be sent. */
+  /** The number of bytes waiting to be sent. */
   readonly queuedBytes: number;
-  /** No more frames are taken in until `resume`; what has arrived by then may still come. */
+  /** Stops reading until `resume`. Frames that have already arrived may still be delivered. */
   pause(): void;
-  /** Frames come again, those first that have waited. */
+  /** Resumes reading, starting with the frames that were held back. */
   resume(): void;
-  /** Sends what is queued, if it can at once, and ends. No event comes after it. */
+  /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */
   close(): void;
 }
 
-/** A replica's side. */
+/** The replica's side of a client transport. */
 export interface ClientListener {
-  /** The address that clients can reach, for example `127.0.0.1:7501`. */
+  /** The address that clients can connect to, for example `127.0.0.1:7501`. */
   readonly address: string;
   /**
-   * Takes connections in from now on, and none before; each is given to `accept`, which gives what
-   * is to hear of it. Called once.
+   * Starts accepting connections; none is accepted earlier. `accept` is called for each one and
+   * returns its event handlers. Call `serve` only once.
    */
   serve(accept: (connection: ClientConnection) => ClientConnectionEvents): void;
-  /** Closes every connection; no event comes after it. A second call does nothing. */
+  /** Closes the listener and all its connections. No event follows. Idempotent. */
   close(): Promise<void>;
 }
 
-/** A client's side. */
+/** The client's side of a client transport. */
 export interface ClientConnector {
   /**
-   * Dials. `open` is told once it stands, `closed` if it does not come to that; frames may be sent
-   * only after `open`.
+   * Starts connecting to `address`. Emits `open` on success or `closed` on failure, never
+   * synchronously. Frames can be sent only after `open`.
    */
-  connect(address: string, on: ClientConnectionEvents & { open(): void }): ClientConnection;
+  connect(address: string, events: ClientConnectionEvents & { open(): void }): ClientConnection;
 }
 
-/** Bounds of one connection. */
+/** The limits of one client connection. */
 export interface ClientTransportLimits {
-  /** One frame. */
+  /** The maximum size of a frame, in bytes. */
   readonly frameBytesMax: number;
-  /** Queued for the other side. */
+  /** The maximum number of bytes queued for sending. */
   readonly sendQueueBytesMax: number;
 }

@@ -1,11 +1,13 @@
-/** Time, monotonic, and turns. Every replica has its own; tests give a simulated one. */
+/** The port for time and scheduling. */
+
+/** A replica's clocks and timers. Tests use a simulated implementation. */
 export interface Clock {
-  /** Milliseconds, monotonic, fractional; the origin means nothing. For time-outs. */
+  /** Monotonic time in fractional milliseconds, from an arbitrary origin. Used for timeouts. */
   nowMs(): number;
-  /** Milliseconds since 1970-01-01 UTC; may jump either way. For the stamps of batches (P10). */
+  /** Unix time in milliseconds, which may jump in either direction. Used to timestamp batches. */
   wallMs(): number;
   /** Calls `tick` about every `periodMs` until the returned function is called. */
   everyMs(periodMs: number, tick: () => void): () => void;
-  /** Calls `run` once, after the events that are waiting now (in Node: setImmediate). */
+  /** Calls `run` once, after the events that are already queued (`setImmediate` in Node). */
   defer(run: () => void): void;
 }

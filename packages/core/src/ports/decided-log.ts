@@ -1,34 +1,33 @@
+/** The port through which offline tools read a log, without a running replica. */
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 
-/**
- * The decided slots of a log that nobody has to have open: for what is done offline. Reading it
- * changes nothing. See `decidedLog` of `@rsl/log-file/inspect`.
- */
+/** A read-only view of a log's decided slots. See `decidedLog` in `@rsl/log-file/inspect`. */
 export interface DecidedLog {
-  /** For people. */
+  /** A human-readable location, such as a directory path. */
   readonly location: string;
-  /** The group's name, and whose log it is. */
+  /** The name of the group. */
   readonly name: string;
+  /** The replica that owns the log. */
   readonly replica: ReplicaId;
-  /** The newest configuration; undefined: it is of no group yet. */
+  /** The latest configuration, or undefined if the log has none yet. */
   readonly membership: Membership | undefined;
-  /** Of the set of members that the store agreed to form a group with (S10). */
+  /** The group that the store belongs to or has agreed to bootstrap, if any. */
   readonly group: GroupId | undefined;
-  /** The first that is kept. */
+  /** The first slot that has not been truncated. */
   readonly firstSlot: Slot;
-  /** The last that is known here to be decided; others of the group may know more. */
+  /** The last slot that this log shows to be decided. Other replicas may know of later ones. */
   readonly decidedThrough: Slot;
   /**
-   * Gives the values of the slots from `from` to `to`, all known to be decided, in that order; goes
-   * on when what `take` gives is resolved. A value's bytes are its taker's. RSL_LOG_TRUNCATED below
-   * `firstSlot`, or if the log was cut meanwhile; RSL_LOG_CORRUPT; RSL_OVERLOADED if more than
-   * 256 MiB would have to be kept to put them in order.
+   * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
+   * call. `visit` owns the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
+   * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT, or with RSL_OVERLOADED if
+   * ordering the values would buffer more than 256 MiB.
    */
   read(
     from: Slot,
     to: Slot,
-    take: (slot: Slot, value: Value) => void | Promise<void>,
+    visit: (slot: Slot, value: Value) => void | Promise<void>,
   ): Promise<void>;
 }

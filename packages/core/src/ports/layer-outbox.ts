@@ -1,61 +1,62 @@
+/** A helper that layers use to build their list of effects. */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { noEffects } from '../paxos/outbox.ts';
 
 /** Collects the effects of one step of a layer, in order. */
-export class LayerOutbox<Word extends object, Order extends object> {
+export class LayerOutbox<Message extends object, Request extends object> {
   readonly #channel: number;
   #effects: Effect[] = [];
-  /** Those of the protocol below, which are most often all: handed on as they are. */
-  #handed: readonly Effect[] | undefined;
+  /** The inner protocol's effects, passed through uncopied unless more effects are added. */
+  #borrowed: readonly Effect[] | undefined;
 
   constructor(channel: number) {
     this.#channel = channel;
   }
 
-  /** To another replica. */
-  send(to: ReplicaId, message: Word): void {
+  /** Sends a message to the same layer on another replica. */
+  send(to: ReplicaId, message: Message): void {
     this.add({ kind: 'layer-send', channel: this.#channel, to, message });
   }
 
-  /** To another replica, once everything that was persisted before is durable (P2). */
-  sendWhenDurable(to: ReplicaId, message: Word): void {
+  /** Like `send`, but waits until all earlier records are durable. */
+  sendWhenDurable(to: ReplicaId, message: Message): void {
     this.add({ kind: 'layer-send-durable', channel: this.#channel, to, message });
   }
 
-  /** To the half beside the state machine. */
-  request(request: Order): void {
+  /** Sends a request to this layer's application side. */
+  request(request: Request): void {
     this.add({ kind: 'layer-request', channel: this.#channel, request });
   }
 
-  /** Any other. */
+  /** Adds an effect of any kind. */
   add(effect: Effect): void {
-    this.#unfold();
+    this.#copyBorrowed();
     this.#effects.push(effect);
   }
 
-  /** All effects of a step of the protocol below. */
+  /** Adds the effects of one step of the inner protocol. */
   addAll(effects: readonly Effect[]): void {
-    if (this.#effects.length === 0 && this.#handed === undefined) {
-      this.#handed = effects;
+    if (this.#effects.length === 0 && this.#borrowed === undefined) {
+      this.#borrowed = effects;
       return;
     }
-    this.#unfold();
+    this.#copyBorrowed();
     for (const effect of effects) this.#effects.push(effect);
   }
 
-  /** The effects so far; the next step begins with none. */
+  /** Returns the collected effects and empties the outbox. */
   drain(): readonly Effect[] {
-    if (this.#handed === undefined && this.#effects.length === 0) return noEffects;
-    const effects = this.#handed ?? this.#effects;
-    if (this.#handed === undefined) this.#effects = [];
-    this.#handed = undefined;
+    if (this.#borrowed === undefined && this.#effects.length === 0) return noEffects;
+    const effects = this.#borrowed ?? this.#effects;
+    if (this.#borrowed === undefined) this.#effects = [];
+    this.#borrowed = undefined;
     return effects;
   }
 
-  #unfold(): void {
-    if (this.#handed === undefined) return;
-    this.#effects = [...this.#handed];
-    this.#handed = undefined;
+  #copyBorrowed(): void {
+    if (this.#borrowed === undefined) return;
+    this.#effects = [...this.#borrowed];
+    this.#borrowed = undefined;
   }
 }

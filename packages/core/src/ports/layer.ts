@@ -1,3 +1,4 @@
+/** The port for layers, which add features such as snapshots and configuration changes. */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
@@ -8,131 +9,127 @@ import type { Port } from './port.ts';
 import type { Lane } from './transport.ts';
 
 /**
- * Something that decides around a protocol, and has the shape of one: it takes inputs before the
- * protocol does, and effects after it. Pure, as every protocol; what it wants done beside the state
- * machine it orders from its other half, which answers by inputs.
- *
- *   engine         layer ▸ protocol          `layer-request` ↓   ↑ `layer-response`
- *   application    its other half beside the state machine
+ * Middleware for the protocol, in two parts. The engine side wraps a `Protocol` and is one itself:
+ * it sees inputs before the inner protocol and effects after it, and must be deterministic and free
+ * of I/O. It delegates other work to the application side with `layer-request` effects, and
+ * receives the results as `layer-response` inputs.
  */
 export interface Layer {
-  /** For logs and errors: a lower-case word. */
+  /** A lower-case word that identifies the layer in logs and errors. */
   readonly name: string;
-  /** Of its frames: 16 … 255, one layer each. */
+  /** The channel of the layer's frames: 16 … 255, unique among the layers of a replica. */
   readonly channel: number;
-  /** It has to hear all that other layers tell the protocol: none may come behind it. */
+  /** True if the layer must be last in `layers` (innermost), to see inputs from all others. */
   readonly isLast?: boolean;
-  /** Beside the protocol, on the engine's thread. */
+  /** Opens the engine side, which runs on the engine's thread. */
   readonly engine: Port<EngineLayer>;
-  /** Beside the state machine, on its thread. */
+  /** Opens the application side, which runs on the state machine's thread. */
   readonly application: Port<ApplicationLayer>;
 }
 
-/** The half that decides. */
+/** The engine side of a layer. */
 export interface EngineLayer {
   readonly codec: LayerCodec;
-  /** Around what `inner` makes. */
-  wrap(inner: ProtocolFactory, about: LayerContext): ProtocolFactory;
+  /** Returns a factory that wraps each protocol created by `inner`. */
+  wrap(inner: ProtocolFactory, context: LayerContext): ProtocolFactory;
 }
 
-/** Of the replica that a layer decides for. */
+/** Describes the replica to the engine side of a layer. */
 export interface LayerContext {
   readonly self: ReplicaId;
   readonly store: StoreId;
-  /** The store was made at this start: it has never promised anything. */
+  /** True if the store was created at this start, and so has never made a promise. */
   readonly isNewStore: boolean;
   readonly limits: Limits;
   readonly timings: Timings;
-  /** Drawn anew: for choices that need not be the same everywhere. */
+  /** Returns a random integer in [0, limit), for choices that may differ between replicas. */
   readonly randomInt: (limit: number) => number;
 }
 
-/** A layer's words to its own kind. Objects of its own; nobody else looks into them. */
+/** A message between instances of a layer on different replicas. Opaque to everything else. */
 export type LayerMessage = object;
 
 /**
- * Between a layer's halves; survives structured cloning. Its `bytes`, and those of an answer, are
- * given away if they are a Uint8Array: nobody who has said them may use them any more.
+ * A request to a layer's application side. Must support structured cloning. If it has a `bytes`
+ * property that is a Uint8Array, the array is transferred and the sender must not use it again.
  */
 export type LayerRequest = object;
-/** What became of an order, or what the other half found by itself; survives structured cloning. */
+/** A response or notification from the application side. The rules of `LayerRequest` apply. */
 export type LayerResponse = object;
 
-/** A layer's messages as frames; see `codec/frame.ts`. */
+/** Encodes a layer's messages as frames, and decodes them. */
 export interface LayerCodec {
-  /** 1 … 255. */
+  /** Returns the message's frame kind: 1 … 255. */
   kindOf(message: LayerMessage): number;
-  /** Large ones go with the bulk, so that no vote waits behind them. */
+  /** Returns the message's lane. Large messages should use `bulk`, so as not to delay votes. */
   laneOf(message: LayerMessage): Lane;
-  /** Its fields and values; the frame has begun, and is ended by the caller. */
+  /** Writes the message's fields and values. The caller begins and ends the frame. */
   write(message: LayerMessage, out: FrameWriter): void;
-  /** Undefined for a kind that it does not know. FrameError for what is no frame of that kind. */
+  /** Returns undefined for an unknown kind. Throws FrameError for a malformed frame. */
   read(frame: Frame): LayerMessage | undefined;
 }
 
-/** What the half beside the state machine may use. Everything on one thread. */
+/** The services available to the application side of a layer, all on its own thread. */
 export interface ApplicationLayerContext {
-  /** What was executed, and the image of it. */
+  /** The replicated state, which the layer can save and load. */
   readonly state: ReplicatedState;
-  /** That the log belongs to at this start; undefined: it is in no group yet. */
+  /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
   readonly group: GroupId | undefined;
-  /** The state that this group began with; undefined: an empty one, or it is in no group yet. */
+  /** The state that the group started from; undefined if empty or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
-  /** The state is one that its group began with, or is to be formed on: before `begin` resolves. */
-  setInitialState(on: InitialState): void;
-  /** The state is one that goes on in this configuration (R8): before `begin` resolves. */
-  setMembership(by: Membership): void;
-  /** To its other half. */
-  respond(answer: LayerResponse): void;
-  /** The replica cannot go on. */
+  /** Reports that the loaded state is the group's initial state. Call before `start` resolves. */
+  setInitialState(initialState: InitialState): void;
+  /** Reports the configuration that follows the loaded state. Call before `start` resolves. */
+  setMembership(membership: Membership): void;
+  /** Sends a response to the layer's engine side. */
+  respond(response: LayerResponse): void;
+  /** Stops the replica with a fatal error. */
   fail(error: Error): void;
 }
 
-/** The half that acts. Calls come in the order of the slots that were executed between them. */
+/** The application side of a layer. Its calls are ordered with the execution of slots. */
 export interface ApplicationLayer {
   /**
-   * At a start, before anything is executed: brings the state machine to where the log goes on, or
-   * further. `firstSlot` is the first that the log keeps. `awaiting-snapshot` if it has nothing that
-   * reaches it: then the half that decides gets a state from others, and makes the protocol that
-   * it is around only when that is loaded (S6).
+   * Called at startup, before any slot is executed. Restores the state machine to at least the slot
+   * before `firstSlot`, the first slot in the log. Resolves to `awaiting-snapshot` if no local
+   * state reaches that far; the engine side must then fetch a state from other replicas, and create
+   * the inner protocol only after it is loaded.
    */
-  start(host: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
-  /** From its other half, in the order in which they were given. */
-  onRequest(order: LayerRequest): void;
-  /** After each slot, at once: nothing else has been executed since. */
+  start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
+  /** Handles a request from the engine side. Requests arrive in the order they were sent. */
+  onRequest(request: LayerRequest): void;
+  /** Called synchronously after each slot is executed, before the next one. */
   onExecuted(slot: Slot, value: Value): void;
-  /** Nothing of it runs any more when it resolves. */
+  /** Resolves when all of the layer's work has stopped. */
   close(): Promise<void>;
 }
 
-/** The state of a replica, as a whole. */
+/** The complete state of a replica: its state machine, sessions and group time. */
 export interface ReplicatedState {
   readonly executedThrough: Slot;
-  /** Group time after it, in milliseconds (P10). */
+  /** The group time after `executedThrough`, in Unix milliseconds. */
   readonly timeMs: number;
   /**
-   * False while the state is not that of `executedThrough`: it is being loaded, or a state machine
-   * with a state of its own on disk reflects later slots.
+   * False while the state does not correspond to `executedThrough`: during a load, or while a state
+   * machine that persists its own state is ahead of that slot.
    */
   readonly canSave: boolean;
   /**
-   * False while results of sessions are missing, of slots that a state on disk reflected at a
-   * start: others may have them, and save other bytes of the same state.
+   * False while some session results are missing, such as those of slots that a persistent state
+   * machine had already applied at startup. Other replicas may then save different bytes.
    */
   readonly isComparable: boolean;
   /**
-   * The whole state as of this call: later executions change nothing of it. The same bytes on every
-   * replica after the same slot, if the state machine saves the same, and while `isComparable`. In
-   * bounded pieces, given away; whoever does not walk it to its end calls `return`. Only while
-   * `canSave`.
+   * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
+   * caller owns. Requires `canSave`. A caller that stops early must call `return`. While
+   * `isComparable`, the bytes for a slot match on all replicas if the state machine's do.
    */
   save(): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
-   * Replaces the whole state by one that `save` gave after `slot`, which is forward only: a slot
-   * above `executedThrough`. Nothing is executed meanwhile. The chunks are read as they are needed.
-   * FrameError for anything else, and what reading its beginning throws: the state is as it was.
-   * RSL_LOAD_FAILED once the state machine has begun to load: its state is not known, nothing more
-   * may be executed.
+   * Replaces the state with one that `save` produced after `slot`, which must be above
+   * `executedThrough`. Reads `chunks` on demand and executes nothing meanwhile. An invalid image
+   * (FrameError) or a failure to read its header leaves the state unchanged. Later failures reject
+   * with RSL_LOAD_FAILED: the state is then undefined, and nothing more may be executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

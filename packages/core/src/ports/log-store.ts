@@ -1,3 +1,4 @@
+/** The port for a replica's durable log. */
 import type { RslError } from '../errors/errors.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { StoreId } from '../paxos/membership.ts';
@@ -5,90 +6,91 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/value.ts';
 
-/** What a store says about itself. */
+/** The identity and current state of a log store. */
 export interface LogInfo {
-  /** Drawn at random when the store was created; never changes while it is the same store (S2). */
+  /** Chosen at random when the store is created. Only `renew` changes it. */
   readonly store: StoreId;
-  /** True if this opening found nothing and created the store. */
+  /** True if no store existed and this `open` created it. */
   readonly created: boolean;
-  /** Slots below are forgotten. 1 in a new store. */
+  /** The first slot that has not been truncated; 1 in a new store. */
   readonly firstSlot: Slot;
-  /** The highest slot that a vote or a decided value is stored for; 0 if there is none. */
+  /** The highest slot with a stored vote or decided value; 0 if there is none. */
   readonly lastSlot: Slot;
   readonly bytesUsed: number;
   /**
-   * Counts what was ever stored, and never goes back: what was durable at a position is there at
-   * every later one. Whoever was at a position once and is below it now is an older copy (S2a).
-   * `recover` gives the position that the opening found.
+   * Grows with everything stored and never decreases, even across restarts: whatever was durable at
+   * one position is durable at every later one. A store found below a position that it once
+   * reported has been rolled back. `recover` reports the position found on opening.
    */
   readonly position: number;
   /**
-   * Are these the very files that the store made? `files`: they were restored or copied;
-   * `device`: only the number of the disk differs (S2a).
+   * Whether the files are the ones that the store created. `files` means that they were copied or
+   * restored; `device` means that only the disk's device number differs.
    */
   readonly copied: 'no' | 'device' | 'files';
-  /** How much more can be written before the medium is full, as far as is known. */
+  /** An estimate of the number of bytes that can be written before the disk is full. */
   readonly bytesFree: number;
-  /** Slots whose record is there but whose value cannot be read, with the vote's ballot (S3). */
+  /** The slots whose record exists but whose value cannot be read, with the vote's ballot. */
   readonly damaged: ReadonlyMap<Slot, Ballot>;
-  /** For people: how the store writes, for example `file, O_DSYNC, writer thread`. */
+  /** A human-readable write mode, for example `file, O_DSYNC, writer thread`. */
   readonly mode: string;
 }
 
-/** The value of one slot: the newest vote, or the decided value if one was learned (P11). */
+/** The value of a slot: the decided value if one was learned, otherwise the newest vote. */
 export interface StoredValue {
   readonly slot: Slot;
-  /** Undefined for a learned value, which no ballot belongs to. */
+  /** The ballot of the vote; undefined for a learned value. */
   readonly ballot: Ballot | undefined;
   readonly value: Value;
 }
 
 /**
- * An acceptor's memory: what it promised and what it voted for. One replica's own; one file or
- * device may hold many. Opened through a `Port<LogStore>`, whose `open` takes the exclusive lock
- * (S7), checks the identity (S8) and recovers the medium (S1); calls come from one thread.
+ * Durable storage for one replica's promises, votes and decided values. Several stores may share a
+ * file or device. All calls come from one thread.
  *
- * Each sentence below has a case in `@rsl/core/conformance` with the same words, but for what only
- * a crash between two writes shows.
+ * The `open` of a `Port<LogStore>` must take an exclusive lock, refuse a store of another group or
+ * replica, and recover from a crash by erasing a torn tail without mistaking corruption for one.
+ * `@rsl/core/conformance` tests this contract, except for crashes between two writes.
  */
 export interface LogStore {
   /**
-   * Visits every stored record of slots from firstSlot on, and every other kind, in the order of
-   * their appends. Called once, before any other method. Never loads the log as a whole: a value's
-   * bytes are valid only during `visit` unless they are copied. The newest record of a slot wins.
+   * Visits, in append order, every record except those of slots below `firstSlot`. The newest
+   * record of a slot wins. Called once, before any other method. Must stream the log rather than
+   * load it whole, so a value's bytes are valid only during `visit`.
    */
   recover(visit: (record: LogRecord) => void): Promise<LogInfo>;
   /**
-   * All records or none. `done` runs when they are durable, in call order, never before `append`
-   * has returned; with no records it waits for every earlier append. After a failure every later
-   * append fails with the same error, RSL_STORAGE_FAILED (S4). RSL_STORAGE_FULL is no such failure:
-   * there is no room to grow into, and nothing of that append is stored. It fails with all that
-   * were called after it and before its `done`; one that is called later is tried again (S5). The
-   * bytes of values are taken over: the caller never writes them again.
+   * Appends all of `records` or none. The caller must not modify their values afterwards. `done` is
+   * called once they are durable, in call order and never synchronously. An empty append waits for
+   * all earlier ones.
+   *
+   * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. RSL_STORAGE_FULL
+   * is not: nothing from this append is stored, and the appends made between it and its `done` fail
+   * too, but later ones are attempted again.
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
-   * The newest values of the consecutive slots from `from` up to `to`, at most `bytesMax` bytes of
-   * values but at least one value if slot `from` is stored; ends before the first slot that is not
-   * stored. Sees every append whose `done` has run. RSL_LOG_TRUNCATED below firstSlot,
-   * RSL_LOG_CORRUPT where a stored value fails its checksum.
+   * Returns the newest values of the slots `from` … `to`, stopping before the first slot that is
+   * not stored. Returns at most `bytesMax` bytes of values, but at least one value if `from` is
+   * stored. Reflects every append whose `done` has been called. Rejects with RSL_LOG_TRUNCATED
+   * below `firstSlot`, or with RSL_LOG_CORRUPT if a value fails its checksum.
    */
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
-   * Takes a new store id, durably before it resolves; appends called earlier complete first. Of
-   * what the old one stored only what is decided stays (S2): its promises and its other votes are
-   * neither visited nor read any more. Called between `recover` and the first append, or last.
+   * Completes earlier appends, then assigns a new store ID and resolves once that is durable. Only
+   * decided values survive: the old store's promises and other votes are no longer visited or read.
+   * Called between `recover` and the first append, or as the last operation.
    */
   renew(): Promise<StoreId>;
   /**
-   * Forgets slots below `before` and nothing else: promises (the ballots of forgotten votes among
-   * them), the newest configuration, bootstrap, start and standings records, and the longest lease
-   * stay. Constant time; firstSlot never goes back. Durable no later than what is appended after
-   * it: that may say of a slot that it is decided, which had no value here (P11).
+   * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
+   * promises (including the ballots of discarded votes), the longest lease, and the newest
+   * `configuration`, `bootstrap`, `start` and `store-versions` records. Must be durable no later
+   * than subsequent appends, which may mark slots as decided that never had a value here.
    */
   truncate(before: Slot): void;
-  /** As it is now: of what was appended, what is durable. */
+  /** Returns the current state, counting only the appends that are durable. */
   info(): LogInfo;
-  /** Waits for every append, then gives up the lock. A second call does nothing. */
+  /** Waits for all appends, then releases the lock. Idempotent. */
   close(): Promise<void>;
 }

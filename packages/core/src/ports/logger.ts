@@ -1,17 +1,19 @@
+/** The port for logging. */
+
 /**
- * Where a replica says what happens to it. pino fits. On the path of commands only to warn that
- * something is slow, at most three times a second.
+ * A structured logger; a pino logger can be passed directly. The command path logs only warnings
+ * about slow operations, at most three per second.
  */
 export interface Logger {
-  /** What only whoever looks for a fault wants to know. */
+  /** Logs details that are useful only for troubleshooting. */
   debug(fields: object, message: string): void;
-  /** What happens in a life: once in a while. */
+  /** Logs infrequent lifecycle events. */
   info(fields: object, message: string): void;
-  /** What works, and should not be so. */
+  /** Logs abnormal conditions under which the replica still works. */
   warn(fields: object, message: string): void;
-  /** What somebody has to look at; the error is in `fields.err` if there is one. */
+  /** Logs failures that need attention. The error, if any, is in `fields.err`. */
   error(fields: object, message: string): void;
 }
 
-/** Says nothing: what is used unless another is given. */
+/** The default logger, which discards everything. */
 export const silentLogger: Logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,10 +1,11 @@
+/** The factory type through which stores, transports and layers are plugged in. */
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
 import type { Random } from './random.ts';
 
-/** What a port is told that is opened for a whole process. */
+/** The context of a port that all replicas of a process share. */
 export interface ProcessContext {
   readonly limits: Limits;
   readonly clock: Clock;
@@ -12,26 +13,28 @@ export interface ProcessContext {
   readonly logger: Logger;
 }
 
-/** What a port is told that is opened for one replica. */
+/** The context of a port that belongs to one replica. */
 export interface PortContext extends ProcessContext {
-  /** The group's name, as the user typed it: 1 … 128 bytes of UTF-8. */
+  /** The group name that the user configured: 1 … 128 bytes of UTF-8. */
   readonly group: string;
   readonly self: ReplicaId;
 }
 
 /**
- * How to open something, here or on an engine's thread. Users give factories, never open
- * instances. `remote` is absent for what lives in one thread only. A port that is content with a
- * process's context serves one replica as well.
+ * A factory for a `T`. Users pass ports rather than open instances, so that the replica can open
+ * them on the right thread. A port that needs only a `ProcessContext` also works for one replica.
  */
 export interface Port<T, Context extends ProcessContext = PortContext> {
-  /** Opens it; rejects with an RslError, and leaves nothing open then. */
+  /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
-  /** The same again on another thread: an exported function of a module, and its argument. */
+  /**
+   * Recreates the port on another thread, by calling the export `name` of `module` with `options`.
+   * Absent if the port works on one thread only.
+   */
   readonly remote?: {
     readonly module: string;
     readonly name: string;
-    /** Survives structured cloning. */
+    /** Must support structured cloning. */
     readonly options: unknown;
   };
 }

@@ -1,5 +1,2 @@
-/** Chance. Seeded in tests. */
-export interface Random {
-  /** An integer from 0 up to, not including, `limit` (1 … 2^48). */
-  nextInt(limit: number): number;
-}
+/** The randomness port. It is declared in `paxos/`, which must not import from here. */
+export type { Random } from '../paxos/random.ts';

@@ -1,105 +1,102 @@
+/** The port for storing snapshots. */
 import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 
-/** Of what a snapshot is. */
+/** Describes the state that a snapshot holds. */
 export interface SnapshotDescriptor {
-  /** It is the state after exactly this slot. */
+  /** The snapshot is the state after exactly this slot. */
   readonly slot: Slot;
-  /** Governs the slot after it (R8). */
+  /** The configuration in effect for the next slot. */
   readonly membership: Membership;
-  /** How its content is laid out: 1 … 65,535, the writer's business. */
+  /** The format of the content: 1 … 65,535, chosen by the writer and opaque to the store. */
   readonly layout: number;
 }
 
-/** A whole snapshot; a plain object that survives JSON. Two with the same digest are the same. */
+/** The JSON-serializable metadata of a complete snapshot. Equal digests mean equal snapshots. */
 export interface SnapshotMeta extends SnapshotDescriptor {
-  /** Of its content. */
+  /** The size of the content. */
   readonly bytes: number;
-  /** SHA-256 of its content: 64 lower-case hexadecimal digits. */
+  /** SHA-256 of the content, as 64 lower-case hex digits. */
   readonly digest: string;
 }
 
-/** Which one it is. */
+/** Identifies a snapshot. */
 export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
 
 /**
- * Where one replica's snapshots live. Opened through a `Port<SnapshotStore>`, whose `open` checks
- * the identity (S8) and removes what a crash left of `create`; calls come from one thread, one at a
- * time for each writer and reader. A crash at any point leaves the committed snapshots as they were
- * and no other visible.
+ * Stores the snapshots of one replica. All calls come from one thread. A crash at any point must
+ * leave the committed snapshots intact and no others visible.
  *
- * Each sentence below has a case in `@rsl/core/conformance` with the same words.
+ * The `open` of a `Port<SnapshotStore>` must refuse a store of another group or replica, and delete
+ * the remains of an interrupted `create`. `@rsl/core/conformance` tests this contract.
  */
 export interface SnapshotStore {
   /**
-   * The committed snapshots, the newest slot first. Their ends were verified, their content was
-   * not: see `SnapshotReader.verify`.
+   * Lists the committed snapshots, highest slot first. Only their headers and trailers have been
+   * verified; `SnapshotReader.verify` checks the content.
    */
   list(): Promise<readonly SnapshotMeta[]>;
-  /** Where a committed snapshot is, for people: the path of its file, for example. */
+  /** Returns a human-readable location of a committed snapshot, such as a file path. */
   locationOf(meta: SnapshotMeta): string;
   /**
-   * A new snapshot, visible once it is committed; it takes the place of one of the same slot. One
-   * at a time: RSL_INVALID_OPTION while another is being written.
+   * Starts a new snapshot, which becomes visible on commit and replaces any snapshot of the same
+   * slot. Rejects with RSL_INVALID_OPTION while another one is being created.
    */
-  create(about: SnapshotDescriptor): Promise<SnapshotWriter>;
+  create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
-   * A copy of a snapshot that somebody else has. Goes on after the verified bytes that an earlier
-   * copy of the very same left behind, also after a crash; what another one left is removed. One
-   * at a time, beside one of `create`.
+   * Starts copying another replica's snapshot. Resumes after the verified bytes of an earlier copy
+   * of the same snapshot, even after a crash, and deletes a partial copy of any other. Only one
+   * copy may run at a time, but it may overlap with a `create`.
    */
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
-  /** Of which one a copy has left bytes for a later one to go on with, also after a crash. */
+  /** Returns the snapshot whose partial copy can be resumed, if any, even after a crash. */
   findPartialCopy(): Promise<SnapshotKey | undefined>;
-  /** RSL_SNAPSHOT_GONE if it is not, or not any more, among the committed ones. */
+  /** Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless it is listed. */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
   /**
-   * Removes the snapshots of slots below `before`. Those that are open are not listed any more, can
-   * be read until they are closed, and go then.
+   * Deletes the snapshots of slots below `before`. An open snapshot is no longer listed, but stays
+   * readable and is deleted when it is closed.
    */
   discard(before: Slot): Promise<void>;
   /**
-   * Its content could not be verified: it is not listed any more, not after a restart either. One
-   * such is kept for people to look at, the last one.
+   * Removes a snapshot that failed verification from the list, even across restarts. The most
+   * recently quarantined snapshot is retained for inspection.
    */
   quarantine(meta: SnapshotMeta): Promise<void>;
-  /** Aborts what is being written, closes what is read. A second call does nothing. */
+  /** Aborts all writers and closes all readers. Idempotent. */
   close(): Promise<void>;
 }
 
-/** A snapshot that is not visible yet. One call at a time. */
+/** Writes a snapshot that is not visible yet. Calls must not overlap. */
 export interface SnapshotWriter {
-  /** Bytes of content so far: where to go on. */
+  /** The number of content bytes written so far, which is the offset at which to continue. */
   readonly bytes: number;
   /**
-   * The next bytes of content, any number of them, taken over by the call. RSL_STORAGE_FULL,
-   * RSL_STORAGE_FAILED: nothing but `abort` or `leave` may follow.
+   * Appends any amount of content and takes ownership of `bytes`. After RSL_STORAGE_FULL or
+   * RSL_STORAGE_FAILED, only `abort` or `suspend` may be called.
    */
   write(bytes: Uint8Array): Promise<void>;
   /**
-   * Durable and visible when it resolves. A copy whose bytes are not those of its meta rejects with
-   * RSL_SNAPSHOT_CORRUPT, and is removed.
+   * Resolves once the snapshot is durable and visible. A copy that does not match its metadata is
+   * deleted, and the call rejects with RSL_SNAPSHOT_CORRUPT.
    */
   commit(): Promise<SnapshotMeta>;
-  /** Nothing of it stays. After `commit`, and a second time, it does nothing. */
+  /** Deletes everything written. Does nothing after `commit` or an earlier `abort`. */
   abort(): Promise<void>;
-  /** Of a copy: what is written stays, for a later `copy` of the same. Of a new one: as `abort`. */
+  /** Ends a copy but retains its bytes for a later `copy`. For a new snapshot, same as `abort`. */
   suspend(): Promise<void>;
 }
 
-/**
- * An open snapshot, which stays readable whatever is discarded, until it is closed. A replica makes
- * one call at a time.
- */
+/** Reads a snapshot, even one that is discarded while open. A replica never overlaps calls. */
 export interface SnapshotReader {
   readonly meta: SnapshotMeta;
   /**
-   * Verified bytes of content from `offset` on: at least one and at most `bytesMax`, or none at the
-   * end. They are given away. RSL_SNAPSHOT_CORRUPT if a checksum does not fit.
+   * Returns 1 … `bytesMax` verified content bytes from `offset`, or none at the end. The caller
+   * owns the result. Rejects with RSL_SNAPSHOT_CORRUPT on a checksum mismatch.
    */
   read(offset: number, bytesMax: number): Promise<Uint8Array>;
-  /** Reads all of it. RSL_SNAPSHOT_CORRUPT unless every byte is the one that was committed. */
+  /** Reads all content. Rejects with RSL_SNAPSHOT_CORRUPT if it differs from what was committed. */
   verify(): Promise<void>;
-  /** It can be discarded for good then. A second call does nothing. */
+  /** Releases the snapshot, so that it can be deleted. Idempotent. */
   close(): Promise<void>;
 }

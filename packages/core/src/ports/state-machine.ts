@@ -1,49 +1,50 @@
+/** The port for the user's state machine and the encoding of its commands. */
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
-/** Where and when something happens; the same on every replica. */
+/** The slot and time at which an event occurs, which are the same on every replica. */
 export interface SlotContext {
   readonly slot: Slot;
-  /** Group time, milliseconds since 1970-01-01 UTC; never goes back (P10). */
+  /** Group time in Unix milliseconds. It never decreases. */
   readonly timeMs: number;
-  /** False while the log is replayed at a start. */
+  /** False while the log is being replayed at startup. */
   readonly live: boolean;
 }
 
-/** All commands of one slot. */
+/** The commands of one slot. */
 export interface Batch {
   readonly slot: Slot;
-  /** Group time, milliseconds since 1970-01-01 UTC: the same everywhere, never goes back (P10). */
+  /** Group time in Unix milliseconds. It is the same on every replica and never decreases. */
   readonly timeMs: number;
-  /** False while the log is replayed at a start: side effects on the world have happened before. */
+  /** False while the log is being replayed at startup, when side effects have already happened. */
   readonly live: boolean;
-  /** How many commands; 0 if only time passes. */
+  /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
-  /** Command i is `bytes.subarray(start(i), end(i))`, valid for ever, never to be written. */
+  /** Command `i` is `bytes.subarray(start(i), end(i))`. May be retained, but never modified. */
   readonly bytes: Uint8Array;
-  /** Where command i begins in `bytes`. */
+  /** Returns the offset of command `i` in `bytes`. */
   start(i: number): number;
-  /** Where command i ends in `bytes`: before this byte. */
+  /** Returns the offset just past the end of command `i`. */
   end(i: number): number;
-  /** The session under which command i was sent, if there is one. */
+  /** Returns the session that command `i` was sent in, if any. */
   session(i: number): SessionId | undefined;
 }
 
-/** Takes one result for each command, in order. */
+/** Collects one result per command, in order. */
 export interface BatchResults {
-  /** True if somebody on this replica waits for result i; if not, an empty result will do. */
+  /** True if this replica needs result `i`. Otherwise an empty result may be pushed instead. */
   isWanted(i: number): boolean;
-  /** The result of the next command. It is copied at once: the same bytes may hold the next one. */
+  /** Adds the result of the next command. The bytes are copied, so the buffer can be reused. */
   push(result: Uint8Array): void;
 }
 
 /**
- * The user's program. Deterministic: the same batches in the same order give the same results and
- * the same snapshot everywhere. It must not read clocks, chance or anything outside its state.
- * Whatever it throws stops this replica with RSL_STATE_MACHINE_FAILED.
+ * The application being replicated. It must be deterministic: the same batches in the same order
+ * must produce the same results and snapshots on every replica, so it must not read clocks, random
+ * numbers or other outside state. Throwing stops the replica with RSL_STATE_MACHINE_FAILED.
  */
 export interface StateMachine {
-  /** Executes all commands of one slot, in order; pushes exactly `batch.count` results. */
+  /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**
    * Returns the state as of this call, in chunks that the replica then owns. Commands keep
@@ -54,43 +55,44 @@ export interface StateMachine {
    * reading early, it calls the iterator's `return`.
    */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-  /** Replaces the whole state by a saved one. */
+  /** Replaces the entire state with one that `save` produced. */
   load(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * For state that lives on disk by itself: the slot it reflects, 0 if none. Slots up to it are not
-   * executed again.
+   * For a state machine that persists its own state: resolves to the last slot that the state
+   * reflects, or 0 if none. Slots up to that one are not executed again.
    */
   open?(): Promise<Slot>;
   /**
-   * Group time at which something is to happen although nobody writes (expiry, leases): a leader
-   * then proposes a batch without commands. Undefined: nothing is due.
+   * Returns the group time of the next scheduled event (such as an expiry), or undefined if there
+   * is none. At that time the leader proposes an empty batch, so that time advances without writes.
    */
   wakeAtMs?(): number | undefined;
   /**
-   * Answers a question of a client's from the state as it is, and changes nothing. Whatever it
-   * throws goes back to who asked, as RSL_QUERY_FAILED.
+   * Answers a client's query from the current state, which it must not modify. If it throws, the
+   * client receives RSL_QUERY_FAILED and the replica keeps running.
    */
-  query?(question: Uint8Array): Uint8Array;
+  query?(query: Uint8Array): Uint8Array;
   /**
-   * A session was closed, or has not been used for its time-out: what was done under it and should
-   * not outlive it ends now. Called after the commands of the slot, in the same order everywhere.
+   * Called when a session is closed or expires, so that state tied to it can be deleted. Runs after
+   * the commands of the slot, in the same order on every replica.
    */
-  sessionEnded?(session: SessionId, at: SlotContext): void;
+  sessionEnded?(session: SessionId, context: SlotContext): void;
 }
 
-/** Bytes of a user's commands and results. */
+/** Converts the user's commands, queries and results to and from bytes. */
 export interface CommandCodec<C, R> {
-  /** A command as the bytes that are replicated; the caller takes them over. */
+  /** Encodes a command for replication. The caller takes ownership of the bytes. */
   encodeCommand(command: C): Uint8Array;
-  /** A result from its bytes. What it throws, `propose` rejects with. */
+  /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;
   /**
-   * For `Replica.executed`, which needs it. A client's command that it throws for is refused: that
-   * is against mistakes, not against who nests a value until only some stacks overflow.
+   * Required by `Replica.executed`. Also validates clients' commands, which are rejected with
+   * RSL_COMMAND_UNREADABLE if it throws. This catches mistakes but not attacks, such as a value
+   * nested so deeply that it overflows the stack on only some replicas.
    */
   decodeCommand?(bytes: Uint8Array): C;
-  /** Of queries; bytes as they are unless given. */
-  encodeQuery?(question: unknown): Uint8Array;
-  /** The answer to a query, from what `StateMachine.query` gave. */
+  /** Encodes a query. By default, queries are passed through as bytes. */
+  encodeQuery?(query: unknown): Uint8Array;
+  /** Decodes the bytes that `StateMachine.query` returned. */
   decodeQueryResult?(bytes: Uint8Array): unknown;
 }

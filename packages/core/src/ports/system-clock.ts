@@ -1,7 +1,8 @@
+/** The default `Clock`. */
 import { performance } from 'node:perf_hooks';
 import type { Clock } from './clock.ts';
 
-/** The machine's time. A replica that runs keeps its process alive until it is closed. */
+/** Real time. Its timers keep the process alive until the replica is closed. */
 export const systemClock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),

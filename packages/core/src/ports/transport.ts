@@ -1,79 +1,77 @@
-import type { Addresses, ReplicaId, StoreId } from '../paxos/membership.ts';
+/** The port for exchanging frames between replicas. */
+import type { PeerAddress, ReplicaId, StoreId } from '../paxos/membership.ts';
 
-/** Votes must not wait behind bulk: two lanes, each in order on its own. */
+export type { PeerAddress };
+
+/** Each peer has two independently ordered lanes, so that bulk transfers cannot delay votes. */
 export type Lane = 'votes' | 'bulk';
 
-/** Who this process is, in one group. */
+/** The identity of this process in one group. */
 export interface LocalIdentity {
-  /** The group's name. */
+  /** The name of the group. */
   readonly group: string;
   readonly id: ReplicaId;
   readonly store: StoreId;
-  /** Drawn at each start: tells a restart from a twin that uses the same id or store. */
+  /** Random for each start. Distinguishes a restart from a duplicate with the same ID or store. */
   readonly instance: number;
 }
 
-/** Who sent a frame, as its handshake said and the transport keeps to. */
+/** The sender of a frame, as established by the connection's handshake. */
 export interface PeerIdentity {
   readonly id: ReplicaId;
   readonly store: StoreId;
 }
 
-/** Who is at the other end of a connection. */
+/** The peer at the other end of a connection. */
 export interface ConnectedPeer extends PeerIdentity {
-  /** Which start of it; see `LocalIdentity`. */
+  /** Identifies the peer's current start. See `LocalIdentity.instance`. */
   readonly instance: number;
 }
 
-/** Where a replica can be reached, by each transport that it has. */
-export interface PeerAddress {
-  readonly id: ReplicaId;
-  readonly addresses: Addresses;
-}
-
-/** What a transport tells one group of this process. */
+/** The events that a transport reports to one group. */
 export interface TransportEvents {
   /**
-   * `frame` is valid only during the call: what is kept must be copied. It is no Buffer, whose
-   * `slice` makes no copy. If it throws, the frame was bad: the transport ends the connection with
-   * that peer in this group, and counts it.
+   * A frame arrived. It is valid only during the call, so copy whatever must be retained. It is
+   * never a Buffer, whose `slice` would not copy. If the handler throws, the transport counts a bad
+   * frame and closes this group's connection to the peer.
    */
   frame(from: PeerIdentity, frame: Uint8Array): void;
-  /** `up` once both lanes work; no frame of a peer comes before its `up` or after its `down`. */
+  /** A peer went up (both lanes work) or down. Its frames are delivered only while it is up. */
   peer(peer: ConnectedPeer, up: boolean): void;
-  /** Follows every `send` that returned false: there is room again, or the peer is up again. */
+  /** Follows every `send` that returned false, once there is space or the peer is up again. */
   drain(to: ReplicaId): void;
 }
 
 /**
- * Moves frames between processes, for many groups. May lose, delay, repeat or reorder frames;
- * never changes, truncates, joins or invents one. A peer of another group, with an id that is not
- * the one asked for, or with the id of a live peer of another store or instance, is refused.
+ * Carries frames between processes for any number of groups. It may lose, delay, duplicate or
+ * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that is
+ * in another group, has an unexpected ID, or has the ID of a live peer with another store or
+ * instance.
  */
 export interface Transport {
-  /** RSL_INVALID_OPTION if this transport already serves a group of that name. */
-  open(local: LocalIdentity, on: TransportEvents): Endpoint;
-  /** The address that peers can reach, once it listens, for example `127.0.0.1:7001`. */
+  /** Starts serving a group. Throws RSL_INVALID_OPTION if one with that name is already open. */
+  open(local: LocalIdentity, events: TransportEvents): Endpoint;
+  /** The address that peers can connect to once it is listening, for example `127.0.0.1:7001`. */
   readonly address: string;
-  /** Closes every endpoint; no event comes after it. A second call does nothing. */
+  /** Closes all endpoints. No event follows. Idempotent. */
   close(): Promise<void>;
 }
 
-/** One group of this process, on a transport that may serve several. */
+/** One group's handle on a transport. */
 export interface Endpoint {
   /**
-   * Whom to keep a connection with, from now on. Peers may come in that are not among them, and
-   * those that did stay connected.
+   * Replaces the list of peers to stay connected to. Other peers may still connect to this
+   * endpoint, and existing inbound connections stay open.
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
-   * Queues one frame, the parts one after the other, or returns false: queue full, frame larger
-   * than `frameBytesMax`, or peer down; the frame is dropped and `drain` tells when to go on. The
-   * caller never writes the parts again. Frames of one lane arrive in order if they arrive.
+   * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
+   * Drops it and returns false if the queue is full, the frame exceeds `frameBytesMax` or the peer
+   * is down; `drain` signals when to resume. Frames that arrive on a lane arrive in order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
-  /** Bytes queued for a peer, both lanes; at most `sendQueueBytesMax` for each lane. */
+  /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
-  /** Says nothing any more; the transport serves its other groups on. */
+  /** Closes this endpoint. No event follows. The transport keeps serving its other groups. */
   close(): void;
 }

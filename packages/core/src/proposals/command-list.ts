@@ -1,3 +1,4 @@
+/** Accessors for both forms of `CommandList`: an array of commands, or one packed buffer. */
 import type { CommandList, PackedCommands } from '../api.ts';
 
 export const commandCountOf = (commands: CommandList): number =>
@@ -6,18 +7,18 @@ export const commandCountOf = (commands: CommandList): number =>
 export const isPacked = (commands: CommandList): commands is PackedCommands =>
   'offsets' in commands;
 
-/** Of all of them, and of the largest. */
-export function commandSizesOf(commands: CommandList): readonly [all: number, largest: number] {
-  let [all, largest] = [0, 0];
+/** Sizes in bytes. */
+export function commandSizesOf(commands: CommandList): readonly [total: number, largest: number] {
+  let [total, largest] = [0, 0];
   for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
     const length = lengthOf(commands, i);
-    all += length;
+    total += length;
     if (length > largest) largest = length;
   }
-  return [all, largest];
+  return [total, largest];
 }
 
-/** A view, not a copy. */
+/** Returns a view, not a copy. */
 export const commandAt = (commands: CommandList, i: number): Uint8Array =>
   isPacked(commands)
     ? commands.bytes.subarray(commands.offsets[i], commands.offsets[i + 1])

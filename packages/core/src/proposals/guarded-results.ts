@@ -1,14 +1,14 @@
+/** Wraps a caller's result listener, so that its exceptions are logged and affect nothing else. */
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 
-/** Measures when some of the commands of a call are answered. */
+/** Measures the latency of a sample of the commands in one call. */
 export interface LatencySample {
   onResult(i: number): void;
 }
 
-/** What a result handler throws is logged; it is the caller's, and changes nothing. */
 export class GuardedResults implements ResultListener {
   readonly #results: ResultListener;
   readonly #sample: LatencySample | undefined;
@@ -25,7 +25,7 @@ export class GuardedResults implements ResultListener {
     try {
       this.#results.result(i, result);
     } catch (error) {
-      this.#threw(error);
+      this.#logError(error);
     }
   }
 
@@ -36,7 +36,7 @@ export class GuardedResults implements ResultListener {
     try {
       results.resultRange(i, bytes, start, end);
     } catch (error) {
-      this.#threw(error);
+      this.#logError(error);
     }
   }
 
@@ -44,11 +44,11 @@ export class GuardedResults implements ResultListener {
     try {
       this.#results.error(i, error);
     } catch (thrown) {
-      this.#threw(thrown);
+      this.#logError(thrown);
     }
   }
 
-  #threw(error: unknown): void {
+  #logError(error: unknown): void {
     this.#logger.error({ err: error }, 'a result handler threw');
   }
 }

@@ -1,3 +1,4 @@
+/** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ResultListener } from '../api.ts';
 import { AbortedError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
@@ -11,20 +12,20 @@ import type { controlMarker, SessionRef } from './proposal-ring.ts';
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
 
-/** Where commands come from: a session with a number in it, words about sessions, or neither. */
+/** Marks commands as belonging to a session, or as session control commands. */
 export interface ProposalOrigin {
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
 }
 
-/** Takes commands in, and gives their results to the sink: a replica's host, or a client. */
+/** Accepts encoded commands and reports results to a listener. A replica or a client. */
 export interface ProposalSink {
   propose(
     commands: CommandList,
-    sink: ResultListener,
+    listener: ResultListener,
     deadlineMs: number,
-    under?: SessionRef | typeof controlMarker,
-    firstNumber?: number,
+    session?: SessionRef | typeof controlMarker,
+    firstSessionSequence?: number,
   ): number;
   cancel(sequence: number, reason: unknown): void;
 }
@@ -34,52 +35,51 @@ export interface ProposalApiOptions<C, R> {
   readonly codec: CommandCodec<C, R>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** What measures a call of so many commands, if anything does. */
+  /** Returns a latency sample for a call of `count` commands, if the call is to be measured. */
   readonly sample?: (count: number) => LatencySample | undefined;
 }
 
-/** The callers' edge: promises, signals, deadlines and encodings. */
 export class ProposalApi<C, R> {
-  readonly #host: ProposalSink;
+  readonly #target: ProposalSink;
   readonly #codec: CommandCodec<C, R>;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #sample: (count: number) => LatencySample | undefined;
 
   constructor({ target, codec, clock, logger, sample }: ProposalApiOptions<C, R>) {
-    this.#host = target;
+    this.#target = target;
     this.#codec = codec;
     this.#clock = clock;
     this.#logger = logger;
     this.#sample = sample ?? (() => undefined);
   }
 
-  propose(command: C, options: CallOptions, from?: () => ProposalOrigin): Promise<R> {
+  propose(command: C, options: CallOptions, origin?: () => ProposalOrigin): Promise<R> {
     const encode = (): Uint8Array => this.#codec.encodeCommand(command);
-    return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, from);
+    return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, origin);
   }
 
-  /** One command of bytes; nothing is numbered or sent before its options are checked. */
+  /** Calls `origin` last, so that a call with invalid options uses up no session sequence. */
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
     { signal, timeoutMs }: CallOptions,
-    from?: () => ProposalOrigin,
+    origin?: () => ProposalOrigin,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = encode();
       const sample = this.#sample(1);
-      const sink: ResultListener = {
+      const listener: ResultListener = {
         result: (_, result) => {
           sample?.onResult(0);
           settle(() => resolve(decode(result)));
         },
         error: (_, error) => settle(() => reject(error)),
       };
-      const sequence = this.#propose([bytes], sink, deadlineMs, from?.());
-      const onAbort = (): void => this.#host.cancel(sequence, signal?.reason);
+      const sequence = this.#propose([bytes], listener, deadlineMs, origin?.());
+      const onAbort = (): void => this.#target.cancel(sequence, signal?.reason);
       signal?.addEventListener('abort', onAbort, { once: true });
       const settle = (run: () => void): void => {
         signal?.removeEventListener('abort', onAbort);
@@ -96,11 +96,15 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     results: ResultListener,
     { timeoutMs }: { readonly timeoutMs?: number },
-    from?: ProposalOrigin,
+    origin?: ProposalOrigin,
   ): void {
     const deadlineMs = this.computeDeadline(timeoutMs);
-    const sink = new GuardedResults(results, this.#sample(commandCountOf(commands)), this.#logger);
-    this.#propose(commands, sink, deadlineMs, from);
+    const listener = new GuardedResults(
+      results,
+      this.#sample(commandCountOf(commands)),
+      this.#logger,
+    );
+    this.#propose(commands, listener, deadlineMs, origin);
   }
 
   computeDeadline(timeoutMs = defaultTimeoutMs): number {
@@ -110,16 +114,11 @@ export class ProposalApi<C, R> {
 
   #propose(
     commands: CommandList,
-    sink: ResultListener,
+    listener: ResultListener,
     deadlineMs: number,
-    from?: ProposalOrigin,
+    origin?: ProposalOrigin,
   ): number {
-    return this.#host.propose(
-      commands,
-      sink,
-      deadlineMs,
-      from?.session,
-      from?.firstSessionSequence,
-    );
+    const sequence = origin?.firstSessionSequence;
+    return this.#target.propose(commands, listener, deadlineMs, origin?.session, sequence);
   }
 }

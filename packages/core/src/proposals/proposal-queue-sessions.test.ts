@@ -1,3 +1,4 @@
+/** Tests how `ProposalQueue` builds segments for session commands. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api.ts';
 import { checkSegment, iterateCommands } from '../codec/segment.ts';
@@ -7,149 +8,153 @@ import { controlMarker, type SessionRef } from './proposal-ring.ts';
 import { ProposalQueue } from './proposal-queue.ts';
 
 const ballot = (round: number) => ({ configuration: 1, round, proposer: 1 });
-const nobody: ResultListener = { result: () => undefined, error: () => undefined };
+const noListener: ResultListener = { result: () => undefined, error: () => undefined };
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
-const proposals = (): ProposalQueue =>
+const createQueue = (): ProposalQueue =>
   new ProposalQueue({ self: 3, epoch: 5, limits: defaultLimits });
-const under = (slot: number, acknowledged = 0): SessionRef => ({ slot, offset: 1, acknowledged });
+const sessionRef = (slot: number, acknowledged = 0): SessionRef => ({
+  slot,
+  offset: 1,
+  acknowledged,
+});
 
-/** What a segment says: where it belongs, and the texts of its commands. */
-function told(segment: Uint8Array): readonly (string | number)[] {
+/** Summarizes a segment as its session, its first sequence and its commands. */
+function summarize(segment: Uint8Array): readonly (string | number)[] {
   const header = checkSegment(segment);
   const { firstSequence, isControl, session } = header;
   const texts = [...iterateCommands(segment, header)].map((bytes) => Buffer.from(bytes).toString());
-  if (session === undefined) return [isControl ? 'words' : 'plain', firstSequence, ...texts];
+  if (session === undefined) return [isControl ? 'control' : 'plain', firstSequence, ...texts];
   const { slot, offset, acknowledged } = session;
-  const where = `${slot}.${offset} from ${session.firstSequence}, has ${acknowledged}`;
-  return [where, firstSequence, ...texts];
+  const label = `${slot}.${offset} from ${session.firstSequence}, has ${acknowledged}`;
+  return [label, firstSequence, ...texts];
 }
 
-const taken = (of: ProposalQueue, round = 1): (readonly (string | number)[])[] =>
-  of.takeSegments(ballot(round), 100, 10_000).map(told);
+const takeAll = (queue: ProposalQueue, round = 1): (readonly (string | number)[])[] =>
+  queue.takeSegments(ballot(round), 100, 10_000).map(summarize);
 
 function add(
-  to: ProposalQueue,
+  queue: ProposalQueue,
   texts: string,
-  whose?: SessionRef | typeof controlMarker,
+  session?: SessionRef | typeof controlMarker,
   first?: number,
 ): number {
-  return to.add(texts.split(' ').map(bytesOf), nobody, 1e9, whose, first);
+  return queue.add(texts.split(' ').map(bytesOf), noListener, 1e9, session, first);
 }
 
-test('each session has its own segment, and so have words and plain commands', () => {
-  // Numbers that go on from one session to the next prove nothing.
-  const all = proposals();
-  const [one, two] = [under(8), under(9)];
-  add(all, 'a b', one, 1);
-  add(all, 'c', two, 3);
-  add(all, 'd');
-  add(all, 'e', controlMarker);
-  add(all, 'f', two, 4);
-  expect(taken(all)).toEqual([
+test('uses separate segments for each session, control commands and plain commands', () => {
+  // Consecutive sequences must not join two different sessions.
+  const queue = createQueue();
+  const [sessionA, sessionB] = [sessionRef(8), sessionRef(9)];
+  add(queue, 'a b', sessionA, 1);
+  add(queue, 'c', sessionB, 3);
+  add(queue, 'd');
+  add(queue, 'e', controlMarker);
+  add(queue, 'f', sessionB, 4);
+  expect(takeAll(queue)).toEqual([
     ['8.1 from 1, has 0', 1, 'a', 'b'],
     ['9.1 from 3, has 0', 3, 'c'],
     ['plain', 4, 'd'],
-    ['words', 5, 'e'],
+    ['control', 5, 'e'],
     ['9.1 from 4, has 0', 6, 'f'],
   ]);
-  expect(taken(all)).toEqual([]);
+  expect(takeAll(queue)).toEqual([]);
 });
 
-test('calls of one session that follow each other share a segment', () => {
-  const all = proposals();
-  const one = under(8);
-  add(all, 'a b', one, 1);
-  add(all, 'c', one, 3);
-  expect(taken(all)).toEqual([['8.1 from 1, has 0', 1, 'a', 'b', 'c']]);
+test('combines consecutive calls of one session into one segment', () => {
+  const queue = createQueue();
+  const sessionA = sessionRef(8);
+  add(queue, 'a b', sessionA, 1);
+  add(queue, 'c', sessionA, 3);
+  expect(takeAll(queue)).toEqual([['8.1 from 1, has 0', 1, 'a', 'b', 'c']]);
 });
 
-test('a number that is missing begins another segment', () => {
-  // The client relays 1 and 2, then 5: whoever numbered them in a row would make it a 3.
-  const all = proposals();
-  const one = under(8);
-  add(all, 'a b', one, 1);
-  add(all, 'e', one, 5);
-  add(all, 'a', one, 1);
-  expect(taken(all)).toEqual([
+test('starts a new segment at a gap in the session sequences', () => {
+  // The client relays 1, 2 and 5. In a single segment, 5 would become 3.
+  const queue = createQueue();
+  const sessionA = sessionRef(8);
+  add(queue, 'a b', sessionA, 1);
+  add(queue, 'e', sessionA, 5);
+  add(queue, 'a', sessionA, 1);
+  expect(takeAll(queue)).toEqual([
     ['8.1 from 1, has 0', 1, 'a', 'b'],
     ['8.1 from 5, has 0', 3, 'e'],
     ['8.1 from 1, has 0', 4, 'a'],
   ]);
 });
 
-test('a command that is given up leaves its number to nobody', () => {
-  const all = proposals();
-  const one = under(8);
-  const first = add(all, 'a b c', one, 1);
-  all.cancel(first + 1, 'enough');
-  expect(taken(all)).toEqual([
+test('does not reuse the session sequence of a cancelled command', () => {
+  const queue = createQueue();
+  const sessionA = sessionRef(8);
+  const first = add(queue, 'a b c', sessionA, 1);
+  queue.cancel(first + 1, 'enough');
+  expect(takeAll(queue)).toEqual([
     ['8.1 from 1, has 0', 1, 'a'],
     ['8.1 from 3, has 0', 3, 'c'],
   ]);
 });
 
-test('what is acknowledged is what is when it leaves, the first time and again', () => {
-  const all = proposals();
-  const one = under(8);
-  add(all, 'a', one, 5);
-  one.acknowledged = 3;
-  expect(taken(all)).toEqual([['8.1 from 5, has 3', 1, 'a']]);
-  one.acknowledged = 4;
-  all.requeueBelow(ballot(2));
-  expect(taken(all, 2)).toEqual([['8.1 from 5, has 4', 1, 'a']]);
+test('uses the current acknowledged sequence on each send', () => {
+  const queue = createQueue();
+  const sessionA = sessionRef(8);
+  add(queue, 'a', sessionA, 5);
+  sessionA.acknowledged = 3;
+  expect(takeAll(queue)).toEqual([['8.1 from 5, has 3', 1, 'a']]);
+  sessionA.acknowledged = 4;
+  queue.requeueBelow(ballot(2));
+  expect(takeAll(queue, 2)).toEqual([['8.1 from 5, has 4', 1, 'a']]);
 });
 
-test('segments together keep within both bounds, their headers included', () => {
-  const all = proposals();
-  for (let slot = 1; slot <= 20; slot += 1) add(all, 'abcd', under(slot), 1);
-  // 64 bytes of a header, 4 of an end, 4 of the command.
-  expect(all.takeSegments(ballot(1), 100, 3 * 72)).toHaveLength(3);
-  expect(all.takeSegments(ballot(1), 100, 4 * 72 - 1)).toHaveLength(3);
-  expect(all.takeSegments(ballot(1), 5, 1e6)).toHaveLength(5);
-  expect(all.takeSegments(ballot(1), 100, 1), 'at least one').toHaveLength(1);
-  expect(all.queuedCount).toBe(8);
+test('keeps segments within both limits, including their headers', () => {
+  const queue = createQueue();
+  for (let slot = 1; slot <= 20; slot += 1) add(queue, 'abcd', sessionRef(slot), 1);
+  // Each segment has a 64-byte header, a 4-byte end offset and a 4-byte command.
+  expect(queue.takeSegments(ballot(1), 100, 3 * 72)).toHaveLength(3);
+  expect(queue.takeSegments(ballot(1), 100, 4 * 72 - 1)).toHaveLength(3);
+  expect(queue.takeSegments(ballot(1), 5, 1e6)).toHaveLength(5);
+  expect(queue.takeSegments(ballot(1), 100, 1), 'at least one').toHaveLength(1);
+  expect(queue.queuedCount).toBe(8);
 });
 
-test('a command that everybody refuses ends with that, and gives its bytes back', () => {
-  const all = proposals();
-  const heard: string[] = [];
+test('rejects a command once and releases its bytes', () => {
+  const queue = createQueue();
+  const errors: string[] = [];
   const sink: ResultListener = {
-    ...nobody,
-    error: (i, { code }) => void heard.push(`${i} ${code}`),
+    ...noListener,
+    error: (i, { code }) => void errors.push(`${i} ${code}`),
   };
-  const first = all.add(['a', 'b'].map(bytesOf), sink, 1e9, under(8), 1);
-  taken(all);
-  all.reject(first + 1, new ResultGoneError('gone'));
-  all.reject(first + 1, new ResultGoneError('gone'));
-  expect(heard).toEqual(['1 RSL_RESULT_GONE']);
-  expect([all.pendingCount, all.pendingBytes]).toEqual([1, 1]);
-  all.requeueBelow(ballot(2));
-  all.reject(first, new ResultGoneError('gone'));
-  expect([all.pendingCount, all.queuedCount]).toEqual([0, 0]);
-  expect(taken(all, 2)).toEqual([]);
+  const first = queue.add(['a', 'b'].map(bytesOf), sink, 1e9, sessionRef(8), 1);
+  takeAll(queue);
+  queue.reject(first + 1, new ResultGoneError('gone'));
+  queue.reject(first + 1, new ResultGoneError('gone'));
+  expect(errors).toEqual(['1 RSL_RESULT_GONE']);
+  expect([queue.pendingCount, queue.pendingBytes]).toEqual([1, 1]);
+  queue.requeueBelow(ballot(2));
+  queue.reject(first, new ResultGoneError('gone'));
+  expect([queue.pendingCount, queue.queuedCount]).toEqual([0, 0]);
+  expect(takeAll(queue, 2)).toEqual([]);
 });
 
-test('when slots are passed over, what was sent is asked again under its session only', () => {
-  const all = proposals();
+test('after a snapshot install, resends session commands and fails plain ones', () => {
+  const queue = createQueue();
   const errors: string[] = [];
   const sink: ResultListener = {
     result: () => undefined,
     error: (i, { code, outcome }) => errors.push(`${i} ${code} ${outcome}`),
   };
-  const whose = under(8);
-  all.add([bytesOf('a'), bytesOf('b')], sink, 1e9, whose, 1);
-  all.add([bytesOf('c')], sink, 1e9);
-  all.add([bytesOf('d')], sink, 1e9, controlMarker);
-  taken(all);
-  all.add([bytesOf('e')], sink, 1e9);
-  all.onSnapshotInstalled();
+  const session = sessionRef(8);
+  queue.add([bytesOf('a'), bytesOf('b')], sink, 1e9, session, 1);
+  queue.add([bytesOf('c')], sink, 1e9);
+  queue.add([bytesOf('d')], sink, 1e9, controlMarker);
+  takeAll(queue);
+  queue.add([bytesOf('e')], sink, 1e9);
+  queue.onSnapshotInstalled();
   expect(errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown']);
-  expect(taken(all, 2)).toEqual([
+  expect(takeAll(queue, 2)).toEqual([
     ['8.1 from 1, has 0', 1, 'a', 'b'],
-    ['words', 4, 'd'],
+    ['control', 4, 'd'],
     ['plain', 5, 'e'],
   ]);
-  // A higher ballot proves nothing of what was sent before: it may be in what was passed over.
-  all.requeueBelow(ballot(2));
-  expect(taken(all, 2)).toEqual([]);
+  // The copies sent in ballot 1 may be in the snapshot, so a higher ballot proves nothing.
+  queue.requeueBelow(ballot(2));
+  expect(takeAll(queue, 2)).toEqual([]);
 });

@@ -1,3 +1,9 @@
+/**
+ * Holds local commands from the call until the result, with no object, promise or closure per
+ * command. A command is queued, then sent to the leader of some ballot. It is queued again only
+ * after a batch of a higher ballot has executed, which proves that the first copy never will (see
+ * `StateMachineRunner.execute`). So no command executes twice.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
@@ -12,18 +18,28 @@ import {
   AbortedError,
   ClosedError,
   CommandTooLargeError,
+  NotLeaderError,
   OutcomeUnknownError,
+  OverloadedError,
   type RslError,
 } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { commandCountOf, commandSizesOf } from './command-list.ts';
-import { deadlineError, pendingLimitError, snapshotInstalledError } from './proposal-errors.ts';
 import { controlMarker, ProposalRing, type SessionRef } from './proposal-ring.ts';
-import { stateRetry, stateDone, isQueued, stateQueued, stateSent } from './proposal-states.ts';
 
-/** Commands given to the leader of `ballot`: sequences from `from` up to, not with, `to`. */
+const stateDone = 0;
+/** Waiting to be sent, and known not to have executed. */
+const stateQueued = 1;
+/** Sent to a leader, so it may execute. */
+const stateSent = 2;
+/** Waiting to be resent under its session. An earlier copy may have executed. */
+const stateRetry = 3;
+
+const isQueued = (state?: number): boolean => state === stateQueued || state === stateRetry;
+
+/** The sequences in [from, to), which were sent to the leader of `ballot`. */
 interface Run {
   readonly ballot: Ballot;
   readonly from: number;
@@ -32,26 +48,19 @@ interface Run {
 
 export interface ProposalQueueOptions {
   readonly self: ReplicaId;
-  /** Random: tells this start's sequences from those of an earlier one. */
+  /** A random number that distinguishes this start's sequences from those of earlier starts. */
   readonly epoch: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
 }
 
-/**
- * The commands of this replica's callers, from the call to the result, in rings indexed by
- * sequence: no object, promise or closure for each. A command is `queued`, then `sent` to the
- * leader of some ballot. Whoever has executed a batch of a higher ballot, and has not seen the
- * command executed, knows that it never will be (see `Execution`): only then is it queued again,
- * so that nothing is ever executed twice.
- */
 export class ProposalQueue {
   readonly #options: ProposalQueueOptions;
   readonly #ring = new ProposalRing();
-  /** The lowest sequence that is not done; everything below is. */
+  /** The lowest sequence that is not done. */
   #head = 1;
-  /** The next sequence to give. */
+  /** The next sequence to assign. */
   #tail = 1;
-  /** Nothing below is queued. */
+  /** No lower sequence is queued. */
   #cursor = 1;
   #queuedCount = 0;
   #pendingCount = 0;
@@ -67,17 +76,16 @@ export class ProposalQueue {
     return this.#options.epoch;
   }
 
-  /** Commands that wait to be sent to a leader. */
+  /** The number of commands waiting to be sent to a leader. */
   get queuedCount(): number {
     return this.#queuedCount;
   }
 
-  /** Every command up to here has its result, or its error. */
+  /** Every sequence up to this one has been resolved or rejected. */
   get doneThrough(): number {
     return this.#head - 1;
   }
 
-  /** The sequence that the next command gets. */
   get nextSequence(): number {
     return this.#tail;
   }
@@ -91,38 +99,38 @@ export class ProposalQueue {
   }
 
   /**
-   * Takes all or none: RSL_OVERLOADED, RSL_COMMAND_TOO_LARGE. Gives the first sequence. Under a
-   * session the commands are its sequences from `firstNumber` on.
+   * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
+   * RSL_COMMAND_TOO_LARGE. Within a session, they are numbered from `firstSessionSequence`.
    */
   add(
     commands: CommandList,
     sink: ResultListener,
     deadlineMs: number,
-    under?: SessionRef | typeof controlMarker,
-    firstNumber = 0,
+    session?: SessionRef | typeof controlMarker,
+    firstSessionSequence = 0,
   ): number {
     const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.#options.limits;
     const count = commandCountOf(commands);
     const [bytes, largest] = commandSizesOf(commands);
-    if (largest > commandBytesMax && under !== controlMarker)
+    if (largest > commandBytesMax && session !== controlMarker)
       throw new CommandTooLargeError(largest, commandBytesMax);
     if (this.#pendingBytes + bytes > pendingBytesMax)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax);
-    // Sequences, not only what is pending: the ring spans from the oldest to the newest.
+    // The ring spans from the oldest pending sequence to the newest, including finished ones.
     if (this.#tail - this.#head + count > pendingCommandsMax) {
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax);
     }
     const first = this.#tail;
     this.#ring.grow(this.#head, this.#tail, count);
     for (let i = 0; i < count; i += 1) {
-      const at = this.#ring.indexOf(first + i);
-      this.#ring.put(at, commands, i);
-      this.#ring.sinks[at] = sink;
-      this.#ring.callIndexes[at] = i;
-      this.#ring.deadlines[at] = deadlineMs;
-      this.#ring.states[at] = stateQueued;
-      this.#ring.sessions[at] = under;
-      this.#ring.sessionSequences[at] = firstNumber + i;
+      const index = this.#ring.indexOf(first + i);
+      this.#ring.put(index, commands, i);
+      this.#ring.sinks[index] = sink;
+      this.#ring.callIndexes[index] = i;
+      this.#ring.deadlines[index] = deadlineMs;
+      this.#ring.states[index] = stateQueued;
+      this.#ring.sessions[index] = session;
+      this.#ring.sessionSequences[index] = firstSessionSequence + i;
     }
     this.#tail += count;
     this.#queuedCount += count;
@@ -132,7 +140,7 @@ export class ProposalQueue {
     return first;
   }
 
-  /** The next queued commands as a segment; they are sent, in `ballot`, from now on. */
+  /** Encodes the next queued commands as a segment, and marks them as sent in `ballot`. */
   takeSegment(
     ballot: Ballot,
     commandsMax: number,
@@ -140,28 +148,25 @@ export class ProposalQueue {
     scratch?: ScratchBuffer,
   ): Uint8Array | undefined {
     if (this.#queuedCount === 0) return undefined;
-    this.#toNextQueued();
+    this.#seekQueued();
     const from = this.#cursor;
     const header = this.#headerAt(from);
     let bytes = segmentHeaderBytesOf(header);
     while (this.#cursor < this.#tail && this.#cursor - from < commandsMax) {
-      const at = this.#ring.indexOf(this.#cursor);
-      if (!isQueued(this.#ring.states[at]) || !this.#follows(this.#cursor, from)) break;
-      bytes += segmentBytesOf(this.#ring.bytesAt(at));
+      const index = this.#ring.indexOf(this.#cursor);
+      if (!isQueued(this.#ring.states[index]) || !this.#canShareSegment(this.#cursor, from)) break;
+      bytes += segmentBytesOf(this.#ring.bytesAt(index));
       if (this.#cursor > from && bytes > bytesMax) break;
-      this.#ring.states[at] = stateSent;
+      this.#ring.states[index] = stateSent;
       this.#cursor += 1;
     }
     this.#queuedCount -= this.#cursor - from;
     this.#addRun(ballot, from, this.#cursor);
-    ensures(
-      () => this.#cursor > from,
-      'proposals-1 a segment is consecutive sequences, at least one',
-    );
+    ensures(() => this.#cursor > from, 'proposals-1 a segment has at least one command');
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
   }
 
-  /** The next queued commands as segments: one for each session among them, within both bounds. */
+  /** Takes segments up to both limits. A change of session starts a new segment. */
   takeSegments(
     ballot: Ballot,
     commandsMax: number,
@@ -171,9 +176,9 @@ export class ProposalQueue {
     const segments: Uint8Array[] = [];
     const before = this.#queuedCount;
     for (let bytes = 0; bytes < bytesMax || segments.length === 0; ) {
-      const left = commandsMax - (before - this.#queuedCount);
-      if (left <= 0 || (segments.length > 0 && this.#nextBytes > bytesMax - bytes)) break;
-      const segment = this.takeSegment(ballot, left, bytesMax - bytes, scratch);
+      const commandsLeft = commandsMax - (before - this.#queuedCount);
+      if (commandsLeft <= 0 || (segments.length > 0 && this.#nextBytes > bytesMax - bytes)) break;
+      const segment = this.takeSegment(ballot, commandsLeft, bytesMax - bytes, scratch);
       if (segment === undefined) break;
       segments.push(segment);
       bytes += segment.length;
@@ -181,14 +186,14 @@ export class ProposalQueue {
     return segments;
   }
 
-  #toNextQueued(): void {
+  #seekQueued(): void {
     while (!isQueued(this.#ring.states[this.#ring.indexOf(this.#cursor)])) this.#cursor += 1;
   }
 
-  /** What the next queued command takes as a segment of its own; 0 if there is none. */
+  /** The maximum size of the next queued command as a separate segment, or 0 if there is none. */
   get #nextBytes(): number {
     if (this.#queuedCount === 0) return 0;
-    this.#toNextQueued();
+    this.#seekQueued();
     const bytes = this.#ring.bytesAt(this.#ring.indexOf(this.#cursor));
     return segmentHeaderBytesMax + segmentBytesOf(bytes);
   }
@@ -204,37 +209,34 @@ export class ProposalQueue {
 
   #headerAt(sequence: number): SegmentOrigin {
     const { self: origin, epoch } = this.#options;
-    const at = this.#ring.indexOf(sequence);
-    const under = this.#ring.sessions[at];
+    const index = this.#ring.indexOf(sequence);
+    const session = this.#ring.sessions[index];
     const plain = { origin, epoch, firstSequence: sequence };
-    if (under === undefined) return plain;
-    if (under === controlMarker) return { ...plain, isControl: true };
-    const { slot, offset, acknowledged } = under;
-    const firstSequence = this.#ring.sessionSequences[at] as number;
+    if (session === undefined) return plain;
+    if (session === controlMarker) return { ...plain, isControl: true };
+    const { slot, offset, acknowledged } = session;
+    const firstSequence = this.#ring.sessionSequences[index] as number;
     return { ...plain, session: { slot, offset, firstSequence, acknowledged } };
   }
 
-  /** Of the same session, with consecutive numbers; or both of none. */
-  #follows(sequence: number, from: number): boolean {
-    const at = this.#ring.indexOf(sequence);
+  /** True if `sequence` can share a segment that starts at `from`. */
+  #canShareSegment(sequence: number, from: number): boolean {
+    const index = this.#ring.indexOf(sequence);
     const first = this.#ring.indexOf(from);
-    const under = this.#ring.sessions[at];
-    if (under !== this.#ring.sessions[first]) return false;
-    if (under === undefined || under === controlMarker) return true;
-    return (
-      (this.#ring.sessionSequences[at] as number) -
-        (this.#ring.sessionSequences[first] as number) ===
-      sequence - from
-    );
+    const session = this.#ring.sessions[index];
+    if (session !== this.#ring.sessions[first]) return false;
+    if (session === undefined || session === controlMarker) return true;
+    const { sessionSequences } = this.#ring;
+    const distance = (sessionSequences[index] as number) - (sessionSequences[first] as number);
+    return distance === sequence - from;
   }
 
-  /** True if somebody waits for the result of this sequence. */
   isPending(sequence: number): boolean {
     if (sequence < this.#head || sequence >= this.#tail) return false;
     return this.#ring.states[this.#ring.indexOf(sequence)] !== stateDone;
   }
 
-  /** Nobody has been given it: whoever answers it is wrong. */
+  /** True if the command has not been sent, so a result for it would be a protocol error. */
   isUnsent(sequence: number): boolean {
     if (sequence >= this.#tail) return true;
     return (
@@ -242,60 +244,54 @@ export class ProposalQueue {
     );
   }
 
-  /** The command was executed: its caller gets the result, which lies from `start` up to `end`. */
+  /** Passes the result, which is `bytes` from `start` up to `end`, to the command's listener. */
   resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (!this.isPending(sequence)) return;
-    const at = this.#ring.indexOf(sequence);
+    const index = this.#ring.indexOf(sequence);
     requires(
-      () => this.#ring.states[at] !== stateQueued,
-      'proposals-2 only what was sent is executed',
+      () => this.#ring.states[index] !== stateQueued,
+      'proposals-2 only a sent command has a result',
     );
-    if (isQueued(this.#ring.states[at])) this.#queuedCount -= 1;
-    const sink = this.#ring.sinks[at];
-    const place = this.#ring.callIndexes[at] as number;
+    if (isQueued(this.#ring.states[index])) this.#queuedCount -= 1;
+    const sink = this.#ring.sinks[index];
+    const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
-    if (sink?.resultRange !== undefined) sink.resultRange(place, bytes, start, end);
-    else sink?.result(place, copyBytes(bytes, start, end));
+    if (sink?.resultRange !== undefined) sink.resultRange(callIndex, bytes, start, end);
+    else sink?.result(callIndex, copyBytes(bytes, start, end));
   }
 
-  /** Everybody has seen the command, and nobody executes it: its caller hears why. */
+  /** Fails a command that was decided but not executed. */
   reject(sequence: number, error: RslError): void {
     if (this.isPending(sequence)) this.#fail(sequence, () => error);
   }
 
-  /**
-   * This replica has executed a batch that was sealed in `ballot`: what was sent in lower ballots
-   * and not executed never will be, and may be sent again.
-   */
+  /** A batch of `ballot` has executed, so pending commands sent in lower ballots never will. */
   requeueBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateQueued);
   }
 
-  /**
-   * What was sent in lower ballots may be sent again, although it may have been executed: all of it
-   * is under a session.
-   */
+  /** Resends commands from lower ballots even if they may have executed. All need a session. */
   resendBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateRetry);
   }
 
-  /** The same for one command. */
+  /** Like `resendBelow`, for one command. */
   resend(sequence: number): void {
-    if (this.isPending(sequence)) this.#putBack(sequence, stateRetry);
+    if (this.isPending(sequence)) this.#requeueOne(sequence, stateRetry);
   }
 
   /**
-   * Slots were passed over here: nobody on this replica sees what they executed. What was sent may
-   * have been among it, so it is asked again under its session, or its outcome is unknown. Words
-   * about sessions may be said twice: a session more than was asked for ends by itself.
+   * A sent command may have executed in the slots that the snapshot skipped. It is resent if it has
+   * a session; otherwise its outcome is unknown. Repeating a control command is harmless, because
+   * a session that is opened by mistake simply expires.
    */
   onSnapshotInstalled(): void {
     this.#runs = [];
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
-      const at = this.#ring.indexOf(s);
-      if (this.#ring.states[at] !== stateSent) continue;
-      if (this.#ring.sessions[at] === undefined) this.#fail(s, snapshotInstalledError);
-      else this.#putBack(s, stateRetry);
+      const index = this.#ring.indexOf(s);
+      if (this.#ring.states[index] !== stateSent) continue;
+      if (this.#ring.sessions[index] === undefined) this.#fail(s, snapshotInstalledError);
+      else this.#requeueOne(s, stateRetry);
     }
   }
 
@@ -304,53 +300,51 @@ export class ProposalQueue {
     const stale = this.#runs.filter((run) => compareBallots(run.ballot, ballot) < 0);
     this.#runs = this.#runs.filter((run) => compareBallots(run.ballot, ballot) >= 0);
     for (const run of stale) {
-      for (let s = Math.max(run.from, this.#head); s < run.to; s += 1) this.#putBack(s, state);
+      for (let s = Math.max(run.from, this.#head); s < run.to; s += 1) this.#requeueOne(s, state);
     }
   }
 
-  #putBack(sequence: number, state: number): void {
-    const at = this.#ring.indexOf(sequence);
-    if (this.#ring.states[at] !== stateSent) return;
+  #requeueOne(sequence: number, state: number): void {
+    const index = this.#ring.indexOf(sequence);
+    if (this.#ring.states[index] !== stateSent) return;
     requires(
-      () => state === stateQueued || this.#ring.sessions[at] !== undefined,
-      'proposals-5 what may have been executed is sent again under a session only (P9)',
+      () => state === stateQueued || this.#ring.sessions[index] !== undefined,
+      'proposals-5 a command that may have executed is resent only under a session (P9)',
     );
-    this.#ring.states[at] = state;
+    this.#ring.states[index] = state;
     this.#queuedCount += 1;
     this.#cursor = Math.min(this.#cursor, sequence);
   }
 
-  /** Ends what has waited too long; `cause`: why nobody could be given it, if it is that. */
+  /** Fails overdue commands. `cause` is the reason that no leader was reached, if known. */
   expire(nowMs: number, cause?: Error): void {
     if (nowMs < this.#nextDeadlineMs) return;
     let next = Infinity;
-    const over: number[] = [];
+    const expired: number[] = [];
     for (let s = this.#head; s < this.#tail; s += 1) {
-      const at = this.#ring.indexOf(s);
-      if (this.#ring.states[at] === stateDone) continue;
-      const deadlineMs = this.#ring.deadlines[at] as number;
-      if (deadlineMs <= nowMs) over.push(s);
+      const index = this.#ring.indexOf(s);
+      if (this.#ring.states[index] === stateDone) continue;
+      const deadlineMs = this.#ring.deadlines[index] as number;
+      if (deadlineMs <= nowMs) expired.push(s);
       else next = Math.min(next, deadlineMs);
     }
     this.#nextDeadlineMs = next;
-    // Whoever hears of one may cancel others at once.
-    for (const s of over)
+    // A listener may synchronously cancel other commands, so check each one again.
+    for (const s of expired)
       if (this.isPending(s)) this.#fail(s, (state) => deadlineError(state !== stateQueued, cause));
   }
 
-  /** The caller does not want to wait any more. */
   cancel(sequence: number, reason: unknown): void {
     if (!this.isPending(sequence)) return;
+    const message = 'aborted after the command was proposed; it may still execute';
     this.#fail(sequence, (state) =>
       state === stateQueued
         ? new AbortedError(reason)
-        : new OutcomeUnknownError('aborted after it was proposed; it may still execute', {
-            cause: reason,
-          }),
+        : new OutcomeUnknownError(message, { cause: reason }),
     );
   }
 
-  /** Its session has ended: what became of all that was sent is not known, and not asked again. */
+  /** Fails every command that may have executed, for use when its session has ended. */
   rejectSent(error: RslError): void {
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const state = this.#ring.states[this.#ring.indexOf(s)];
@@ -358,38 +352,41 @@ export class ProposalQueue {
     }
   }
 
-  /** The replica ends. */
+  /** Fails every pending command because the replica has stopped. */
   closeAll(cause: RslError | undefined): void {
-    const why = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
+    const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     const options = cause === undefined ? undefined : { cause };
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       if (!this.isPending(s)) continue;
       this.#fail(s, (state) =>
         state === stateQueued
-          ? new ClosedError(`the replica ${why}`, options)
-          : new OutcomeUnknownError(`the replica ${why}; the command may still execute`, options),
+          ? new ClosedError(`the replica ${reason}`, options)
+          : new OutcomeUnknownError(
+              `the replica ${reason}; the command may still execute`,
+              options,
+            ),
       );
     }
   }
 
   #fail(sequence: number, error: (state: number) => RslError): void {
-    const at = this.#ring.indexOf(sequence);
-    const state = this.#ring.states[at] as number;
+    const index = this.#ring.indexOf(sequence);
+    const state = this.#ring.states[index] as number;
     if (isQueued(state)) this.#queuedCount -= 1;
-    const sink = this.#ring.sinks[at];
-    const place = this.#ring.callIndexes[at] as number;
+    const sink = this.#ring.sinks[index];
+    const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
-    sink?.error(place, error(state));
+    sink?.error(callIndex, error(state));
   }
 
   #finish(sequence: number): void {
-    const at = this.#ring.indexOf(sequence);
-    this.#pendingBytes -= this.#ring.bytesAt(at);
+    const index = this.#ring.indexOf(sequence);
+    this.#pendingBytes -= this.#ring.bytesAt(index);
     this.#pendingCount -= 1;
-    this.#ring.commands[at] = undefined;
-    this.#ring.sinks[at] = undefined;
-    this.#ring.sessions[at] = undefined;
-    this.#ring.states[at] = stateDone;
+    this.#ring.commands[index] = undefined;
+    this.#ring.sinks[index] = undefined;
+    this.#ring.sessions[index] = undefined;
+    this.#ring.states[index] = stateDone;
     while (
       this.#head < this.#tail &&
       this.#ring.states[this.#ring.indexOf(this.#head)] === stateDone
@@ -399,12 +396,31 @@ export class ProposalQueue {
     while (this.#runs.length > 0 && (this.#runs[0] as Run).to <= this.#head) this.#runs.shift();
     ensures(
       () => this.#pendingCount >= 0 && this.#pendingBytes >= 0,
-      'proposals-3 each command ends once',
+      'proposals-3 each command finishes once',
     );
     ensures(
       () => this.#pendingBytes === 0,
-      'proposals-4 bytes are given back with their commands',
+      'proposals-4 no bytes are pending when no commands are',
       () => this.#pendingCount === 0,
     );
   }
 }
+
+const checkFirst = 'check whether it took effect before sending it again';
+
+function deadlineError(wasSent: boolean, cause: Error | undefined): RslError {
+  const options = cause === undefined ? undefined : { cause };
+  if (!wasSent) {
+    return new NotLeaderError('no leader accepted the command in time; try again', options);
+  }
+  const message = `the proposed command timed out but may still execute; ${checkFirst}`;
+  return new OutcomeUnknownError(message, options);
+}
+
+const snapshotInstalledError = (): RslError =>
+  new OutcomeUnknownError(
+    `the replica caught up from a snapshot, which may include the command; ${checkFirst}`,
+  );
+
+const pendingLimitError = (limit: string, max: number): OverloadedError =>
+  new OverloadedError(limit, `too many pending commands (${limit} = ${max}); retry with backoff`);

@@ -1,65 +1,55 @@
+/** Stores pending commands in parallel arrays indexed by sequence, with no object per command. */
 import type { CommandList, ResultListener } from '../api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentOrigin, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';
 
-/** The session that commands are proposed under, by its name; it numbers them itself, from 1. */
+/** The key of the session that a command belongs to. A session numbers its commands from 1. */
 export interface SessionRef {
   slot: number;
   offset: number;
-  /** The caller has the results of all its sequences up to here. */
+  /** The caller has received the results of all session sequences up to this one. */
   acknowledged: number;
 }
 
-/** Words about sessions; not of the state machine's commands. */
+/** Takes the place of a session for control commands, which the state machine never sees. */
 export const controlMarker = 'control';
 
-/** Columns of pending commands, each at the place of its sequence: no object for a command. */
 export class ProposalRing {
-  /** What holds the command, and where it lies there. */
+  /** The buffer that holds each command, from `starts` up to `ends`. */
   commands: (Uint8Array | undefined)[] = [];
   starts = new Uint32Array(0);
   ends = new Uint32Array(0);
   sinks: (ResultListener | undefined)[] = [];
-  /** Among the commands of its call. */
+  /** Each command's index within its call. */
   callIndexes = new Uint32Array(0);
   deadlines = new Float64Array(0);
   states = new Uint8Array(0);
   sessions: (SessionRef | typeof controlMarker | undefined)[] = [];
-  /** Under a session: its own sequences. */
   sessionSequences = new Float64Array(0);
   #capacity = 0;
 
   constructor() {
-    this.#make(64);
+    this.#allocate(64);
   }
 
   indexOf(sequence: number): number {
     return sequence & (this.#capacity - 1);
   }
 
-  /** Room for `more` behind those from `head` up to, not with, `tail`; a power of two. */
+  /** Makes space for `more` commands after [head, tail). The capacity is a power of two. */
   grow(head: number, tail: number, more: number): void {
     const count = tail - head + more;
     const before = this.#capacity;
     if (count <= before) return;
-    const {
-      commands,
-      starts,
-      ends,
-      sinks,
-      callIndexes,
-      deadlines,
-      states,
-      sessions,
-      sessionSequences,
-    } = this;
+    const { commands, starts, ends, sinks, callIndexes } = this;
+    const { deadlines, states, sessions, sessionSequences } = this;
     let capacity = before;
     while (capacity < count) capacity *= 2;
-    this.#make(capacity);
-    for (let s = head; s < tail; s += 1) {
-      const from = s & (before - 1);
-      const to = s & (capacity - 1);
+    this.#allocate(capacity);
+    for (let sequence = head; sequence < tail; sequence += 1) {
+      const from = sequence & (before - 1);
+      const to = sequence & (capacity - 1);
       this.commands[to] = commands[from];
       this.starts[to] = starts[from] as number;
       this.ends[to] = ends[from] as number;
@@ -72,26 +62,25 @@ export class ProposalRing {
     }
   }
 
-  /** Command `i` of a call. */
-  put(at: number, commands: CommandList, i: number): void {
+  /** Stores command `i` of a call at ring index `index`. */
+  put(index: number, commands: CommandList, i: number): void {
     if (isPacked(commands)) {
-      this.commands[at] = commands.bytes;
-      this.starts[at] = commands.offsets[i] as number;
-      this.ends[at] = commands.offsets[i + 1] as number;
+      this.commands[index] = commands.bytes;
+      this.starts[index] = commands.offsets[i] as number;
+      this.ends[index] = commands.offsets[i + 1] as number;
     } else {
       const command = commands[i] as Uint8Array;
-      this.commands[at] = command;
-      this.starts[at] = 0;
-      this.ends[at] = command.length;
+      this.commands[index] = command;
+      this.starts[index] = 0;
+      this.ends[index] = command.length;
     }
   }
 
-  /** Of the command at that place. */
-  bytesAt(at: number): number {
-    return (this.ends[at] as number) - (this.starts[at] as number);
+  bytesAt(index: number): number {
+    return (this.ends[index] as number) - (this.starts[index] as number);
   }
 
-  /** The commands from `from` up to, not with, `to` as a segment. */
+  /** Encodes the sequences in [from, to) as a segment. */
   encodeSegment(
     header: SegmentOrigin,
     from: number,
@@ -99,19 +88,20 @@ export class ProposalRing {
     scratch?: ScratchBuffer,
   ): Uint8Array {
     let size = 0;
-    for (let s = from; s < to; s += 1) size += this.bytesAt(this.indexOf(s));
+    for (let sequence = from; sequence < to; sequence += 1)
+      size += this.bytesAt(this.indexOf(sequence));
     const segment = new SegmentWriter(header, to - from, size, scratch);
-    for (let s = from; s < to; s += 1) {
-      const at = this.indexOf(s);
-      const command = this.commands[at];
+    for (let sequence = from; sequence < to; sequence += 1) {
+      const index = this.indexOf(sequence);
+      const command = this.commands[index];
       if (command !== undefined) {
-        segment.add(command, this.starts[at] as number, this.ends[at] as number);
+        segment.add(command, this.starts[index] as number, this.ends[index] as number);
       }
     }
     return segment.end();
   }
 
-  #make(capacity: number): void {
+  #allocate(capacity: number): void {
     this.#capacity = capacity;
     this.commands = new Array<undefined>(capacity).fill(undefined);
     this.starts = new Uint32Array(capacity);

@@ -1,3 +1,4 @@
+/** Tests the encoding of session control commands. */
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
 import {
@@ -12,7 +13,7 @@ const key = { slot: 0x0102_0304_0506, offset: 0x0a0b_0c0d };
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
 
-const words: readonly (readonly [SessionControl, string])[] = [
+const commands: readonly (readonly [SessionControl, string])[] = [
   [{ kind: 'open', ttlMs: 30_000 }, '01' + '30750000'],
   [{ kind: 'close', key }, '02' + '0605040302010000' + '0d0c0b0a'],
   [
@@ -21,12 +22,12 @@ const words: readonly (readonly [SessionControl, string])[] = [
   ],
 ];
 
-test.each(words)('a word has the bytes that are written down: %j', (word, bytes) => {
-  expect(hex(encodeControl(word))).toBe(bytes);
-  expect(decodeControl(bytesOf(bytes))).toEqual(word);
+test.each(commands)('encodes and decodes the documented bytes: %j', (command, bytes) => {
+  expect(hex(encodeControl(command))).toBe(bytes);
+  expect(decodeControl(bytesOf(bytes))).toEqual(command);
 });
 
-test.each(words)('a word that is cut or too long is refused: %j', (_, bytes) => {
+test.each(commands)('rejects a truncated or overlong command: %j', (_, bytes) => {
   for (let length = 0; length < bytes.length; length += 2) {
     expect(() => decodeControl(bytesOf(bytes.slice(0, length)))).toThrowError(FrameError);
   }
@@ -39,11 +40,11 @@ test.each([
   'ff',
   '02ffffffffffffffff00000000',
   '030100000000000000000000000000000000000020',
-])('no word: %s', (bytes) => {
+])('rejects an invalid command: %s', (bytes) => {
   expect(() => decodeControl(bytesOf(bytes))).toThrowError(FrameError);
 });
 
-test('a name is the answer to a word that opened a session', () => {
+test('encodes and decodes the session key that open returns', () => {
   expect(hex(encodeSessionKey(key))).toBe('06050403020100000d0c0b0a');
   expect(decodeSessionKey(encodeSessionKey(key))).toEqual(key);
   expect(() => decodeSessionKey(new Uint8Array(11))).toThrowError(FrameError);

@@ -1,10 +1,10 @@
 /**
- * Words about sessions, each a command of a segment of kind 2. Little-endian.
+ * Encodes session control commands, which are carried in segments of kind 2. Little-endian.
  *
- *   open    u8 1; u32 time-out in ms                      answered with the name
- *   close   u8 2; name                                    answered with nothing
- *   use     u8 3; name; u64 acknowledged                  answered with nothing
- *   name    u64 slot; u32 offset
+ *   open        u8 1; u32 TTL in ms              result: key
+ *   close       u8 2; key                        result: empty
+ *   keep-alive  u8 3; key; u64 acknowledged      result: empty
+ *   key         u64 slot; u32 offset
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';
@@ -13,7 +13,7 @@ import type { SessionKey } from './session-key.ts';
 export type SessionControl =
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'close'; readonly key: SessionKey }
-  /** Nothing is to be executed, and the session goes on. */
+  /** Renews the session and acknowledges results, without executing anything. */
   | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
 
 export function encodeControl(control: SessionControl): Uint8Array {
@@ -25,48 +25,47 @@ export function encodeControl(control: SessionControl): Uint8Array {
       break;
     case 'close':
       out.u8(2);
-      writeName(control.key, out);
+      writeKey(control.key, out);
       break;
     case 'keep-alive':
       out.u8(3);
-      writeName(control.key, out);
+      writeKey(control.key, out);
       out.u64(control.acknowledged);
   }
   return out.copy();
 }
 
-/** FrameError for anything else: nobody has encoded it. */
+/** Throws FrameError if `bytes` is not a valid control command. */
 export function decodeControl(bytes: Uint8Array): SessionControl {
-  const fields = new ByteReader(bytes);
-  const control = readControl(fields);
-  fields.end();
+  const reader = new ByteReader(bytes);
+  const control = readControl(reader);
+  reader.end();
   return control;
 }
 
-function readControl(fields: ByteReader): SessionControl {
-  const kind = fields.u8();
-  if (kind === 1) return { kind: 'open', ttlMs: fields.u32() };
-  if (kind === 2) return { kind: 'close', key: readName(fields) };
-  if (kind === 3) return { kind: 'keep-alive', key: readName(fields), acknowledged: fields.u64() };
-  throw new FrameError('no word about a session');
+function readControl(reader: ByteReader): SessionControl {
+  const kind = reader.u8();
+  if (kind === 1) return { kind: 'open', ttlMs: reader.u32() };
+  if (kind === 2) return { kind: 'close', key: readKey(reader) };
+  if (kind === 3) return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
+  throw new FrameError(`unknown session control kind ${kind}`);
 }
 
-export function encodeSessionKey(name: SessionKey): Uint8Array {
+export function encodeSessionKey(key: SessionKey): Uint8Array {
   const out = new ByteWriter();
-  writeName(name, out);
+  writeKey(key, out);
   return out.copy();
 }
 
 export function decodeSessionKey(bytes: Uint8Array): SessionKey {
-  return readName(new ByteReader(bytes));
+  return readKey(new ByteReader(bytes));
 }
 
-function writeName({ slot, offset }: SessionKey, out: ByteWriter): void {
+function writeKey({ slot, offset }: SessionKey, out: ByteWriter): void {
   out.u64(slot);
   out.u32(offset);
 }
 
-const readName = (fields: ByteReader): SessionKey => ({
-  slot: fields.slot(),
-  offset: fields.u32(),
-});
+function readKey(reader: ByteReader): SessionKey {
+  return { slot: reader.slot(), offset: reader.u32() };
+}

@@ -1,32 +1,37 @@
+/** Tests the order in which sessions expire. */
 import { expect, test } from 'vitest';
 import { ExpiryQueue } from './expiry-queue.ts';
 
-interface Ending {
+interface FakeSession {
   readonly slot: number;
   readonly offset: number;
   expiresAtMs: number;
 }
 
-/** A queue, and those that were closed. */
-function stage(): { queue: ExpiryQueue<Ending>; closed: Set<Ending>; add: typeof ending } {
-  const closed = new Set<Ending>();
-  const queue = new ExpiryQueue<Ending>((session) => !closed.has(session));
-  const add = (expiresAtMs: number, slot: number, offset = 0): Ending => {
-    const one = ending(expiresAtMs, slot, offset);
-    queue.add(one);
-    return one;
+/** Creates a queue, and the set of sessions that it treats as closed. */
+function createFixture(): {
+  queue: ExpiryQueue<FakeSession>;
+  closed: Set<FakeSession>;
+  add: typeof createSession;
+} {
+  const closed = new Set<FakeSession>();
+  const queue = new ExpiryQueue<FakeSession>((session) => !closed.has(session));
+  const add = (expiresAtMs: number, slot: number, offset = 0): FakeSession => {
+    const session = createSession(expiresAtMs, slot, offset);
+    queue.add(session);
+    return session;
   };
   return { queue, closed, add };
 }
 
-const ending = (expiresAtMs: number, slot: number, offset = 0): Ending => ({
+const createSession = (expiresAtMs: number, slot: number, offset = 0): FakeSession => ({
   slot,
   offset,
   expiresAtMs,
 });
 
-/** Ends them one after the other. */
-function drained(queue: ExpiryQueue<Ending>, closed: Set<Ending>): string[] {
+/** Closes the sessions in order of expiry and returns that order. */
+function drain(queue: ExpiryQueue<FakeSession>, closed: Set<FakeSession>): string[] {
   const order: string[] = [];
   for (let next = queue.first; next !== undefined; next = queue.first) {
     order.push(`${next.expiresAtMs}: ${next.slot}.${next.offset}`);
@@ -35,59 +40,60 @@ function drained(queue: ExpiryQueue<Ending>, closed: Set<Ending>): string[] {
   return order;
 }
 
-test('without sessions nothing ends', () => {
-  expect(stage().queue.first).toBeUndefined();
+test('an empty queue has no first session', () => {
+  expect(createFixture().queue.first).toBeUndefined();
 });
 
-test('the first is the one that ends first, in whatever order they were added', () => {
-  const { queue, closed, add } = stage();
+test('orders sessions by expiry, regardless of insertion order', () => {
+  const { queue, closed, add } = createFixture();
   for (const expiresAtMs of [50, 20, 90, 10, 70, 30]) add(expiresAtMs, expiresAtMs);
   const inOrder = [10, 20, 30, 50, 70, 90].map((expiresAtMs) => `${expiresAtMs}: ${expiresAtMs}.0`);
-  expect(drained(queue, closed)).toEqual(inOrder);
+  expect(drain(queue, closed)).toEqual(inOrder);
 });
 
-test('of those that end together, the one that was opened first goes first', () => {
-  // Every replica ends them in the same order, whichever was used last.
-  const { queue, closed, add } = stage();
+test('breaks ties by the order in which sessions were opened', () => {
+  // Every replica must expire them in the same order, regardless of which was used last.
+  const { queue, closed, add } = createFixture();
   add(10, 3, 1);
   add(10, 2, 9);
   add(10, 3, 0);
-  expect(drained(queue, closed)).toEqual(['10: 2.9', '10: 3.0', '10: 3.1']);
+  expect(drain(queue, closed)).toEqual(['10: 2.9', '10: 3.0', '10: 3.1']);
 });
 
-test('one that was used meanwhile ends when it ends now', () => {
-  const { queue, closed, add } = stage();
-  const used = add(10, 1);
+test('orders a renewed session by its new expiry', () => {
+  const { queue, closed, add } = createFixture();
+  const renewed = add(10, 1);
   add(20, 2);
   add(30, 3);
-  used.expiresAtMs = 25;
+  renewed.expiresAtMs = 25;
   expect(queue.first?.slot).toBe(2);
-  expect(drained(queue, closed)).toEqual(['20: 2.0', '25: 1.0', '30: 3.0']);
+  expect(drain(queue, closed)).toEqual(['20: 2.0', '25: 1.0', '30: 3.0']);
 });
 
-test('one that was used until just when another ends comes in the order of their names', () => {
-  const { queue, closed, add } = stage();
+test('breaks a tie with a renewed session by key', () => {
+  const { queue, closed, add } = createFixture();
   add(20, 2);
-  const used = add(10, 1);
-  used.expiresAtMs = 20;
-  expect(drained(queue, closed)).toEqual(['20: 1.0', '20: 2.0']);
+  const renewed = add(10, 1);
+  renewed.expiresAtMs = 20;
+  expect(drain(queue, closed)).toEqual(['20: 1.0', '20: 2.0']);
 });
 
-test('closed ones are passed over', () => {
-  const { queue, closed, add } = stage();
+test('skips closed sessions', () => {
+  const { queue, closed, add } = createFixture();
   const all = [10, 20, 30].map((expiresAtMs) => add(expiresAtMs, expiresAtMs));
-  closed.add(all[0] as Ending);
-  closed.add(all[1] as Ending);
+  closed.add(all[0] as FakeSession);
+  closed.add(all[1] as FakeSession);
   expect(queue.first).toBe(all[2]);
-  closed.add(all[2] as Ending);
+  closed.add(all[2] as FakeSession);
   expect(queue.first).toBeUndefined();
 });
 
-test('many sessions, used again and again, end in the order of their ends', () => {
-  const { queue, closed, add } = stage();
+test('orders many sessions correctly after renewals', () => {
+  const { queue, closed, add } = createFixture();
   const all = Array.from({ length: 500 }, (_, i) => add((i * 7_919) % 1_009, i + 1));
-  for (const [i, one] of all.entries()) if (i % 3 === 0) one.expiresAtMs += (i * 104_729) % 997;
-  const wanted = [...all].sort((a, b) => a.expiresAtMs - b.expiresAtMs || a.slot - b.slot);
-  const order = wanted.map(({ expiresAtMs, slot }) => `${expiresAtMs}: ${slot}.0`);
-  expect(drained(queue, closed)).toEqual(order);
+  for (const [i, session] of all.entries())
+    if (i % 3 === 0) session.expiresAtMs += (i * 104_729) % 997;
+  const expected = [...all].sort((a, b) => a.expiresAtMs - b.expiresAtMs || a.slot - b.slot);
+  const order = expected.map(({ expiresAtMs, slot }) => `${expiresAtMs}: ${slot}.0`);
+  expect(drain(queue, closed)).toEqual(order);
 });

@@ -1,17 +1,16 @@
-import type { SessionKey } from './session-key.ts';
-import { compareSessionKeys } from './session-key.ts';
+/**
+ * A min-heap of sessions by expiry time. Renewing a session does not touch the heap: a stale entry
+ * is reinserted when it reaches the top.
+ */
+import { compareSessionKeys, type SessionKey } from './session-key.ts';
 
 interface Entry<S> {
   readonly session: S;
-  readonly endMs: number;
+  readonly expiresAtMs: number;
 }
 
 const sweepAtMin = 64;
 
-/**
- * Sessions by when they end. Using a session moves its end, and costs nothing here: what comes up
- * too early is put back where it belongs.
- */
 export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }> {
   #heap: Entry<S>[] = [];
   #sweepAt = sweepAtMin;
@@ -23,42 +22,42 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
 
   add(session: S): void {
     if (this.#heap.length >= this.#sweepAt) this.#sweep();
-    this.#put(session);
+    this.#insert(session);
   }
 
-  /** Closed sessions do not wait here for their time: at most as many as are open stay. */
+  /** Drops closed sessions, so that the heap stays proportional to the number of open ones. */
   #sweep(): void {
     const open = this.#heap.map(({ session }) => session).filter(this.#isOpen);
     this.#heap = [];
-    for (const session of open) this.#put(session);
+    for (const session of open) this.#insert(session);
     this.#sweepAt = Math.max(sweepAtMin, 2 * open.length);
   }
 
-  #put(session: S): void {
+  #insert(session: S): void {
     const heap = this.#heap;
-    const entry = { session, endMs: session.expiresAtMs };
-    let at = heap.length;
+    const entry = { session, expiresAtMs: session.expiresAtMs };
+    let index = heap.length;
     heap.push(entry);
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      const above = heap[parent] as Entry<S>;
-      if (!isBefore(entry, above)) break;
-      heap[at] = above;
-      at = parent;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
+      const parentEntry = heap[parent] as Entry<S>;
+      if (!isBefore(entry, parentEntry)) break;
+      heap[index] = parentEntry;
+      index = parent;
     }
-    heap[at] = entry;
+    heap[index] = entry;
   }
 
-  /** The open session that ends first, if there is one. */
+  /** The open session that expires first, if any. */
   get first(): S | undefined {
     for (;;) {
       const [entry] = this.#heap;
       if (entry === undefined) return undefined;
-      const { session, endMs } = entry;
+      const { session, expiresAtMs } = entry;
       const isOpen = this.#isOpen(session);
-      if (isOpen && session.expiresAtMs === endMs) return session;
+      if (isOpen && session.expiresAtMs === expiresAtMs) return session;
       this.#pop();
-      if (isOpen) this.#put(session);
+      if (isOpen) this.#insert(session);
     }
   }
 
@@ -66,18 +65,18 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
     const heap = this.#heap;
     const last = heap.pop();
     if (last === undefined || heap.length === 0) return;
-    let at = 0;
-    for (let child = 1; child < heap.length; child = 2 * at + 1) {
+    let index = 0;
+    for (let child = 1; child < heap.length; child = 2 * index + 1) {
       const right = heap[child + 1];
       if (right !== undefined && isBefore(right, heap[child] as Entry<S>)) child += 1;
       if (!isBefore(heap[child] as Entry<S>, last)) break;
-      heap[at] = heap[child] as Entry<S>;
-      at = child;
+      heap[index] = heap[child] as Entry<S>;
+      index = child;
     }
-    heap[at] = last;
+    heap[index] = last;
   }
 }
 
-/** Of two that end at the same time, the one that was opened first. */
+/** Ties are broken by the order in which the sessions were opened. */
 const isBefore = <S extends SessionKey>(a: Entry<S>, b: Entry<S>): boolean =>
-  a.endMs < b.endMs || (a.endMs === b.endMs && compareSessionKeys(a.session, b.session) < 0);
+  (a.expiresAtMs - b.expiresAtMs || compareSessionKeys(a.session, b.session)) < 0;

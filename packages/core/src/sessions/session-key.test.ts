@@ -1,18 +1,19 @@
+/** Tests session IDs and the ordering of session keys. */
 import { expect, test } from 'vitest';
 import { compareSessionKeys, sessionIdOf, parseSessionId } from './session-key.ts';
 
-test('an id is the slot and the offset of the command that opened the session', () => {
+test('an ID is the slot and offset of the command that opened the session', () => {
   expect(sessionIdOf({ slot: 12, offset: 0 })).toBe('12.0');
   expect(parseSessionId('12.0')).toEqual({ slot: 12, offset: 0 });
 });
 
-test('every name comes back from its id, up to the largest', () => {
-  for (const name of [
+test('round-trips keys through their IDs, up to the largest key', () => {
+  for (const key of [
     { slot: 1, offset: 0 },
     { slot: 100, offset: 65_535 },
     { slot: Number.MAX_SAFE_INTEGER, offset: 2 ** 32 - 1 },
   ]) {
-    expect(parseSessionId(sessionIdOf(name))).toEqual(name);
+    expect(parseSessionId(sessionIdOf(key))).toEqual(key);
   }
 });
 
@@ -39,16 +40,16 @@ test.each([
   '9007199254740992.0',
   '99999999999999999.0',
   'constructor',
-])('%j is no session’s id', (id) => {
+])('rejects %j as a session ID', (id) => {
   expect(parseSessionId(id)).toBeUndefined();
 });
 
-test('sessions are in the order in which they were opened', () => {
-  const names = [
+test('sorts keys in the order in which the sessions were opened', () => {
+  const keys = [
     { slot: 10, offset: 0 },
     { slot: 9, offset: 11 },
     { slot: 9, offset: 2 },
   ];
-  expect([...names].sort(compareSessionKeys).map(sessionIdOf)).toEqual(['9.2', '9.11', '10.0']);
+  expect([...keys].sort(compareSessionKeys).map(sessionIdOf)).toEqual(['9.2', '9.11', '10.0']);
   expect(compareSessionKeys({ slot: 1, offset: 2 }, { slot: 1, offset: 2 })).toBe(0);
 });

@@ -1,17 +1,14 @@
-import type { Slot } from '../paxos/slot.ts';
+/** Converts between session keys and their string IDs. */
+import type { SessionKey } from '../codec/segment.ts';
 
-/** A session is named by where the command that opened it was executed: nobody else has that. */
-export interface SessionKey {
-  readonly slot: Slot;
-  readonly offset: number;
-}
+export type { SessionKey };
 
-/** Names a client session: `slot.offset`. */
+/** Identifies a client session by the position of its `open` command: `slot.offset`. */
 export type SessionId = string;
 
 export const sessionIdOf = ({ slot, offset }: SessionKey): SessionId => `${slot}.${offset}`;
 
-/** Undefined for anything that is no session's id. */
+/** Returns undefined if `id` is not a well-formed session ID. */
 export function parseSessionId(id: SessionId): SessionKey | undefined {
   const match = /^(?<slot>[1-9]\d{0,15})\.(?<offset>0|[1-9]\d{0,9})$/.exec(id);
   if (match?.groups === undefined) return undefined;

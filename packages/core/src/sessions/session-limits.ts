@@ -1,19 +1,18 @@
-/**
- * Bounds of the session table. They decide what is executed, so they are the same on every replica:
- * part of the format, and no options.
- */
+/** The fixed limits on client sessions. */
+
+/** These affect what is executed, so they must match on all replicas and are not configurable. */
 export const sessionLimits = {
-  /** Sessions of one group. Another one is refused. */
+  /** The maximum number of open sessions per group. Opening another is refused. */
   sessionsMax: 16_384,
-  /** Sequences of a session that have executed, or wait, above what its client has acknowledged. */
+  /** How far a sequence number may be ahead of the last one that the client acknowledged. */
   sessionWindowMax: 4_096,
-  /** Results kept for one session; beyond it all of its results are forgotten. */
+  /** The result bytes retained per session. Above this, all of its results are evicted. */
   sessionResultBytesMax: 4 * 1024 * 1024,
-  /** Results kept for all; beyond it those of the sessions used longest ago are forgotten. */
+  /** The result bytes retained in total. Above this, least recently used sessions lose theirs. */
   resultBytesMax: 256 * 1024 * 1024,
-  /** What a kept result counts beside its bytes. */
+  /** The bytes charged for each retained result in addition to its length. */
   resultOverheadBytes: 64,
-  /** For how long a session may be unused, in time in which a leader could propose. */
+  /** The bounds on a session's TTL, which counts only time in which a leader could propose. */
   sessionTtlMsMin: 1_000,
   sessionTtlMsMax: 86_400_000,
 } as const;

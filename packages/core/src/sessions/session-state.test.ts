@@ -1,151 +1,152 @@
+/** Tests deduplication and result retention within one session. */
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
 import { SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
 
 const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
-const name = { slot: 7, offset: 2 };
-const session = (): SessionState => new SessionState(name, 1_000, 50);
+const key = { slot: 7, offset: 2 };
+const createSession = (): SessionState => new SessionState(key, 1_000, 50);
 const result = (bytes: number): Uint8Array => new Uint8Array(bytes);
 
-function executed(
-  one: SessionState,
+function execute(
+  session: SessionState,
   sequence: number,
   bytes: Uint8Array | undefined = result(1),
 ): void {
-  one.begin(sequence);
-  one.finish(sequence, bytes);
+  session.begin(sequence);
+  session.finish(sequence, bytes);
 }
 
-test('it is named by where it was opened, and ends its time-out after its last use', () => {
-  const one = session();
-  expect(one.id).toBe('7.2');
-  expect(one.expiresAtMs).toBe(1_050);
-  one.lastUsedMs = 400;
-  expect(one.expiresAtMs).toBe(1_400);
+test('derives its ID from its key, and expires one TTL after its last use', () => {
+  const session = createSession();
+  expect(session.id).toBe('7.2');
+  expect(session.expiresAtMs).toBe(1_050);
+  session.lastUsedMs = 400;
+  expect(session.expiresAtMs).toBe(1_400);
 });
 
-test('a sequence is new, then executed with the very result, then gone', () => {
-  const one = session();
-  expect(one.statusOf(1)).toBe('new');
-  one.begin(1);
-  expect(one.statusOf(1), 'while it executes').toBe('executed');
-  expect(one.resultOf(1)).toBeUndefined();
+test('a sequence number goes from new to executed to gone', () => {
+  const session = createSession();
+  expect(session.statusOf(1)).toBe('new');
+  session.begin(1);
+  expect(session.statusOf(1), 'while it executes').toBe('executed');
+  expect(session.resultOf(1)).toBeUndefined();
   const bytes = result(5);
-  expect(one.finish(1, bytes)).toBe(5 + resultOverheadBytes);
-  expect(one.statusOf(1)).toBe('executed');
-  expect(one.resultOf(1)).toEqual(bytes);
-  expect(one.acknowledge(1)).toBe(5 + resultOverheadBytes);
-  expect(one.statusOf(1)).toBe('gone');
-  expect(one.resultOf(1)).toBeUndefined();
+  expect(session.finish(1, bytes)).toBe(5 + resultOverheadBytes);
+  expect(session.statusOf(1)).toBe('executed');
+  expect(session.resultOf(1)).toEqual(bytes);
+  expect(session.acknowledge(1)).toBe(5 + resultOverheadBytes);
+  expect(session.statusOf(1)).toBe('gone');
+  expect(session.resultOf(1)).toBeUndefined();
 });
 
-test('a lower sequence that has not executed is new, whatever executed above it (P9)', () => {
-  // Commands overtake each other when a leader changes: the highest one executed says nothing.
-  const one = session();
-  executed(one, 5);
-  for (const sequence of [1, 2, 3, 4]) expect(one.statusOf(sequence)).toBe('new');
-  executed(one, 2);
-  expect([...one.executedEntries()].map(([sequence]) => sequence)).toEqual([2, 5]);
-  expect(one.statusOf(3)).toBe('new');
-  expect(one.highestSequence).toBe(5);
+test('a skipped sequence number stays new after higher ones execute (P9)', () => {
+  // A leader change can reorder commands, so the highest executed number is not enough.
+  const session = createSession();
+  execute(session, 5);
+  for (const sequence of [1, 2, 3, 4]) expect(session.statusOf(sequence)).toBe('new');
+  execute(session, 2);
+  expect([...session.executedEntries()].map(([sequence]) => sequence)).toEqual([2, 5]);
+  expect(session.statusOf(3)).toBe('new');
+  expect(session.highestSequence).toBe(5);
 });
 
-test('what is acknowledged is gone for ever, executed or not', () => {
-  const one = session();
-  executed(one, 3);
-  one.acknowledge(10);
-  for (const sequence of [1, 3, 10]) expect(one.statusOf(sequence)).toBe('gone');
-  expect(one.statusOf(11)).toBe('new');
-  expect(one.highestSequence).toBe(10);
-  expect(one.acknowledge(4), 'less than before').toBe(0);
-  expect(one.acknowledged).toBe(10);
+test('acknowledged sequence numbers are gone forever, whether or not they executed', () => {
+  const session = createSession();
+  execute(session, 3);
+  session.acknowledge(10);
+  for (const sequence of [1, 3, 10]) expect(session.statusOf(sequence)).toBe('gone');
+  expect(session.statusOf(11)).toBe('new');
+  expect(session.highestSequence).toBe(10);
+  expect(session.acknowledge(4), 'a lower acknowledgement').toBe(0);
+  expect(session.acknowledged).toBe(10);
 });
 
-test('sessionWindowMax sequences may be open above what is acknowledged, and no more', () => {
-  const one = session();
-  expect(one.statusOf(sessionWindowMax)).toBe('new');
-  expect(one.statusOf(sessionWindowMax + 1)).toBe('refused');
-  executed(one, sessionWindowMax);
-  one.acknowledge(1);
-  expect(one.statusOf(sessionWindowMax)).toBe('executed');
-  expect(one.statusOf(sessionWindowMax + 1)).toBe('new');
-  expect(one.statusOf(sessionWindowMax + 2)).toBe('refused');
+test('refuses sequence numbers more than sessionWindowMax above the acknowledged one', () => {
+  const session = createSession();
+  expect(session.statusOf(sessionWindowMax)).toBe('new');
+  expect(session.statusOf(sessionWindowMax + 1)).toBe('refused');
+  execute(session, sessionWindowMax);
+  session.acknowledge(1);
+  expect(session.statusOf(sessionWindowMax)).toBe('executed');
+  expect(session.statusOf(sessionWindowMax + 1)).toBe('new');
+  expect(session.statusOf(sessionWindowMax + 2)).toBe('refused');
 });
 
-test('a whole window executes in any order, and each result stays its own', () => {
-  const one = session();
+test('retains the right results when a full window executes out of order', () => {
+  const session = createSession();
   const order = Array.from({ length: sessionWindowMax }, (_, i) => i + 1);
-  // Far apart first, so that the ring grows with holes in it.
-  const mixed = order.map((_, i) => 1 + ((i * 1_777) % sessionWindowMax));
-  expect(new Set(mixed).size).toBe(sessionWindowMax);
-  for (const s of mixed) executed(one, s, new Uint8Array([s & 255, s >> 8]));
-  expect(order.every((s) => one.statusOf(s) === 'executed')).toBe(true);
-  const found = order.map((s) => [...(one.resultOf(s) ?? [])]);
-  expect(found).toEqual(order.map((s) => [s & 255, s >> 8]));
-  expect(one.bytes).toBe(sessionWindowMax * (2 + resultOverheadBytes));
-  one.acknowledge(sessionWindowMax);
-  expect(one.bytes).toBe(0);
-  // The ring is small again, and of the old sequences nothing is in it.
+  // Use large strides, so that the ring has gaps when it grows.
+  const shuffled = order.map((_, i) => 1 + ((i * 1_777) % sessionWindowMax));
+  expect(new Set(shuffled).size).toBe(sessionWindowMax);
+  for (const s of shuffled) execute(session, s, new Uint8Array([s & 255, s >> 8]));
+  expect(order.every((s) => session.statusOf(s) === 'executed')).toBe(true);
+  const results = order.map((s) => [...(session.resultOf(s) ?? [])]);
+  expect(results).toEqual(order.map((s) => [s & 255, s >> 8]));
+  expect(session.bytes).toBe(sessionWindowMax * (2 + resultOverheadBytes));
+  session.acknowledge(sessionWindowMax);
+  expect(session.bytes).toBe(0);
+  // The ring has shrunk and holds none of the old entries.
   const next = order.slice(0, 20).map((s) => s + sessionWindowMax);
-  expect(next.every((s) => one.statusOf(s) === 'new')).toBe(true);
+  expect(next.every((s) => session.statusOf(s) === 'new')).toBe(true);
 });
 
-test('a result that is not known here leaves the sequence executed, and takes no bytes', () => {
-  const one = session();
-  one.begin(1);
-  expect(one.finish(1, undefined)).toBe(0);
-  expect(one.statusOf(1)).toBe('gone');
-  expect([...one.executedEntries()]).toEqual([[1, undefined]]);
+test('an unknown result prevents re-execution and takes no bytes', () => {
+  const session = createSession();
+  session.begin(1);
+  expect(session.finish(1, undefined)).toBe(0);
+  expect(session.statusOf(1)).toBe('gone');
+  expect([...session.executedEntries()]).toEqual([[1, undefined]]);
 });
 
-test('forgotten results leave their sequences executed', () => {
-  const one = session();
-  executed(one, 1, result(10));
-  executed(one, 3, result(20));
-  one.begin(4);
-  expect(one.evictResults()).toBe(30 + 2 * resultOverheadBytes);
-  expect(one.bytes).toBe(0);
-  expect([1, 2, 3].map((s) => one.statusOf(s))).toEqual(['gone', 'new', 'gone']);
-  // What executes just now finishes all the same.
-  expect(one.finish(4, result(1))).toBe(1 + resultOverheadBytes);
-  expect(one.resultOf(4)).toHaveLength(1);
+test('evicted results still prevent re-execution', () => {
+  const session = createSession();
+  execute(session, 1, result(10));
+  execute(session, 3, result(20));
+  session.begin(4);
+  expect(session.evictResults()).toBe(30 + 2 * resultOverheadBytes);
+  expect(session.bytes).toBe(0);
+  expect([1, 2, 3].map((s) => session.statusOf(s))).toEqual(['gone', 'new', 'gone']);
+  // A command that was executing during the eviction still gets its result stored.
+  expect(session.finish(4, result(1))).toBe(1 + resultOverheadBytes);
+  expect(session.resultOf(4)).toHaveLength(1);
 });
 
-test('acknowledged while it executes, it keeps nothing', () => {
-  const one = session();
-  one.begin(1);
-  one.begin(2);
-  one.acknowledge(1);
-  expect(one.finish(1, result(9))).toBe(0);
-  expect(one.bytes).toBe(0);
-  expect(one.finish(2, result(9))).toBe(9 + resultOverheadBytes);
-  expect(one.statusOf(1)).toBe('gone');
+test('retains no result for a command acknowledged while it executes', () => {
+  const session = createSession();
+  session.begin(1);
+  session.begin(2);
+  session.acknowledge(1);
+  expect(session.finish(1, result(9))).toBe(0);
+  expect(session.bytes).toBe(0);
+  expect(session.finish(2, result(9))).toBe(9 + resultOverheadBytes);
+  expect(session.statusOf(1)).toBe('gone');
 });
 
-test('sequences near 2^53 are told apart', () => {
-  const one = session();
+test('distinguishes sequence numbers near 2^53', () => {
+  const session = createSession();
   const high = Number.MAX_SAFE_INTEGER - 10;
-  one.acknowledge(high);
-  executed(one, high + 3, Uint8Array.of(3));
-  executed(one, high + 1, Uint8Array.of(1));
-  expect([...one.executedEntries()]).toEqual([
+  session.acknowledge(high);
+  execute(session, high + 3, Uint8Array.of(3));
+  execute(session, high + 1, Uint8Array.of(1));
+  expect([...session.executedEntries()]).toEqual([
     [high + 1, Uint8Array.of(1)],
     [high + 3, Uint8Array.of(3)],
   ]);
-  expect(one.statusOf(high + 2)).toBe('new');
+  expect(session.statusOf(high + 2)).toBe('new');
 });
 
-test('a saved session comes back in order, within its window, or not at all', () => {
-  const one = session();
-  one.acknowledge(5);
-  one.restore(7, result(3));
-  one.restore(9, undefined);
-  expect([6, 7, 8, 9].map((s) => one.statusOf(s))).toEqual(['new', 'executed', 'new', 'gone']);
-  expect(one.bytes).toBe(3 + resultOverheadBytes);
-  for (const wrong of [5, 7, 9, 8, 5 + sessionWindowMax + 1]) {
-    expect(() => one.restore(wrong, undefined), String(wrong)).toThrowError(FrameError);
+test('restores only sequence numbers that are ascending and within the window', () => {
+  const session = createSession();
+  session.acknowledge(5);
+  session.restore(7, result(3));
+  session.restore(9, undefined);
+  expect([6, 7, 8, 9].map((s) => session.statusOf(s))).toEqual(['new', 'executed', 'new', 'gone']);
+  expect(session.bytes).toBe(3 + resultOverheadBytes);
+  for (const invalid of [5, 7, 9, 8, 5 + sessionWindowMax + 1]) {
+    expect(() => session.restore(invalid, undefined), String(invalid)).toThrowError(FrameError);
   }
-  one.restore(5 + sessionWindowMax, undefined);
-  expect(one.statusOf(5 + sessionWindowMax)).toBe('gone');
+  session.restore(5 + sessionWindowMax, undefined);
+  expect(session.statusOf(5 + sessionWindowMax)).toBe('gone');
 });

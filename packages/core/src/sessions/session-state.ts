@@ -1,3 +1,4 @@
+/** The state of one client session, which ensures that each command executes at most once. */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { FrameError } from '../errors/errors.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
@@ -6,66 +7,65 @@ import { sessionLimits } from './session-limits.ts';
 const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
 
 /**
- * What a sequence of a session is: `new`, it may execute; `executed`, with its result kept; `gone`,
- * executed, with a result that is not kept any more; `refused`, it may execute once its client has
- * acknowledged more.
+ * A `new` sequence number may execute. An `executed` one has a retained result, and a `gone` one
+ * does not. A `refused` one is beyond the window until the client acknowledges more.
  */
 export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
 
-/** Results of consecutive sequences, one after the other, and where each ends. */
+/** The concatenated results of consecutive sequence numbers. */
 export interface PackedResults {
-  /** Nobody writes them any more. */
+  /** Must not be modified afterwards. */
   readonly bytes: Uint8Array;
-  /** Valid during the call that is given them. */
+  /** The end offset of each result. Valid only during the call that receives it. */
   readonly ends: Uint32Array;
 }
 
-/** What they count when they are kept. */
+/** The bytes that these results count toward the retention limits. */
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-/** A session that waits for nothing gives back a ring that is larger than this. */
-const roomyAt = 256;
-/** But not one that it is about to fill again: up to so many times what comes at once. */
-const roomyTimes = 64;
-const isNew = 0;
-const isExecuting = 1;
-const isExecuted = 2;
-const isGone = 3;
+/** A ring larger than this is shrunk once all results are acknowledged, … */
+const shrinkAbove = 256;
+/** … unless it is at most this many times the number of incoming commands. */
+const reuseFactor = 64;
+const stateNew = 0;
+const stateExecuting = 1;
+const stateExecuted = 2;
+const stateGone = 3;
 
-/** One client's commands, each executed at most once (P9). */
 export class SessionState implements SessionKey {
   readonly slot: number;
   readonly offset: number;
   readonly id: SessionId;
   readonly ttlMs: number;
-  /** When it was used last, in led time. */
+  /** When the session was last used, in leader time. */
   lastUsedMs: number;
-  /** Its client has the results of all sequences up to here. */
+  /** The client has received the results of all sequence numbers up to this one. */
   acknowledged = 0;
-  /** Of kept results. */
+  /** The size of the retained results, including overhead. */
   bytes = 0;
   #through = 0;
+  /** A ring indexed by sequence number, as are the three arrays below. */
   #states = new Uint8Array(16);
-  /** Where the results are: those of a slot may share their bytes. */
+  /** The buffer that holds each result. Results of the same slot may share one. */
   #results: (Uint8Array | undefined)[] = new Array<undefined>(16).fill(undefined);
   #starts = new Uint32Array(16);
   #ends = new Uint32Array(16);
 
-  constructor({ slot, offset }: SessionKey, ttlMs: number, usedMs: number) {
+  constructor({ slot, offset }: SessionKey, ttlMs: number, lastUsedMs: number) {
     this.slot = slot;
     this.offset = offset;
     this.id = sessionIdOf({ slot, offset });
     this.ttlMs = ttlMs;
-    this.lastUsedMs = usedMs;
+    this.lastUsedMs = lastUsedMs;
   }
 
-  /** Led time after which it has ended unless it is used. */
+  /** The leader time after which the session expires unless it is used again. */
   get expiresAtMs(): number {
     return this.lastUsedMs + this.ttlMs;
   }
 
-  /** The highest sequence that has executed, or that is acknowledged. */
+  /** The highest sequence number that has been executed or acknowledged. */
   get highestSequence(): number {
     return this.#through;
   }
@@ -73,37 +73,37 @@ export class SessionState implements SessionKey {
   statusOf(sequence: number): SequenceStatus {
     if (sequence <= this.acknowledged) return 'gone';
     if (sequence <= this.#through) {
-      const state = this.#states[this.#at(sequence)];
-      if (state === isGone) return 'gone';
-      if (state !== isNew) return 'executed';
+      const state = this.#states[this.#indexOf(sequence)];
+      if (state === stateGone) return 'gone';
+      if (state !== stateNew) return 'executed';
     }
     return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'refused';
   }
 
   /**
-   * It is executed now, whatever else comes in the same slot; and so are those behind it that are
-   * surely new as well, `countMax` in all. Gives how many they are.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. Also marks
+   * the following numbers that are certainly new, up to `countMax` in total. Returns the count.
    */
   begin(sequence: number, countMax = 1): number {
-    requires(() => this.statusOf(sequence) === 'new', 'session-1 a sequence executes once (P9)');
+    requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
     const inWindow = this.acknowledged + sessionWindowMax - sequence + 1;
     const count = sequence > this.#through ? Math.min(countMax, inWindow) : 1;
-    this.#start(sequence, count);
+    this.#markExecuting(sequence, count);
     return count;
   }
 
-  #start(first: number, count: number): void {
+  #markExecuting(first: number, count: number): void {
     const last = first + count - 1;
     this.#grow(last - this.acknowledged);
     this.#through = Math.max(this.#through, last);
     const states = this.#states;
-    const [from, mask] = [this.#at(first), states.length - 1];
-    for (let i = 0; i < count; i += 1) states[(from + i) & mask] = isExecuting;
+    const [from, mask] = [this.#indexOf(first), states.length - 1];
+    for (let i = 0; i < count; i += 1) states[(from + i) & mask] = stateExecuting;
   }
 
   /**
-   * Undefined: it has executed, and its result is not known here. What executes later does not
-   * depend on that. Gives the bytes it takes.
+   * Stores a result and returns the bytes retained. `result` is undefined if it is not known on
+   * this replica, which does not affect what executes later.
    */
   finish(
     sequence: number,
@@ -111,107 +111,109 @@ export class SessionState implements SessionKey {
     start = 0,
     end = result?.length ?? 0,
   ): number {
-    // Acknowledged in the very slot that it executed in.
+    // Already acknowledged, in the same slot in which it executed.
     if (sequence <= this.acknowledged) return 0;
-    const at = this.#at(sequence);
-    requires(() => this.#states[at] === isExecuting, 'session-2 what finishes has begun (P9)');
-    this.#states[at] = result === undefined ? isGone : isExecuted;
-    this.#results[at] = result;
-    this.#starts[at] = start;
-    this.#ends[at] = end;
+    const index = this.#indexOf(sequence);
+    requires(() => this.#states[index] === stateExecuting, 'session-2 finish follows begin (P9)');
+    this.#states[index] = result === undefined ? stateGone : stateExecuted;
+    this.#results[index] = result;
+    this.#starts[index] = start;
+    this.#ends[index] = end;
     const bytes = result === undefined ? 0 : end - start + resultOverheadBytes;
     this.bytes += bytes;
     return bytes;
   }
 
-  /** As `finish` of each, for sequences from `first` on that are not acknowledged. */
-  finishAll(first: number, together: PackedResults): void {
-    const { bytes, ends: theirs } = together;
+  /** Like `finish` for consecutive sequence numbers from `first`, none of them acknowledged. */
+  finishAll(first: number, packed: PackedResults): void {
+    const { bytes, ends: packedEnds } = packed;
     const [states, results, starts, ends] = [this.#states, this.#results, this.#starts, this.#ends];
-    const [from, mask] = [this.#at(first), states.length - 1];
-    for (let i = 0, start = 0; i < theirs.length; i += 1) {
-      const at = (from + i) & mask;
-      requires(() => states[at] === isExecuting, 'session-6 all that finish have begun (P9)');
-      states[at] = isExecuted;
-      results[at] = bytes;
-      starts[at] = start;
-      start = theirs[i] as number;
-      ends[at] = start;
+    const [from, mask] = [this.#indexOf(first), states.length - 1];
+    for (let i = 0, start = 0; i < packedEnds.length; i += 1) {
+      const index = (from + i) & mask;
+      requires(() => states[index] === stateExecuting, 'session-6 finishAll follows begin (P9)');
+      states[index] = stateExecuted;
+      results[index] = bytes;
+      starts[index] = start;
+      start = packedEnds[i] as number;
+      ends[index] = start;
     }
-    this.bytes += retainedBytesOf(together);
+    this.bytes += retainedBytesOf(packed);
   }
 
-  /** The result kept for a sequence that has executed. */
+  /** The retained result of an executed sequence number, if any. */
   resultOf(sequence: number): Uint8Array | undefined {
     if (sequence <= this.acknowledged || sequence > this.#through) return undefined;
-    const at = this.#at(sequence);
-    return this.#results[at]?.subarray(this.#starts[at], this.#ends[at]);
+    const index = this.#indexOf(sequence);
+    return this.#results[index]?.subarray(this.#starts[index], this.#ends[index]);
   }
 
-  /** Of all that has executed above what is acknowledged. */
+  /** True if no unacknowledged result is missing. */
   get hasAllResults(): boolean {
     for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
-      if (this.#states[this.#at(s)] === isGone) return false;
+      if (this.#states[this.#indexOf(s)] === stateGone) return false;
     }
     return true;
   }
 
-  /** Of a saved session: it has executed. */
+  /** Restores an executed sequence number from a snapshot. Calls must be in ascending order. */
   restore(sequence: number, result: Uint8Array | undefined): void {
-    const order = this.#through < sequence && sequence - this.acknowledged <= sessionWindowMax;
-    if (!order) throw new FrameError('executed sequences in no order, or too many');
-    this.#start(sequence, 1);
+    if (sequence <= this.#through || sequence - this.acknowledged > sessionWindowMax) {
+      throw new FrameError(`session sequence ${sequence} is out of order or outside the window`);
+    }
+    this.#markExecuting(sequence, 1);
     this.finish(sequence, result);
   }
 
   /**
-   * Its client has the results up to here, and asks for them no more; so many commands are `coming`
-   * with that word. Gives the bytes set free.
+   * Frees the results up to `through` and returns their size. `incoming` is the number of commands
+   * that arrive with this acknowledgement.
    */
-  acknowledge(through: number, coming = 0): number {
+  acknowledge(through: number, incoming = 0): number {
     const before = this.bytes;
     const last = Math.min(through, this.#through);
-    for (let s = this.acknowledged + 1; s <= last; s += 1) this.#forget(s, isNew);
+    for (let s = this.acknowledged + 1; s <= last; s += 1) this.#dropResult(s, stateNew);
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#through = Math.max(this.#through, through);
-    const isRoomy = this.#states.length > Math.max(roomyAt, roomyTimes * coming);
-    if (this.acknowledged === this.#through && isRoomy) this.#reset();
-    ensures(() => this.acknowledged >= through, 'session-3 what is acknowledged stays so (P9)');
+    const isOversized = this.#states.length > Math.max(shrinkAbove, reuseFactor * incoming);
+    if (this.acknowledged === this.#through && isOversized) this.#reset();
+    ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(
       () => this.bytes === 0,
-      'session-4 bytes are given back with their results',
+      'session-4 a fully acknowledged session retains no bytes',
       () => this.acknowledged === this.#through,
     );
     return before - this.bytes;
   }
 
-  /** Keeps that they have executed, and no result. Gives the bytes set free. */
+  /** Drops all results but remembers which commands executed. Returns the bytes freed. */
   evictResults(): number {
     const before = this.bytes;
     for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
-      if (this.#states[this.#at(s)] === isExecuted) this.#forget(s, isGone);
+      if (this.#states[this.#indexOf(s)] === stateExecuted) this.#dropResult(s, stateGone);
     }
-    ensures(() => this.bytes === 0, 'session-5 without results it takes no bytes');
+    ensures(() => this.bytes === 0, 'session-5 eviction frees all bytes');
     return before;
   }
 
-  /** Sequences above what is acknowledged that have executed, in order, with what is kept. */
+  /** The executed, unacknowledged sequence numbers in order, with any retained results. */
   *executedEntries(): Iterable<readonly [sequence: number, result: Uint8Array | undefined]> {
     for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
-      if (this.#states[this.#at(s)] !== isNew) yield [s, this.resultOf(s)];
+      if (this.#states[this.#indexOf(s)] !== stateNew) yield [s, this.resultOf(s)];
     }
   }
 
-  #forget(sequence: number, state: number): void {
-    const at = this.#at(sequence);
-    if (this.#results[at] !== undefined) {
-      this.bytes -= (this.#ends[at] as number) - (this.#starts[at] as number) + resultOverheadBytes;
+  #dropResult(sequence: number, state: number): void {
+    const index = this.#indexOf(sequence);
+    if (this.#results[index] !== undefined) {
+      this.bytes -=
+        (this.#ends[index] as number) - (this.#starts[index] as number) + resultOverheadBytes;
     }
-    this.#results[at] = undefined;
-    this.#states[at] = state;
+    this.#results[index] = undefined;
+    this.#states[index] = state;
   }
 
-  #at(sequence: number): number {
+  #indexOf(sequence: number): number {
     return sequence & (this.#states.length - 1);
   }
 
@@ -222,7 +224,7 @@ export class SessionState implements SessionKey {
     this.#ends = new Uint32Array(16);
   }
 
-  /** Room for so many sequences above what is acknowledged; a power of two. */
+  /** Grows the ring to a power of two that holds at least `count` unacknowledged entries. */
   #grow(count: number): void {
     const { length } = this.#states;
     if (count <= length) return;
@@ -233,7 +235,7 @@ export class SessionState implements SessionKey {
     const starts = new Uint32Array(capacity);
     const ends = new Uint32Array(capacity);
     for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
-      const [from, to] = [this.#at(s), s & (capacity - 1)];
+      const [from, to] = [this.#indexOf(s), s & (capacity - 1)];
       states[to] = this.#states[from] as number;
       results[to] = this.#results[from];
       starts[to] = this.#starts[from] as number;

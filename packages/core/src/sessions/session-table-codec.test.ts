@@ -1,3 +1,4 @@
+/** Tests the serialization of the session table. */
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
 import { SessionTable } from './session-table.ts';
@@ -17,7 +18,7 @@ const u32 = (n: number): string => {
 const bytesOf = (...fields: string[]): Uint8Array =>
   Uint8Array.from(Buffer.from(fields.join(''), 'hex'));
 
-interface Written {
+interface SessionFields {
   readonly slot?: number;
   readonly ttlMs?: number;
   readonly usedMs?: number;
@@ -28,8 +29,14 @@ interface Written {
 const executed = (sequence: number, result?: string): string =>
   u64(sequence) + (result === undefined ? u32(0) : u32(result.length / 2 + 1) + result);
 
-/** One session, field by field. */
-const session = ({ slot, ttlMs, usedMs, acknowledged, executed: all = [] }: Written): string =>
+/** Encodes one session as hex, field by field. */
+const session = ({
+  slot,
+  ttlMs,
+  usedMs,
+  acknowledged,
+  executed: all = [],
+}: SessionFields): string =>
   u64(slot ?? 1) +
   u32(0) +
   u32(ttlMs ?? 1_000) +
@@ -38,27 +45,27 @@ const session = ({ slot, ttlMs, usedMs, acknowledged, executed: all = [] }: Writ
   u32(all.length) +
   all.join('');
 
-const table = (leaderTimeMs: number, sessions: readonly string[], holding: readonly number[]) =>
+const table = (leaderTimeMs: number, sessions: readonly string[], lruIndexes: readonly number[]) =>
   bytesOf(
     '01',
     u64(leaderTimeMs),
     u32(sessions.length),
     ...sessions,
-    u32(holding.length),
-    ...holding.map(u32),
+    u32(lruIndexes.length),
+    ...lruIndexes.map(u32),
   );
 
-/** Two sessions: the second was used last, and both have results. */
-function filled(): SessionTable {
+/** Two sessions that both retain results. The first one was used last. */
+function createTable(): SessionTable {
   const sessions = new SessionTable();
   const a = sessions.open({ slot: 1, offset: 0 }, 1_000);
   const b = sessions.open({ slot: 2, offset: 0 }, 2_000);
-  if (a === undefined || b === undefined) throw new Error('too many');
+  if (a === undefined || b === undefined) throw new Error('too many sessions');
   sessions.advanceTime(7);
-  for (const one of [b, a]) {
-    sessions.touch(one);
-    one.begin(2);
-    sessions.finish(one, 2, Uint8Array.of(one.slot));
+  for (const entry of [b, a]) {
+    sessions.touch(entry);
+    entry.begin(2);
+    sessions.finish(entry, 2, Uint8Array.of(entry.slot));
   }
   sessions.acknowledge(a, 1);
   b.begin(4);
@@ -66,7 +73,7 @@ function filled(): SessionTable {
   return sessions;
 }
 
-const written = table(
+const encoded = table(
   7,
   [
     session({ slot: 1, usedMs: 7, acknowledged: 1, executed: [executed(2, '01')] }),
@@ -75,14 +82,14 @@ const written = table(
   [1, 0],
 );
 
-test('a table has the bytes that are written down', () => {
-  expect(hex(encodeSessions(filled()))).toBe(hex(written));
+test('encodes a table as the documented bytes', () => {
+  expect(hex(encodeSessions(createTable()))).toBe(hex(encoded));
   expect(hex(encodeSessions(new SessionTable()))).toBe(hex(table(0, [], [])));
 });
 
-test('a table comes back with its time, results, ends and order of use', () => {
-  const [before, after] = [filled(), decodeSessions(written)];
-  expect(hex(encodeSessions(after))).toBe(hex(written));
+test('restores the time, results, expiries and LRU order of a table', () => {
+  const [before, after] = [createTable(), decodeSessions(encoded)];
+  expect(hex(encodeSessions(after))).toBe(hex(encoded));
   for (const sessions of [before, after]) {
     expect([sessions.count, sessions.leaderTimeMs, sessions.bytes]).toEqual([2, 7, 130]);
     expect(sessions.nextExpiryInMs).toBe(1_001);
@@ -98,46 +105,52 @@ test('a table comes back with its time, results, ends and order of use', () => {
   }
 });
 
-test.each([1, 2, 3, 100])('%d idle sessions come back: they take the fewest bytes', (count) => {
-  const sessions = new SessionTable();
-  for (let slot = 1; slot <= count; slot += 1) sessions.open({ slot, offset: 0 }, 1_000);
-  expect(decodeSessions(encodeSessions(sessions)).count).toBe(count);
-});
+test.each([1, 2, 3, 100])(
+  'round-trips %d idle sessions, which have the smallest encoding',
+  (count) => {
+    const sessions = new SessionTable();
+    for (let slot = 1; slot <= count; slot += 1) sessions.open({ slot, offset: 0 }, 1_000);
+    expect(decodeSessions(encodeSessions(sessions)).count).toBe(count);
+  },
+);
 
-test('what is restored is not changed with the bytes that it came from (P12)', () => {
-  const bytes = Uint8Array.from(written);
+test('a decoded table does not alias its input (P12)', () => {
+  const bytes = Uint8Array.from(encoded);
   const sessions = decodeSessions(bytes);
   bytes.fill(0xff);
-  expect(hex(encodeSessions(sessions))).toBe(hex(written));
+  expect(hex(encodeSessions(sessions))).toBe(hex(encoded));
 });
 
-const held = { executed: [executed(1, '01')] };
+const withResult = { executed: [executed(1, '01')] };
 
 test.each<readonly [string, Uint8Array]>([
-  ['nothing at all', new Uint8Array(0)],
-  ['another format', Uint8Array.from(written, (byte, i) => (i === 0 ? 2 : byte))],
-  ['one byte too many', bytesOf(hex(written), '00')],
-  ['more sessions than there are bytes', bytesOf('01', u64(0), u32(2 ** 32 - 1))],
-  ['a session twice', table(0, [session({}), session({})], [])],
-  ['a time-out below its bounds', table(0, [session({ ttlMs: 999 })], [])],
-  ['a time-out above its bounds', table(0, [session({ ttlMs: 86_400_001 })], [])],
-  ['results that are not in the order of use', table(0, [session(held)], [])],
-  ['a session without results in the order of use', table(0, [session({})], [0])],
-  ['a session twice in the order of use', table(0, [session(held)], [0, 0])],
-  ['a session that is not there', table(0, [session(held)], [1])],
-  ['sequences in no order', table(0, [session({ executed: [executed(2), executed(1)] })], [])],
-  ['a sequence twice', table(0, [session({ executed: [executed(2), executed(2)] })], [])],
+  ['empty input', new Uint8Array(0)],
+  ['an unknown format', Uint8Array.from(encoded, (byte, i) => (i === 0 ? 2 : byte))],
+  ['a trailing byte', bytesOf(hex(encoded), '00')],
+  ['a session count that exceeds the input', bytesOf('01', u64(0), u32(2 ** 32 - 1))],
+  ['a duplicate session', table(0, [session({}), session({})], [])],
+  ['a TTL below the minimum', table(0, [session({ ttlMs: 999 })], [])],
+  ['a TTL above the maximum', table(0, [session({ ttlMs: 86_400_001 })], [])],
+  ['an LRU list that omits a session with results', table(0, [session(withResult)], [])],
+  ['an LRU entry without results', table(0, [session({})], [0])],
+  ['a duplicate LRU entry', table(0, [session(withResult)], [0, 0])],
+  ['an LRU index out of range', table(0, [session(withResult)], [1])],
+  ['unsorted sequences', table(0, [session({ executed: [executed(2), executed(1)] })], [])],
+  ['a duplicate sequence', table(0, [session({ executed: [executed(2), executed(2)] })], [])],
   ['a sequence of 0', table(0, [session({ executed: [executed(0)] })], [])],
-  ['an acknowledged one', table(0, [session({ acknowledged: 2, executed: [executed(2)] })], [])],
-  ['one beyond the window', table(0, [session({ executed: [executed(4_097)] })], [])],
-  ['sessions in another order', table(0, [session({ slot: 2 }), session({ slot: 1 })], [])],
-  ['a use that is still to come', table(5, [session({ usedMs: 6 })], [])],
-])('is refused: %s', (_, bytes) => {
+  [
+    'an acknowledged sequence',
+    table(0, [session({ acknowledged: 2, executed: [executed(2)] })], []),
+  ],
+  ['a sequence beyond the window', table(0, [session({ executed: [executed(4_097)] })], [])],
+  ['unsorted sessions', table(0, [session({ slot: 2 }), session({ slot: 1 })], [])],
+  ['a last use in the future', table(5, [session({ usedMs: 6 })], [])],
+])('rejects %s', (_, bytes) => {
   expect(() => decodeSessions(bytes)).toThrowError(FrameError);
 });
 
-test('cut anywhere it is refused', () => {
-  for (let length = 0; length < written.length; length += 1) {
-    expect(() => decodeSessions(written.subarray(0, length))).toThrowError(FrameError);
+test('rejects input truncated at any length', () => {
+  for (let length = 0; length < encoded.length; length += 1) {
+    expect(() => decodeSessions(encoded.subarray(0, length))).toThrowError(FrameError);
   }
 });

@@ -1,10 +1,10 @@
 /**
- * The bytes of all sessions, the same on every replica after the same slot. Little-endian.
+ * Serializes the session table, identically on all replicas after the same slot. Little-endian.
  *
- *   u8 format, 1; u64 led time; u32 count; sessions, in the order in which they were opened;
- *   u32 count; the places, in that order, of those with results, the one used longest ago first
- *   session   name; u32 time-out; u64 used; u64 acknowledged; u32 count; executed sequences
- *   executed  u64 sequence; u32 bytes of its result + 1, 0 if it is not kept; the result
+ *   table     u8 format (1); u64 leader time; u32 count; sessions, in the order they were opened;
+ *             u32 count; u32 indexes of the sessions with results, least recently used first
+ *   session   key; u32 TTL; u64 last used; u64 acknowledged; u32 count; executed entries
+ *   executed  u64 sequence; u32 result length + 1, or 0 if the result is not retained; the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';
@@ -15,7 +15,7 @@ import { SessionTable } from './session-table.ts';
 
 const format = 1;
 const sessionBytesMin = 36;
-const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
+const { sessionsMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
 
 export function encodeSessions(sessions: SessionTable): Uint8Array {
   const out = new ByteWriter();
@@ -23,39 +23,39 @@ export function encodeSessions(sessions: SessionTable): Uint8Array {
   return out.copy();
 }
 
-/** The same, behind what was written: with many results every copy counts. */
+/** Like `encodeSessions`, but appends to `out`, which avoids copying a large table. */
 export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   const all = [...sessions.all()];
   out.u8(format);
   out.u64(sessions.leaderTimeMs);
   out.u32(all.length);
   for (const session of all) writeSession(session, out);
-  const places = new Map(all.map((session, place) => [session.id, place]));
-  const holding = [...sessions.sessionsWithResults()];
-  out.u32(holding.length);
-  for (const { id } of holding) out.u32(places.get(id) as number);
+  const indexes = new Map(all.map((session, index) => [session.id, index]));
+  const withResults = [...sessions.sessionsWithResults()];
+  out.u32(withResults.length);
+  for (const { id } of withResults) out.u32(indexes.get(id) as number);
 }
 
-/** FrameError unless `encodeSessions` has written it. */
+/** Throws FrameError if `bytes` is not a valid session table. */
 export function decodeSessions(bytes: Uint8Array): SessionTable {
-  const fields = new ByteReader(bytes);
-  if (fields.u8() !== format) throw new FrameError('sessions of another format');
+  const reader = new ByteReader(bytes);
+  if (reader.u8() !== format) throw new FrameError('unsupported session table format');
   const sessions = new SessionTable();
-  sessions.advanceTime(fields.u64());
+  sessions.advanceTime(reader.u64());
   const all: SessionState[] = [];
-  for (let left = counted(fields, sessionBytesMin); left > 0; left -= 1) {
-    all.push(readSession(fields, sessions, all.at(-1)));
+  for (let left = readCount(reader, sessionBytesMin); left > 0; left -= 1) {
+    all.push(readSession(reader, sessions, all.at(-1)));
   }
-  const waiting = new Set(all.filter(({ bytes: kept }) => kept > 0));
-  for (let left = counted(fields, 4); left > 0; left -= 1) {
-    const session = all[fields.u32()];
-    if (session === undefined || !waiting.delete(session)) {
-      throw new FrameError('an order of use that names a session without results, or twice');
+  const unlisted = new Set(all.filter((session) => session.bytes > 0));
+  for (let left = readCount(reader, 4); left > 0; left -= 1) {
+    const session = all[reader.u32()];
+    if (session === undefined || !unlisted.delete(session)) {
+      throw new FrameError('session LRU list has a duplicate or a session without results');
     }
     sessions.trackResults(session);
   }
-  if (waiting.size > 0) throw new FrameError('an order of use that leaves out results');
-  fields.end();
+  if (unlisted.size > 0) throw new FrameError(`session LRU list omits ${unlisted.size} sessions`);
+  reader.end();
   return sessions;
 }
 
@@ -75,34 +75,36 @@ function writeSession(session: SessionState, out: ByteWriter): void {
 }
 
 function readSession(
-  fields: ByteReader,
+  reader: ByteReader,
   sessions: SessionTable,
-  before: SessionState | undefined,
+  previous: SessionState | undefined,
 ): SessionState {
-  const name = { slot: fields.slot(), offset: fields.u32() };
-  const ttlMs = fields.u32();
-  const usedMs = fields.u64();
-  if (before !== undefined && compareSessionKeys(before, name) >= 0) {
-    throw new FrameError('sessions that are not in the order of their names');
+  const key = { slot: reader.slot(), offset: reader.u32() };
+  const ttlMs = reader.u32();
+  const lastUsedMs = reader.u64();
+  if (previous !== undefined && compareSessionKeys(previous, key) >= 0) {
+    throw new FrameError(`session ${key.slot}.${key.offset} is duplicated or out of order`);
   }
-  if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax || usedMs > sessions.leaderTimeMs) {
-    throw new FrameError('a session with a time that cannot be');
+  if (ttlMs < sessionTtlMsMin || ttlMs > sessionTtlMsMax || lastUsedMs > sessions.leaderTimeMs) {
+    throw new FrameError(
+      `invalid session TTL (${ttlMs} ms) or time of last use (${lastUsedMs} ms)`,
+    );
   }
-  const session = sessions.open(name, ttlMs, usedMs);
-  if (session === undefined) throw new FrameError('more sessions than there may be');
-  session.acknowledge(fields.u64());
-  for (let left = counted(fields, 12); left > 0; left -= 1) {
-    const sequence = fields.u64();
-    const length = fields.u32();
-    const result = length === 0 ? undefined : fields.copy(length - 1);
+  const session = sessions.open(key, ttlMs, lastUsedMs);
+  if (session === undefined) throw new FrameError(`more than ${sessionsMax} sessions`);
+  session.acknowledge(reader.u64());
+  for (let left = readCount(reader, 12); left > 0; left -= 1) {
+    const sequence = reader.u64();
+    const length = reader.u32();
+    const result = length === 0 ? undefined : reader.copy(length - 1);
     session.restore(sequence, result);
   }
   return session;
 }
 
-/** No more is ever allocated than there are bytes. */
-function counted(fields: ByteReader, bytesMin: number): number {
-  const count = fields.u32();
-  if (count * bytesMin > fields.remaining) throw new FrameError('fewer items than it says');
+/** Reads an item count and checks it against the remaining input, to bound allocations. */
+function readCount(reader: ByteReader, bytesMin: number): number {
+  const count = reader.u32();
+  if (count * bytesMin > reader.remaining) throw new FrameError(`count ${count} exceeds the input`);
   return count;
 }

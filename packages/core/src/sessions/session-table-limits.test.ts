@@ -1,6 +1,6 @@
+/** Tests eviction across sessions, with limits small enough to reach. */
 import { expect, test, vi } from 'vitest';
 
-// With bounds that a test can reach.
 vi.mock('./session-limits.ts', () => ({
   sessionLimits: {
     sessionsMax: 16,
@@ -15,11 +15,11 @@ vi.mock('./session-limits.ts', () => ({
 
 const { SessionTable } = await import('./session-table.ts');
 
-test('beyond resultBytesMax the results of the session used longest ago are forgotten', () => {
+test('evicts the results of the least recently used session above resultBytesMax', () => {
   const sessions = new SessionTable();
   const all = [1, 2, 3].map((slot) => sessions.open({ slot, offset: 0 }, 5_000));
   const [a, b, c] = all as NonNullable<(typeof all)[number]>[];
-  if (a === undefined || b === undefined || c === undefined) throw new Error('three are open');
+  if (a === undefined || b === undefined || c === undefined) throw new Error('open failed');
   const execute = (session: typeof a): void => {
     session.begin(1);
     sessions.finish(session, 1, new Uint8Array(636));
@@ -30,7 +30,7 @@ test('beyond resultBytesMax the results of the session used longest ago are forg
   sessions.touch(a);
   execute(c);
   expect(sessions.bytes).toBe(1_400);
-  const standings = [a, b, c].map((session) => session.statusOf(1));
-  expect(standings).toEqual(['executed', 'gone', 'executed']);
+  const statuses = [a, b, c].map((session) => session.statusOf(1));
+  expect(statuses).toEqual(['executed', 'gone', 'executed']);
   expect([...sessions.sessionsWithResults()]).toEqual([a, c]);
 });

@@ -1,3 +1,8 @@
+/**
+ * The client sessions of a group. They are part of the replicated state, so the table is identical
+ * on all replicas after the same slot. TTLs are measured in leader time: the time in which a leader
+ * could propose, as recorded in each batch. Clients cannot use a session at other times.
+ */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { ExpiryQueue } from './expiry-queue.ts';
 import { retainedBytesOf, SessionState, type PackedResults } from './session-state.ts';
@@ -7,53 +12,41 @@ import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
 const { resultBytesMax, sessionResultBytesMax, sessionsMax, sessionTtlMsMax, sessionTtlMsMin } =
   sessionLimits;
 
-/**
- * The sessions of a group. Part of the replicated state: the same on every replica after the same
- * slot, whatever was asked of which replica (P9).
- *
- * A session ends when it is closed, or has not been used for its time-out. That time is *led*: time
- * in which a leader could propose, as each batch says. In any other nobody can use a session.
- */
 export class SessionTable {
   readonly #open = new Map<SessionId, SessionState>();
-  /** Those with results that are kept, the one used longest ago first. */
-  readonly #holding = new Map<SessionId, SessionState>();
-  #ends = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
+  /** The sessions that retain results, least recently used first. */
+  readonly #withResults = new Map<SessionId, SessionState>();
+  #expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
   leaderTimeMs = 0;
-  /** Of kept results. */
+  /** The size of all retained results, including overhead. */
   bytes = 0;
 
   get count(): number {
     return this.#open.size;
   }
 
-  /** Led time has passed. */
   advanceTime(ms: number): void {
-    requires(() => ms >= 0, 'sessions-1 time never goes back (P10)');
+    requires(() => ms >= 0, 'sessions-1 leader time never decreases (P10)');
     this.leaderTimeMs += ms;
   }
 
-  /** Undefined: there are too many. The time-out is brought within its bounds. */
-  open(
-    name: SessionKey,
-    ttlMs: number,
-    usedMs: number = this.leaderTimeMs,
-  ): SessionState | undefined {
-    requires(() => !this.#open.has(sessionIdOf(name)), 'sessions-2 a name is given once (P9)');
+  /** Clamps `ttlMs` to the allowed range. Returns undefined if too many sessions are open. */
+  open(key: SessionKey, ttlMs: number, usedMs = this.leaderTimeMs): SessionState | undefined {
+    requires(() => !this.#open.has(sessionIdOf(key)), 'sessions-2 a key is used once (P9)');
     if (this.#open.size >= sessionsMax) return undefined;
-    const bounded = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
-    const session = new SessionState(name, bounded, usedMs);
+    const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
+    const session = new SessionState(key, clampedMs, usedMs);
     this.#open.set(session.id, session);
-    this.#ends.add(session);
+    this.#expiries.add(session);
     return session;
   }
 
-  /** An open session, which is used by that; never made by it (P9). */
-  touch(name: SessionKey): SessionState | undefined {
-    const session = this.#open.get(sessionIdOf(name));
+  /** Renews and returns an open session. Never creates one, which could execute a command twice. */
+  touch(key: SessionKey): SessionState | undefined {
+    const session = this.#open.get(sessionIdOf(key));
     if (session === undefined) return undefined;
     session.lastUsedMs = this.leaderTimeMs;
-    if (this.#holding.delete(session.id)) this.#holding.set(session.id, session);
+    if (this.#withResults.delete(session.id)) this.#withResults.set(session.id, session);
     return session;
   }
 
@@ -61,15 +54,15 @@ export class SessionTable {
     return this.#open.get(session.id) === session;
   }
 
-  /** See `Session.acknowledge`. */
-  acknowledge(session: SessionState, through: number, coming = 0): void {
-    this.bytes -= session.acknowledge(through, coming);
-    if (session.bytes === 0) this.#holding.delete(session.id);
+  /** See `SessionState.acknowledge`. */
+  acknowledge(session: SessionState, through: number, incoming = 0): void {
+    this.bytes -= session.acknowledge(through, incoming);
+    if (session.bytes === 0) this.#withResults.delete(session.id);
   }
 
   /**
-   * The sequence has executed, with the result that lies from `start` up to `end`; undefined if it
-   * is not known here. Nobody writes the bytes any more; the results of a slot may share them.
+   * Stores the range `start` … `end` of `bytes` as a result, and evicts results if over a limit.
+   * `bytes` is undefined if the result is unknown here; it may be shared but never modified.
    */
   finish(
     session: SessionState,
@@ -78,114 +71,111 @@ export class SessionTable {
     start = 0,
     end = bytes?.length ?? 0,
   ): void {
-    const held = session.bytes;
+    const bytesBefore = session.bytes;
     this.bytes += session.finish(sequence, bytes, start, end);
-    if (held === 0 && session.bytes > 0) this.#holding.set(session.id, session);
-    if (session.bytes > sessionResultBytesMax) this.#forget(session);
-    while (this.bytes > resultBytesMax) this.#forgetOldest();
-    invariant(
-      () => this.bytes === sum([...this.#open.values()].map(({ bytes }) => bytes)),
-      'sessions-3 results are counted once, and those of an ended session not at all',
-    );
+    if (bytesBefore === 0 && session.bytes > 0) this.#withResults.set(session.id, session);
+    if (session.bytes > sessionResultBytesMax) this.#evict(session);
+    while (this.bytes > resultBytesMax) this.#evictOldest();
+    invariant(() => this.#isAccounted(), 'sessions-3 bytes is the total of the open sessions');
   }
 
-  /** As `finish` of each sequence from `first` on; in one go where that meets no bound. */
-  finishAll(session: SessionState, first: number, together: PackedResults): void {
-    const more = retainedBytesOf(together);
-    const room = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
-    if (more <= room && first > session.acknowledged) {
-      if (session.bytes === 0) this.#holding.set(session.id, session);
-      session.finishAll(first, together);
-      this.bytes += more;
-      invariant(
-        () => this.bytes === sum([...this.#open.values()].map(({ bytes }) => bytes)),
-        'sessions-6 results that are kept together are counted as single ones are',
-      );
+  /** Like `finish` for consecutive sequence numbers, in bulk unless that would exceed a limit. */
+  finishAll(session: SessionState, first: number, packed: PackedResults): void {
+    const addedBytes = retainedBytesOf(packed);
+    const freeBytes = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
+    if (addedBytes <= freeBytes && first > session.acknowledged) {
+      if (session.bytes === 0) this.#withResults.set(session.id, session);
+      session.finishAll(first, packed);
+      this.bytes += addedBytes;
+      invariant(() => this.#isAccounted(), 'sessions-6 packed results count like single ones');
       return;
     }
-    const { bytes, ends } = together;
+    const { bytes, ends } = packed;
     for (const [i, end] of ends.entries()) {
       this.finish(session, first + i, bytes, ends[i - 1] ?? 0, end);
     }
   }
 
-  /** False: it was not open. */
-  close(name: SessionKey): boolean {
-    const session = this.#open.get(sessionIdOf(name));
+  /** Returns false if the session was not open. */
+  close(key: SessionKey): boolean {
+    const session = this.#open.get(sessionIdOf(key));
     if (session === undefined) return false;
     this.#open.delete(session.id);
-    this.#holding.delete(session.id);
+    this.#withResults.delete(session.id);
     this.bytes -= session.bytes;
     return true;
   }
 
-  /** Ends those that were not used in time, and gives them in the order of their ends. */
+  /** Closes the expired sessions and returns them in order of expiry. */
   expire(): readonly SessionState[] {
-    const ended: SessionState[] = [];
-    for (let next = this.#ends.first; next !== undefined; next = this.#ends.first) {
+    const expired: SessionState[] = [];
+    for (let next = this.#expiries.first; next !== undefined; next = this.#expiries.first) {
       if (next.expiresAtMs >= this.leaderTimeMs) break;
       this.close(next);
-      ended.push(next);
+      expired.push(next);
     }
     ensures(
       () => [...this.#open.values()].every(({ expiresAtMs }) => expiresAtMs >= this.leaderTimeMs),
-      'sessions-4 none outlives its time-out (P9)',
+      'sessions-4 no session outlives its TTL (P9)',
     );
-    return ended;
+    return expired;
   }
 
-  /** How much led time has to pass until some session ends; undefined without sessions. */
+  /** The leader time until the next session expires; undefined if none is open. */
   get nextExpiryInMs(): number | undefined {
-    const { first } = this.#ends;
+    const { first } = this.#expiries;
     return first === undefined ? undefined : first.expiresAtMs + 1 - this.leaderTimeMs;
   }
 
-  /** Forgets its own, and goes on with those of `restored`, which is not used any more. */
+  /** Takes over the contents of `restored`, which must not be used afterwards. */
   replaceWith(restored: SessionTable): void {
     this.#open.clear();
-    this.#holding.clear();
-    this.#ends = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
+    this.#withResults.clear();
+    this.#expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
     for (const session of restored.all()) {
       this.#open.set(session.id, session);
-      this.#ends.add(session);
+      this.#expiries.add(session);
     }
-    for (const session of restored.sessionsWithResults()) this.#holding.set(session.id, session);
+    for (const session of restored.sessionsWithResults())
+      this.#withResults.set(session.id, session);
     this.leaderTimeMs = restored.leaderTimeMs;
     this.bytes = restored.bytes;
   }
 
-  /** In the order in which they were opened. */
+  /** The open sessions, in the order in which they were opened. */
   all(): Iterable<SessionState> {
     return this.#open.values();
   }
 
-  /** Of all that has executed, and is not acknowledged. */
+  /** True if no session is missing an unacknowledged result. */
   get hasAllResults(): boolean {
     for (const session of this.#open.values()) if (!session.hasAllResults) return false;
     return true;
   }
 
-  /** Those with results that are kept, the one used longest ago first. */
+  /** The sessions that retain results, least recently used first. */
   sessionsWithResults(): Iterable<SessionState> {
-    return this.#holding.values();
+    return this.#withResults.values();
   }
 
-  /** A restored session; called for each in the order in which they were used. */
+  /** Registers the results of a restored session. Call in least recently used order. */
   trackResults(session: SessionState): void {
-    requires(() => session.bytes > 0, 'sessions-5 only results that are there are held');
-    this.#holding.set(session.id, session);
+    requires(() => session.bytes > 0, 'sessions-5 a tracked session has results');
+    this.#withResults.set(session.id, session);
     this.bytes += session.bytes;
   }
 
-  #forgetOldest(): void {
-    const [oldest] = this.#holding.values();
-    if (oldest !== undefined) this.#forget(oldest);
+  #isAccounted(): boolean {
+    return this.bytes === [...this.#open.values()].reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  #forget(session: SessionState): void {
-    this.#holding.delete(session.id);
+  #evictOldest(): void {
+    const [oldest] = this.#withResults.values();
+    if (oldest !== undefined) this.#evict(oldest);
+  }
+
+  #evict(session: SessionState): void {
+    this.#withResults.delete(session.id);
     this.bytes -= session.evictResults();
   }
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);

@@ -1,9 +1,9 @@
-import type { CallOptions, ReadLevel } from '../api.ts';
+/** The API that a workload uses to call a simulated replica. Every result goes to the checkers. */
+import type { CallOptions, ReadLevel, Replica } from '../api.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import type { OpenCall } from './checkers/calls.ts';
 import { check } from './checkers/check.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 import type { SimProcess } from './process.ts';
@@ -12,49 +12,48 @@ import type { SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { withCommandId } from './recording-state-machine.ts';
 
-/** The process that was asked is gone: its callers hear nothing, and go on elsewhere. */
+/** Rejects a call whose replica is not running, or exits before it responds. */
 export class ReplicaDownError extends Error {
   override readonly name = 'ReplicaDownError';
 }
 
 /**
- * What a client does in one turn: a few calls, in any order. What they reject with may be thrown
- * on. It must draw chance from its turn only, and wait for nothing but its calls.
+ * One turn of a client: a few calls, whose errors it may let propagate. To stay deterministic, it
+ * must take all randomness from `turn.random` and await nothing but the turn's calls.
  */
 export type Workload = (turn: ClientTurn) => Promise<void>;
 
-/** What a turn is made of, by the simulator. */
+/** The dependencies of a `ClientTurn`, supplied by the simulator. */
 export interface ClientTurnOptions {
   readonly client: number;
   readonly random: SeededRandom;
   readonly world: SimWorld;
   readonly process: SimProcess;
   readonly checkers: CheckerSet;
-  /** The number of the next command. */
   readonly nextCommandId: () => number;
   readonly session: SimSession;
 }
 
 const defaultTimeoutMs = 4_000;
-/** Clocks may be so slow, and ticks come now and then. */
-const lateMs = (timeoutMs: number): number => 1.5 * timeoutMs + 500;
+/** How long a call may really take, allowing for slow clocks and coarse ticks. */
+export const callDeadlineMs = (timeoutMs: number): number => 1.5 * timeoutMs + 500;
 
-/** One turn of one client, at one replica; everything that it is told is checked. */
+/** One turn of one client against one replica. Timeouts default to 4 s of simulated time. */
 export class ClientTurn {
-  /** Which client it is, from 0. */
+  /** The client's index, starting at 0. */
   readonly client: number;
   readonly random: SeededRandom;
   readonly #options: ClientTurnOptions;
-  readonly #start: number;
+  readonly #incarnation: number;
 
   constructor(options: ClientTurnOptions) {
     this.#options = options;
     this.client = options.client;
     this.random = options.random;
-    this.#start = options.process.incarnation;
+    this.#incarnation = options.process.incarnation;
   }
 
-  /** The replica that is asked. */
+  /** The ID of the replica that this turn calls. */
   get replica(): number {
     return this.#options.process.id;
   }
@@ -63,81 +62,80 @@ export class ClientTurn {
     return this.#options.world.nowMs;
   }
 
-  /** A moment in the order of everything that happens, for histories. */
+  /** The number of simulation events so far. Use it to order operations in a history. */
   get logicalTime(): number {
     return this.#options.world.steps;
   }
 
-  /** The newest slot that anybody was told of, by an acknowledgement or a read. */
+  /** The highest slot that any client has observed, in an acknowledgement or a read. */
   get highestObservedSlot(): Slot {
     return this.#options.checkers.reads.highestObservedSlot;
   }
 
-  /** Of the replica that is asked: to be read after a barrier, and never to be changed. */
+  /** The replica's state machine. Read it after `read()` resolves, and never modify it. */
   get stateMachine(): StateMachine {
     const { stateMachine } = this.#options.process;
-    if (stateMachine === undefined) throw new ReplicaDownError('the replica does not run');
+    if (stateMachine === undefined) throw new ReplicaDownError('the replica is not running');
     return stateMachine;
   }
 
-  /** Proposes one command and gives its result. */
+  /** Proposes one command and returns its result. */
   propose(command: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
-    const { process, nextCommandId } = this.#options;
+    const { nextCommandId } = this.#options;
     const { outcomes, reads } = this.#options.checkers;
-    const number = nextCommandId();
+    const id = nextCommandId();
     const { timeoutMs = defaultTimeoutMs } = options;
-    return this.#call(`command ${number}`, timeoutMs, async () => {
-      const { replica } = process;
-      if (replica === undefined) throw new ReplicaDownError('the replica does not run');
-      const bytes = withCommandId(number, command);
-      return replica.propose(bytes, { ...options, timeoutMs }).then(
+    return this.#call(`command ${id}`, timeoutMs, async () => {
+      const bytes = withCommandId(id, command);
+      return this.#runningReplica.propose(bytes, { ...options, timeoutMs }).then(
         (result) => {
-          if (this.#runs) reads.onAcknowledged(outcomes.onResult(number).slot);
+          if (this.#isReplicaAlive) reads.onAcknowledged(outcomes.onResult(id).slot);
           return result;
         },
         (error: unknown) => {
-          if (this.#runs && error instanceof RslError) outcomes.onError(number, error.outcome);
+          if (this.#isReplicaAlive && error instanceof RslError)
+            outcomes.onError(id, error.outcome);
           throw error;
         },
       );
     });
   }
 
-  /** Proposes many at once; ends when each has its result or its error, whatever they are. */
+  /** Proposes several commands at once. Resolves when each has succeeded or failed. */
   proposeMany(commands: readonly Uint8Array[], timeoutMs = defaultTimeoutMs): Promise<void> {
     const { process, nextCommandId } = this.#options;
     const { outcomes, reads } = this.#options.checkers;
-    const numbers = commands.map(() => nextCommandId());
+    const ids = commands.map(() => nextCommandId());
     return this.#call(`${commands.length} commands`, timeoutMs, async () => {
-      const bytes = commands.map((command, i) => withCommandId(numbers[i] as number, command));
-      let left = numbers.length;
+      const bytes = commands.map((command, i) => withCommandId(ids[i] as number, command));
+      let remaining = ids.length;
       await new Promise<void>((resolve) => {
-        const take = (run: () => void): void => {
-          if (this.#runs) this.#options.checkers.runGuarded(run);
-          left -= 1;
-          if (left === 0) resolve();
+        const settle = (run: () => void): void => {
+          if (this.#isReplicaAlive) this.#options.checkers.runGuarded(run);
+          remaining -= 1;
+          if (remaining === 0) resolve();
         };
         const result = (i: number): void =>
-          take(() => reads.onAcknowledged(outcomes.onResult(numbers[i] as number).slot));
+          settle(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
         const error = (i: number, { outcome }: RslError): void =>
-          take(() => outcomes.onError(numbers[i] as number, outcome));
+          settle(() => outcomes.onError(ids[i] as number, outcome));
         process.replica?.proposeMany(bytes, { result, error }, { timeoutMs });
       });
     });
   }
 
   /**
-   * Proposes one command under this client's session, which is opened if there is none, and sends
-   * again whatever was not answered before, to this replica now: each is executed at most once.
+   * Proposes a command in this client's session, opening one if needed, and resends the session's
+   * unanswered commands to this replica. Each command must execute at most once.
    */
   async proposeInSession(command: Uint8Array, ttlMs: number): Promise<void> {
     const { nextCommandId, session } = this.#options;
     if (session.id === undefined) await this.#openSession(ttlMs);
     const { id } = session;
     if (id === undefined) return;
-    const number = nextCommandId();
-    session.enqueue(number, withCommandId(number, command));
-    await Promise.all(session.unanswered.map((one) => this.#send(id, one)));
+    const commandId = nextCommandId();
+    session.enqueue(commandId, withCommandId(commandId, command));
+    await Promise.all(session.unanswered.map((pending) => this.#send(id, pending)));
   }
 
   async #openSession(ttlMs: number): Promise<void> {
@@ -148,94 +146,97 @@ export class ClientTurn {
     });
   }
 
-  async #send(id: SessionId, one: UnansweredCommand): Promise<void> {
-    const { process, session } = this.#options;
+  async #send(id: SessionId, pending: UnansweredCommand): Promise<void> {
+    const { session } = this.#options;
     const timeoutMs = defaultTimeoutMs;
     const { acknowledged } = session;
-    one.attempts += 1;
-    await this.#call(`command ${one.commandId} of session ${id}`, timeoutMs, async () => {
-      const { replica } = process;
-      if (replica === undefined) throw new ReplicaDownError('the replica does not run');
-      const part = { session: id, firstSequence: one.sequence, acknowledged };
+    pending.attempts += 1;
+    await this.#call(`command ${pending.commandId} of session ${id}`, timeoutMs, async () => {
+      const replica = this.#runningReplica;
+      const segmentSession = { session: id, firstSequence: pending.sequence, acknowledged };
       await new Promise<void>((resolve) => {
         const result = (_: number, bytes: Uint8Array): void => {
-          this.#options.checkers.runGuarded(() => this.#onAnswer(id, one, bytes));
+          this.#options.checkers.runGuarded(() => this.#onSessionResult(id, pending, bytes));
           resolve();
         };
         const error = (_: number, { code }: RslError): void => {
-          if (this.#runs) this.#options.checkers.runGuarded(() => this.#onRefusal(id, one, code));
+          if (this.#isReplicaAlive)
+            this.#options.checkers.runGuarded(() => this.#onSessionError(id, pending, code));
           resolve();
         };
-        replica.relay.propose(part, [one.bytes], { result, error }, { timeoutMs });
+        replica.relay.propose(segmentSession, [pending.bytes], { result, error }, { timeoutMs });
       });
     });
   }
 
-  #onAnswer(id: SessionId, one: UnansweredCommand, result: Uint8Array): void {
+  #onSessionResult(id: SessionId, pending: UnansweredCommand, result: Uint8Array): void {
     const { session, checkers } = this.#options;
-    if (!this.#runs || session.id !== id || !session.onResult(one, result)) return;
-    checkers.reads.onAcknowledged(checkers.outcomes.onResult(one.commandId).slot);
+    if (!this.#isReplicaAlive || session.id !== id || !session.onResult(pending, result)) return;
+    checkers.reads.onAcknowledged(checkers.outcomes.onResult(pending.commandId).slot);
   }
 
-  /** What it was not told it asks again; with a session that has ended it gives up. */
-  #onRefusal(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
+  /** A failed command is retried in a later turn, unless its session has expired. */
+  #onSessionError(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
     const { session, checkers } = this.#options;
     if (session.id !== id) return;
-    const isOpen = session.unanswered.some((other) => other.sequence === sequence);
-    check(
-      code !== 'RSL_RESULT_GONE' || !isOpen,
-      () => `the result of command ${commandId} is gone`,
-    );
+    const isUnanswered = session.unanswered.some((other) => other.sequence === sequence);
+    const isLost = code === 'RSL_RESULT_GONE' && isUnanswered;
+    check(!isLost, () => `the result of command ${commandId} was evicted before it was delivered`);
     if (code !== 'RSL_SESSION_EXPIRED') return;
-    for (const left of session.unanswered) checkers.outcomes.onError(left.commandId, 'unknown');
+    for (const remaining of session.unanswered)
+      checkers.outcomes.onError(remaining.commandId, 'unknown');
     session.id = undefined;
   }
 
-  /** Waits until this replica's state may be read at that level; gives the slot it reflects. */
+  /** Waits until the replica's state is readable at `level`. Returns the slot that it reflects. */
   read(level: ReadLevel = 'linearizable', timeoutMs = defaultTimeoutMs): Promise<Slot> {
     const { process } = this.#options;
     const { reads } = this.#options.checkers;
     const { highestObservedSlot } = reads;
-    const what = typeof level === 'string' ? `a ${level} read` : `a read at ${level.atLeast}`;
-    return this.#call(what, timeoutMs, async () => {
-      const { replica } = process;
-      if (replica === undefined) throw new ReplicaDownError('the replica does not run');
+    const description =
+      typeof level === 'string' ? `a ${level} read` : `a read at ${level.atLeast}`;
+    return this.#call(description, timeoutMs, async () => {
+      const replica = this.#runningReplica;
       const slot = await replica.barrier(level, { timeoutMs });
-      if (!this.#runs) return slot;
+      if (!this.#isReplicaAlive) return slot;
       const { executedThrough } = replica.status();
-      reads.onRead(process.id, leastOf(level, highestObservedSlot), slot, executedThrough);
+      reads.onRead(process.id, minSlotFor(level, highestObservedSlot), slot, executedThrough);
       return slot;
     });
   }
 
-  get #runs(): boolean {
-    const { process } = this.#options;
-    return process.isUp && process.incarnation === this.#start;
+  get #runningReplica(): Replica {
+    const { replica } = this.#options.process;
+    if (replica === undefined) throw new ReplicaDownError('the replica is not running');
+    return replica;
   }
 
-  /** Ends with the call, or with the process. */
+  get #isReplicaAlive(): boolean {
+    const { process } = this.#options;
+    return process.isUp && process.incarnation === this.#incarnation;
+  }
+
+  /** Tracks a call for the liveness check, and rejects it if the process exits first. */
   async #call<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
     const { process, checkers, world } = this.#options;
     const { calls } = checkers;
-    const deadlineMs = world.nowMs + lateMs(timeoutMs);
-    const call: OpenCall = { description, deadlineMs };
-    calls.begin(call);
-    let gone = (): void => {};
+    const call = calls.begin({ description, deadlineMs: world.nowMs + callDeadlineMs(timeoutMs) });
+    let onExit = (): void => {};
     try {
       return await new Promise<T>((resolve, reject) => {
-        gone = () => reject(new ReplicaDownError(`${description}: the replica is gone`));
-        process.exitListeners.add(gone);
+        onExit = () => reject(new ReplicaDownError(`${description}: the replica exited`));
+        process.exitListeners.add(onExit);
         run().then(resolve, reject);
       });
     } finally {
       calls.end(call);
-      process.exitListeners.delete(gone);
+      process.exitListeners.delete(onExit);
     }
   }
 }
 
-/** The slot that a read has to reflect, if it was asked for when `floor` was known. */
-function leastOf(level: ReadLevel, floor: Slot): Slot {
+/** Returns the lowest slot that a read at this level may reflect. */
+function minSlotFor(level: ReadLevel, observedSlot: Slot): Slot {
   if (level === 'local') return 0;
-  return level === 'linearizable' ? floor : level.atLeast;
+  return level === 'linearizable' ? observedSlot : level.atLeast;
 }

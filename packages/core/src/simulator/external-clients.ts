@@ -1,8 +1,10 @@
+/** Simulated clients in separate processes, which use the production client and client server. */
 import { type ClientServer, connectClient, serveClients } from '../client/index.ts';
 import type { Client } from '../client/client.ts';
 import { RslError } from '../errors/errors.ts';
 import { MemoryClientNetwork } from '../testing/memory-client-network.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
+import { callDeadlineMs } from './client-turn.ts';
 import { shouldTakeTurn } from './random-config.ts';
 import type { SimProcess } from './process.ts';
 import { ProcessClock, type SimWorld } from './world.ts';
@@ -12,15 +14,14 @@ import { withCommandId } from './recording-state-machine.ts';
 export interface ExternalClientsOptions {
   readonly world: SimWorld;
   readonly processes: readonly SimProcess[];
-  /** Those that may take part some day as well: clients know where they would be. */
+  /** Includes spares, whose addresses the clients know in advance. */
   readonly allProcesses: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly random: SeededRandom;
-  /** How soon an idle group sleeps; 0: never. */
+  /** 0 if quiescence is disabled. */
   readonly quiesceAfterMs: number;
-  /** They are there for hours: they renew their sessions seldom, and look at the time less. */
+  /** True for soak runs, which use longer sessions and a coarser tick. */
   readonly isLong: boolean;
-  /** The number of the next command. */
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -30,15 +31,14 @@ const longTtlsMs = [30_000, 300_000] as const;
 
 export const clientAddress = (id: number): string => `client:${id}`;
 
-/** Clients in processes of their own, by the production client and its way into a replica. */
 export class ExternalClients {
   readonly #options: ExternalClientsOptions;
   readonly #network: MemoryClientNetwork;
   readonly #acknowledged = new Map<number, number>();
   readonly #servers = new Map<number, ClientServer>();
-  /** Nobody begins a turn; sessions are kept as ever. */
+  /** Stops new turns. Sessions are still kept alive. */
   isPaused = false;
-  /** Of so many turns only one is taken. */
+  /** Clients take only one in this many turns. */
   turnDivisor = 1;
 
   constructor(options: ExternalClientsOptions) {
@@ -54,17 +54,17 @@ export class ExternalClients {
     });
   }
 
-  /** The replica has started, and takes clients in until its process is gone. */
+  /** Serves clients on a replica that has just started, until its process exits. */
   serve(process: SimProcess): void {
     const { clock, replica, incarnation, stateMachine } = process;
     if (replica === undefined || clock === undefined) return;
     const address = clientAddress(process.id);
-    const gone = (): void => {
+    const onExit = (): void => {
       this.#network.resetConnections(address);
       void this.#servers.get(process.id)?.close();
       this.#servers.delete(process.id);
     };
-    process.exitListeners.add(gone);
+    process.exitListeners.add(onExit);
     const listen = this.#network.listener(address);
     const options = { listen, clock, ...(stateMachine === undefined ? {} : { stateMachine }) };
     serveClients(replica, options).then(
@@ -77,15 +77,15 @@ export class ExternalClients {
     );
   }
 
-  start(client: number): void {
-    const { allProcesses, isLong, random: drawn, quiesceAfterMs, world } = this.#options;
-    const random = drawn.fork(`client ${client}`);
+  start(index: number): void {
+    const { allProcesses, isLong, random: parentRandom, quiesceAfterMs, world } = this.#options;
+    const random = parentRandom.fork(`client ${index}`);
     const clock = new ProcessClock(world);
-    const made = connectClient({
+    const client = connectClient({
       group: 'simulated',
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // An open session is used three times in its time-out: that is to leave time for sleep.
+      // Keep-alives run three times per TTL; leave the group time to quiesce between them.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isLong ? longTtlsMs : ttlsMs)),
       ...(isLong ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
@@ -93,52 +93,49 @@ export class ExternalClients {
       random,
     });
     const pauseMs = random.pick([100, 600, 1_200]);
-    this.#acknowledged.set(client, 0);
-    const go = (): void => {
-      const failed = (error: unknown): void => this.#options.onFailure(error);
-      if (shouldTakeTurn(this, random)) void this.#turn(client, made, random).catch(failed);
-      world.schedule(5 + random.nextInt(pauseMs), go);
+    this.#acknowledged.set(index, 0);
+    const loop = (): void => {
+      const onFailure = (error: unknown): void => this.#options.onFailure(error);
+      if (shouldTakeTurn(this, random)) void this.#takeTurn(index, client, random).catch(onFailure);
+      world.schedule(5 + random.nextInt(pauseMs), loop);
     };
-    go();
+    loop();
   }
 
-  /** The connections of clients with one replica break. */
+  /** Resets the client connections of a random replica and returns its ID. */
   resetRandomConnections(random: SeededRandom): number {
     const { id } = random.pick(this.#options.processes);
     this.#network.resetConnections(clientAddress(id));
     return id;
   }
 
-  /** How many commands of each client were answered. */
+  /** The number of acknowledged commands, per client. */
   get acknowledged(): readonly number[] {
     return [...this.#acknowledged.values()];
   }
 
-  async #turn(id: number, client: Client, random: SeededRandom): Promise<void> {
+  async #takeTurn(id: number, client: Client, random: SeededRandom): Promise<void> {
     const { checkers, world } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
     const isQuery = random.chance(15);
-    const description = `${isQuery ? 'a question' : 'a command'} of a client elsewhere`;
-    const call = checkers.calls.begin({
-      description,
-      deadlineMs: world.nowMs + 1.5 * timeoutMs + 500,
-    });
+    const description = `an external client's ${isQuery ? 'query' : 'command'}`;
+    const deadlineMs = world.nowMs + callDeadlineMs(timeoutMs);
+    const call = checkers.calls.begin({ description, deadlineMs });
     try {
-      await (isQuery
-        ? this.#query(client, timeoutMs)
-        : this.#propose(id, client, timeoutMs, random));
+      if (isQuery) await this.#query(client, timeoutMs);
+      else await this.#propose(id, client, timeoutMs, random);
     } finally {
       checkers.calls.end(call);
     }
   }
 
-  /** The state machine answers with the last slot of which it has executed a batch. */
+  /** The digest machine responds with the last slot in which it executed a batch. */
   async #query(client: Client, timeoutMs: number): Promise<void> {
     const { reads } = this.#options.checkers;
     const { highestAcknowledgedSlot } = reads;
-    const answer = await client.query(new Uint8Array(0), { timeoutMs }).catch(told);
-    if (answer === undefined) return;
-    const slot = Number(Buffer.from(answer).toString());
+    const response = await client.query(new Uint8Array(0), { timeoutMs }).catch(ignoreRslError);
+    if (response === undefined) return;
+    const slot = Number(Buffer.from(response).toString());
     this.#options.checkers.runGuarded(() => reads.onRead(0, highestAcknowledgedSlot, slot, slot));
   }
 
@@ -150,20 +147,20 @@ export class ExternalClients {
   ): Promise<void> {
     const { nextCommandId, checkers } = this.#options;
     const { outcomes, reads } = checkers;
-    const number = nextCommandId();
-    const command = withCommandId(number, Buffer.alloc(random.nextInt(24), number));
+    const commandId = nextCommandId();
+    const command = withCommandId(commandId, Buffer.alloc(random.nextInt(24), commandId));
     try {
       await client.propose(command, { timeoutMs });
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
-      return checkers.runGuarded(() => outcomes.onError(number, error.outcome));
+      return checkers.runGuarded(() => outcomes.onError(commandId, error.outcome));
     }
     this.#acknowledged.set(id, (this.#acknowledged.get(id) ?? 0) + 1);
-    checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(number).slot));
+    checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));
   }
 }
 
-/** To be told no is a client's daily life. */
-function told(error: unknown): undefined {
+/** RslErrors are expected under faults. */
+function ignoreRslError(error: unknown): undefined {
   if (!(error instanceof RslError)) throw error;
 }

@@ -1,68 +1,57 @@
+/**
+ * A phase without client load, in which the group may quiesce before a fault hits it. The group
+ * must work normally when the clients return.
+ */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 
 export interface IdlePhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** 0: nobody ever sleeps. */
+  /** 0 disables this phase. */
   readonly quiesceAfterMs: number;
-  /** They begin nothing while they are told to be quiet. */
   readonly clients: readonly { isPaused: boolean }[];
   readonly advance: (forMs: number) => Promise<void>;
-  /** Nothing ever goes wrong. */
   readonly isFaultFree: boolean;
 }
 
-/**
- * Nobody wants anything for a while, and the group may fall asleep; then something goes wrong, or
- * nothing does. When clients come back, all must be as it was.
- */
 export class IdlePhase {
   readonly #options: IdlePhaseOptions;
-  /** How often a replica was found asleep. */
+  /** How many times a replica was sampled as quiescent. */
   quiescentSamples = 0;
 
   constructor(options: IdlePhaseOptions) {
     this.#options = options;
   }
 
-  /** True if there was one; it may end in a storm. */
+  /** Returns false if the phase is disabled. It may leave faults enabled. */
   async run(): Promise<boolean> {
     const { advance, clients, random, quiesceAfterMs } = this.#options;
     if (quiesceAfterMs === 0) return false;
-    for (const each of clients) each.isPaused = true;
+    for (const client of clients) client.isPaused = true;
     await advance(2 * quiesceAfterMs + random.nextInt(3_000));
-    this.#count();
-    this.#disturb();
+    this.#sampleQuiescence();
+    this.#injectFault();
     await advance(random.pick([0, 100, 1_000, 5_000]));
-    this.#count();
-    for (const each of clients) each.isPaused = false;
+    this.#sampleQuiescence();
+    for (const client of clients) client.isPaused = false;
     return true;
   }
 
-  #count(): void {
+  #sampleQuiescence(): void {
     const { processes } = this.#options.faultContext;
-    this.quiescentSamples += processes.filter(
-      ({ replica }) => replica?.status().isQuiescent === true,
-    ).length;
+    const quiescent = processes.filter(({ replica }) => replica?.status().isQuiescent === true);
+    this.quiescentSamples += quiescent.length;
   }
 
-  #disturb(): void {
+  #injectFault(): void {
     const { faultContext, isFaultFree, random } = this.#options;
     if (isFaultFree) return;
     const downMs = random.pick([1, 500, 10_000]);
     const [leader] = faultContext.leaders();
-    switch (random.pick(['leader', 'anybody', 'storm', 'nothing'])) {
-      case 'leader':
-        if (leader !== undefined) faultContext.crash(leader, downMs);
-        return;
-      case 'anybody':
-        return faultContext.crash(random.pick(faultContext.processes), downMs);
-      case 'storm':
-        faultContext.isFaultPhase = true;
-        return;
-      default:
-        return;
-    }
+    const choice = random.pick(['crash leader', 'crash any', 'enable faults', 'nothing'] as const);
+    if (choice === 'crash leader' && leader !== undefined) faultContext.crash(leader, downMs);
+    if (choice === 'crash any') faultContext.crash(random.pick(faultContext.processes), downMs);
+    if (choice === 'enable faults') faultContext.isFaultPhase = true;
   }
 }

@@ -19,16 +19,16 @@ export {
   frameFaultKinds,
   type FaultProfile,
 } from './faults/fault-profile.ts';
-export { type CrashPoint, SimProcess, type SimProcessEvents } from './process.ts';
 export {
+  type CrashPoint,
   memoryAddress,
   type SimLayerFactory,
   type SimLayersContext,
+  SimProcess,
+  type SimProcessEvents,
   type SimProcessOptions,
 } from './process.ts';
 export type { SnapshotCounts } from './checkers/snapshots.ts';
-export type { SimulationReport } from './report.ts';
 export * from './world.ts';
-export type { SimulationOptions } from './options.ts';
 export type { ClockConfig } from './random-config.ts';
-export { Simulation } from './simulation.ts';
+export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';

@@ -1,3 +1,4 @@
+/** A simulated process that runs one production replica. */
 import { inspect } from 'node:util';
 import type { LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
@@ -19,31 +20,31 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
-/** Where a process may be killed: before it does one of these. */
+/** The effects before which a process may be killed. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
-/** What happens to a process, told to whoever runs the simulation. */
+/** Callbacks through which a `SimProcess` reports to the simulation. */
 export interface SimProcessEvents {
   readonly executed: OnExecuted;
-  /** It runs, and may be asked. */
+  /** The replica has started and accepts calls. */
   readonly started?: (process: SimProcess) => void;
-  /** It is about to act on the world; it may be killed or made to wait now. */
+  /** The process is about to perform an effect. The callback may kill or pause it. */
   readonly beforeEffect: (process: SimProcess, effect: CrashPoint) => void;
-  /** It stops, or did not start, by itself, and says why. */
+  /** The replica failed to start, or stopped with an error. */
   readonly stopped: (process: SimProcess, error: unknown) => void;
-  /** It is gone, by itself or by `close`, and may be started again. */
+  /** The process has exited other than by `kill`, and may be restarted. */
   readonly exited: (process: SimProcess) => void;
-  /** It said that something is wrong that should never be. */
-  readonly alarm: (process: SimProcess, what: string) => void;
+  /** The replica logged an error that no injected fault explains. */
+  readonly alarm: (process: SimProcess, message: string) => void;
 }
 
-/** What a process is made of. */
+/** Options for a `SimProcess`. */
 export interface SimProcessOptions {
   readonly id: ReplicaId;
   readonly world: SimWorld;
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
-  /** How much faster its clock runs than the world's. */
+  /** The speed of the machine's clock relative to simulated time; 1 is exact. */
   readonly clockRate: number;
   readonly peers: readonly PeerAddress[];
   readonly limits: Partial<Limits>;
@@ -52,25 +53,25 @@ export interface SimProcessOptions {
   /** See `startReplicaWithInProcessWorker`. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
-  /** A new one at each start. */
+  /** Called each time the process starts. */
   readonly stateMachine: () => StateMachine;
-  /** Calls `run` when a write that begins now is durable. */
+  /** Calls `run` when a write started now is durable. */
   readonly scheduleWrite: (run: () => void) => void;
   readonly on: SimProcessEvents;
 }
 
-/** What layers of a simulated replica are made of, at each start. */
+/** The resources from which a simulated replica's layers are built. */
 export interface SimLayersContext {
   readonly id: ReplicaId;
-  /** Outlives the process. */
+  /** Survives restarts. */
   readonly snapshotDisk: MemorySnapshotDisk;
-  /** Of that shelf. */
+  /** The latency of `snapshotDisk`. Pass both to `memorySnapshots`. */
   readonly ioDelay: IoDelay;
-  /** For the layer that can change the members of the group. */
-  readonly setMembershipChanger: (hand: MembershipChanger) => void;
+  /** Registers the layer through which the simulator changes the membership. */
+  readonly setMembershipChanger: (changer: MembershipChanger) => void;
 }
 
-/** What a simulation wants of the next configuration. */
+/** A membership change that the simulator requests. */
 export interface SimMembershipEdit {
   readonly add?: readonly (PeerAddress & { readonly role: 'voter' | 'observer' })[];
   readonly remove?: readonly ReplicaId[];
@@ -79,54 +80,51 @@ export interface SimMembershipEdit {
   readonly renew?: readonly ReplicaId[];
 }
 
-/** Changes the members of a group, by one of its replicas. */
+/** Changes the group's membership through one replica. */
 export interface MembershipChanger {
-  /** Resolves once it is in force; `awaits`: members that may still need those of before. */
+  /** Resolves once the change is in effect. `waitingFor` lists members still catching up. */
   change(
     edit: SimMembershipEdit,
-    forMs: number,
+    timeoutMs: number,
   ): Promise<{ readonly number: number; readonly waitingFor: readonly ReplicaId[] }>;
 }
 
-/** The layers of one simulated replica, made anew at each of its starts. */
+/** Creates a simulated replica's layers. Called each time the replica starts. */
 export type SimLayerFactory = (context: SimLayersContext) => readonly Layer[];
 
-/** How often, and how long, a state machine that is apart from its engine stands still. */
-const standStillPercent = 3;
-const standStillMsMax = 600;
+/** With `useWorker`, the application thread stalls after this share of batches. */
+const stallPercent = 3;
+const stallMsMax = 600;
 
-/** Where replica `id` is in the memory network. */
+/** Returns a replica's address on the memory network. */
 export const memoryAddress = (id: ReplicaId): string => `memory:${id}`;
 
-/** One process with the production host, which can be killed and started again on its disk. */
+/** A process that can be paused, killed and restarted. Its disks and machine clock survive. */
 export class SimProcess {
   readonly id: ReplicaId;
   readonly limits: Limits;
-  /** Outlives the process. */
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
   disk = new MemoryDisk();
-  /** For snapshots. */
   snapshotDisk = new MemorySnapshotDisk();
-  /** Undefined until it has started. */
+  /** Undefined unless the replica has finished starting and is still running. */
   replica: Replica | undefined;
-  /** The state machine under test, of this start. */
+  /** The state machine of the current incarnation. */
   stateMachine: StateMachine | undefined;
   recorder: RecordingStateMachine | undefined;
   monotonicity = new MonotonicityChecker();
   isUp = false;
   incarnation = 0;
   isLeader = false;
-  /** Of this start. */
   membershipChanger: MembershipChanger | undefined;
-  /** Set by a test: hears of every state that is saved or loaded. */
+  /** Called for every state that is saved or loaded. */
   onState: OnState = () => {};
-  /** Codes that it may stop with now, because of what was done to it. */
+  /** The error codes that injected faults currently justify. */
   readonly expectedErrorCodes = new Set<RslErrorCode>();
-  /** Calls that hear nothing any more once the process is gone. */
+  /** Called once when the process exits, then cleared. */
   readonly exitListeners = new Set<() => void>();
   #clock: ProcessClock | undefined;
-  /** Of the state machine and the callers; the same unless the engine is apart. */
+  /** Drives the state machine and callers. The same as `#clock` unless `useWorker` is set. */
   #applicationClock: ProcessClock | undefined;
 
   constructor(options: SimProcessOptions) {
@@ -136,72 +134,70 @@ export class SimProcess {
     this.machineClock = new MachineClock(options.world, options.clockRate);
   }
 
-  /** Of this start. */
+  /** The engine's clock in the current incarnation. */
   get clock(): ProcessClock | undefined {
     return this.#clock;
   }
 
-  /** Whom it knows before it knows a configuration. */
+  /** The peers that the replica contacts until it has a configuration. */
   get peers(): readonly PeerAddress[] {
     return this.#options.peers;
   }
 
-  /** How long it still waits, or its current turn still blocks. */
+  /** See `ProcessClock.blockedMs`. */
   get blockedMs(): number {
     return this.#clock?.blockedMs ?? 0;
   }
 
-  /** Starts it on its disk, as it is now. */
+  /** Starts a new incarnation on the current disks. */
   start(): void {
     const { world, network, random, peers, limits, timings, lease, on } = this.#options;
     const clock = new ProcessClock(world, this.machineClock);
     const useWorker = this.#options.useWorker === true;
     const applicationClock = useWorker ? new ProcessClock(world, this.machineClock) : clock;
-    const standsStill = useWorker ? random.fork('application') : undefined;
+    const stallRandom = useWorker ? random.fork('application') : undefined;
     this.#clock = clock;
     this.#applicationClock = applicationClock;
     this.isUp = true;
     this.incarnation += 1;
     this.monotonicity = new MonotonicityChecker();
-    const start = this.incarnation;
+    const incarnation = this.incarnation;
     this.stateMachine = this.#options.stateMachine();
     const executed: OnExecuted = (batch, commands) => {
       on.beforeEffect(this, 'execute');
       on.executed(batch, commands);
-      if (standsStill?.chance(standStillPercent) === true)
-        applicationClock.pause(standsStill.nextInt(standStillMsMax));
+      if (stallRandom?.chance(stallPercent) === true)
+        applicationClock.pause(stallRandom.nextInt(stallMsMax));
     };
-    const seen: OnState = (what, state) => this.incarnation === start && this.onState(what, state);
-    this.recorder = new RecordingStateMachine(this.stateMachine, executed, seen);
+    const onState: OnState = (event, state) =>
+      this.incarnation === incarnation && this.onState(event, state);
+    this.recorder = new RecordingStateMachine(this.stateMachine, executed, onState);
     const log = memoryLog({
       disk: this.disk,
       scheduleWrite: this.#options.scheduleWrite,
       onAppend: () => this.isUp && on.beforeEffect(this, 'append'),
     });
-    const options = {
+    const launch = (options: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
+      useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
+    launch({
       limits,
       timings,
       clock: applicationClock,
       random,
       peers,
       log,
-      logger: this.#logger(start),
-    };
-    const begin = (given: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
-      useWorker ? startReplicaWithInProcessWorker(given, clock) : startReplica(given);
-    begin({
-      ...options,
-      layers: this.#layers(),
+      logger: this.#createLogger(incarnation),
+      layers: this.#createLayers(),
       ...(lease === undefined ? {} : { lease }),
       group: 'simulated',
       self: this.id,
       stateMachine: this.recorder,
       transport: memoryTransport(network, memoryAddress(this.id)),
     }).then(
-      (replica) => this.#onStarted(start, replica),
+      (replica) => this.#onStarted(incarnation, replica),
       (error: unknown) => {
-        if (this.incarnation !== start || !this.isUp) return;
-        this.#gone();
+        if (this.incarnation !== incarnation || !this.isUp) return;
+        this.#markDown();
         on.stopped(this, error);
         on.exited(this);
       },
@@ -209,109 +205,110 @@ export class SimProcess {
   }
 
   /**
-   * Gone between two effects, with what was not durable, but for the first `survivors` writes of
-   * its log; of its snapshots what `chance` draws.
+   * Crashes the process. Only the first `appendsKept` pending log appends survive; `nextInt`
+   * decides which unfinished snapshot writes do.
    */
-  kill(survivors = 0, chance: (below: number) => number = () => 0): void {
+  kill(appendsKept = 0, nextInt: (limit: number) => number = () => 0): void {
     if (!this.isUp) return;
     this.#clock?.kill();
     this.#applicationClock?.kill();
-    this.#gone();
+    this.#markDown();
     const { network } = this.#options;
     const transport = network.transports.get(memoryAddress(this.id));
     network.transports.delete(memoryAddress(this.id));
     void transport?.close();
-    this.disk.crash(survivors);
-    this.snapshotDisk.crash(chance);
+    this.disk.crash(appendsKept);
+    this.snapshotDisk.crash(nextInt);
   }
 
-  #layers(): readonly Layer[] {
+  #createLayers(): readonly Layer[] {
     const { layers, scheduleWrite } = this.#options;
     const { id, snapshotDisk } = this;
-    const start = this.incarnation;
-    const isAlive = (): boolean => this.incarnation === start && this.isUp;
+    const incarnation = this.incarnation;
+    const isAlive = (): boolean => this.incarnation === incarnation && this.isUp;
     const ioDelay: IoDelay = () =>
       new Promise((resolve) => {
-        const goOn = (): void => void (isAlive() && resolve());
+        const complete = (): void => void (isAlive() && resolve());
         const slowMs = snapshotDisk.extraLatencyMs();
-        scheduleWrite(slowMs === 0 ? goOn : () => this.schedule(slowMs, goOn));
+        scheduleWrite(slowMs === 0 ? complete : () => this.schedule(slowMs, complete));
       });
     this.membershipChanger = undefined;
-    const setMembershipChanger = (hand: MembershipChanger): void =>
-      void (this.membershipChanger = hand);
+    const setMembershipChanger = (changer: MembershipChanger): void => {
+      this.membershipChanger = changer;
+    };
     return layers?.({ id, snapshotDisk, ioDelay, setMembershipChanger }) ?? [];
   }
 
-  /** Runs something in this process after a while, unless it is gone by then. */
+  /** Calls `run` after a delay, unless the process is killed first. */
   schedule(delayMs: number, run: () => void): void {
     this.#clock?.schedule(delayMs, run);
   }
 
-  /** Everything in this process waits, as under SIGSTOP or a long collection of garbage. */
+  /** Pauses the whole process, like SIGSTOP or a long garbage collection. */
   pause(forMs: number): void {
     this.#clock?.pause(forMs);
     if (this.#applicationClock !== this.#clock) this.#applicationClock?.pause(forMs);
   }
 
-  /** Its whole machine stands still; its monotonic clock does not count that time. */
+  /** Suspends the machine. Its monotonic clock does not count the time. */
   suspend(forMs: number): void {
     this.machineClock.suspend(forMs);
   }
 
-  /** Whatever it waited for, it goes on now. */
+  /** Ends any pause or suspension. */
   resume(): void {
     this.machineClock.resume();
     this.pause(0);
   }
 
-  /** Ends as a good process does: all calls are answered, all writes are durable. */
+  /** Shuts down cleanly: all calls end and all writes become durable. */
   async close(): Promise<void> {
     const { replica, incarnation } = this;
     if (replica === undefined) return;
     await replica.close();
     if (this.incarnation !== incarnation || !this.isUp) return;
-    this.#gone();
+    this.#markDown();
     this.#options.on.exited(this);
   }
 
-  #onStarted(start: number, replica: Replica): void {
-    if (this.incarnation !== start || !this.isUp) return;
+  #onStarted(incarnation: number, replica: Replica): void {
+    if (this.incarnation !== incarnation || !this.isUp) return;
     this.replica = replica;
     this.#options.on.started?.(this);
     replica.on('leading', () => {
-      if (this.incarnation === start) this.isLeader = this.isUp;
+      if (this.incarnation === incarnation) this.isLeader = this.isUp;
     });
     replica.on('following', () => {
-      if (this.incarnation === start) this.isLeader = false;
+      if (this.incarnation === incarnation) this.isLeader = false;
     });
   }
 
-  #gone(): void {
+  #markDown(): void {
     this.isUp = false;
     this.replica = undefined;
     this.isLeader = false;
-    for (const tell of this.exitListeners) tell();
+    for (const listener of this.exitListeners) listener();
     this.exitListeners.clear();
   }
 
-  /** It says so because of what was done to it. */
-  #isExcused(error: unknown): boolean {
+  /** Returns true if an injected fault explains the error. */
+  #isExpected(error: unknown): boolean {
     const { code } = (error ?? {}) as { readonly code?: RslErrorCode };
     if (code === 'RSL_SNAPSHOT_CORRUPT' && this.snapshotDisk.wasDamaged) return true;
     return code !== undefined && this.expectedErrorCodes.has(code);
   }
 
-  #logger(start: number): Logger {
+  #createLogger(incarnation: number): Logger {
     const { on } = this.#options;
     return {
       ...silentLogger,
       error: (fields, message) => {
         const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
-        if (this.incarnation !== start || !this.isUp) return;
-        if (message === 'the replica stops') {
+        if (this.incarnation !== incarnation || !this.isUp) return;
+        if (message === 'replica failed') {
           on.stopped(this, err);
           void this.close();
-        } else if (!this.#isExcused(err))
+        } else if (!this.#isExpected(err))
           on.alarm(this, `${message}: ${what ?? inspect(err ?? fields)}`);
       },
     };

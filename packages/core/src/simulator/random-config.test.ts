@@ -1,14 +1,15 @@
+/** Tests of how often simulated clients take a turn. */
 import { expect, test } from 'vitest';
 import { SeededRandom } from '../testing/seeded-random.ts';
 import { shouldTakeTurn } from './random-config.ts';
 
-test('a client takes every turn, one of so many, or none', () => {
+test('a client takes one in turnDivisor turns, and none while paused', () => {
   const random = new SeededRandom(1);
-  const taken = (turnDivisor: number, isPaused = false): number =>
+  const countTurns = (turnDivisor: number, isPaused = false): number =>
     Array.from({ length: 1_000 }, () => shouldTakeTurn({ isPaused, turnDivisor }, random)).filter(
       Boolean,
     ).length;
-  expect([taken(1), taken(1, true), taken(10, true)]).toEqual([1_000, 0, 0]);
-  expect(taken(10)).toBeGreaterThan(50);
-  expect(taken(10)).toBeLessThan(150);
+  expect([countTurns(1), countTurns(1, true), countTurns(10, true)]).toEqual([1_000, 0, 0]);
+  expect(countTurns(10)).toBeGreaterThan(50);
+  expect(countTurns(10)).toBeLessThan(150);
 });

@@ -1,3 +1,4 @@
+/** Wraps the state machine under test and reports what it executes, saves and loads. */
 import { crc32 as crc32OfText } from 'node:zlib';
 import { u32At } from '../codec/bytes.ts';
 import { crc32 } from '../codec/crc32.ts';
@@ -5,38 +6,37 @@ import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/st
 import type { SessionId } from '../sessions/session-key.ts';
 import type { ExecutedBatch } from './checkers/agreement.ts';
 
-/** Every simulated command begins with its number, so that each is told from every other. */
+/** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
 export const commandIdBytes = 4;
 
-export function withCommandId(number: number, command: Uint8Array): Uint8Array {
+export function withCommandId(id: number, command: Uint8Array): Uint8Array {
   const bytes = Buffer.alloc(commandIdBytes + command.length);
-  bytes.writeUInt32LE(number);
+  bytes.writeUInt32LE(id);
   bytes.set(command, commandIdBytes);
   return bytes;
 }
 
 export type OnExecuted = (executed: ExecutedBatch, commands: readonly number[]) => void;
 
-/** A whole state, as it is saved and loaded. */
+/** Identifies a saved or loaded state. */
 export interface StateSummary {
-  /** The last slot with a batch, and the digest of all up to it. */
+  /** The last slot with a batch. `digest` covers everything up to it. */
   readonly slot: number;
   readonly digest: number;
-  /** CRC-32 of what the state machine saves. */
+  /** CRC-32 of the bytes that the wrapped state machine saved or loaded. */
   readonly stateChecksum: number;
 }
 
-export type OnState = (what: 'saved' | 'loaded', state: StateSummary) => void;
+export type OnState = (event: 'saved' | 'loaded', state: StateSummary) => void;
 
-/** Stands before the state machine under test, and says what it is given. */
 export class RecordingStateMachine implements StateMachine {
   readonly #machine: StateMachine;
   readonly #onExecuted: OnExecuted;
   readonly #onState: OnState;
-  readonly #batch = new ShiftedBatch();
+  readonly #batch = new UnprefixedBatch();
   /** The last slot with a batch. */
   slot = 0;
-  /** Of everything so far. */
+  /** The digest of all batches and session ends so far. */
   digest = 0;
 
   constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}) {
@@ -57,97 +57,98 @@ export class RecordingStateMachine implements StateMachine {
     this.#machine.execute(this.#batch, results);
   }
 
-  sessionEnded(session: SessionId, at: SlotContext): void {
-    this.digest = crc32OfText(`${session} ends in ${at.slot} at ${at.timeMs}`, this.digest);
-    this.#machine.sessionEnded?.(session, at);
+  sessionEnded(session: SessionId, context: SlotContext): void {
+    const { slot, timeMs } = context;
+    this.digest = crc32OfText(`${session} ends in ${slot} at ${timeMs}`, this.digest);
+    this.#machine.sessionEnded?.(session, context);
   }
 
-  query(question: Uint8Array): Uint8Array {
-    if (this.#machine.query === undefined) throw new Error('it answers no queries');
-    return this.#machine.query(question);
+  query(query: Uint8Array): Uint8Array {
+    if (this.#machine.query === undefined) throw new Error('the state machine has no query method');
+    return this.#machine.query(query);
   }
 
   wakeAtMs(): number | undefined {
     return this.#machine.wakeAtMs?.();
   }
 
-  /** What it has seen goes with the state: whoever loads it goes on as if it had seen it. */
+  /** Prefixes the state with the slot and digest, so that a replica that loads it can continue. */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
-    const seen = Buffer.alloc(seenBytes);
-    seen.writeDoubleLE(this.slot);
-    seen.writeUInt32LE(this.digest, 8);
+    const header = Buffer.alloc(headerBytes);
+    header.writeDoubleLE(this.slot);
+    header.writeUInt32LE(this.digest, 8);
     const { digest, slot } = this;
-    const told = (stateChecksum: number): void =>
+    const onChecksum = (stateChecksum: number): void =>
       this.#onState('saved', { slot, digest, stateChecksum });
     const saved = this.#machine.save();
-    if (Symbol.asyncIterator in saved) return seenAndSummedAsync(seen, saved, told);
-    return seenAndSummed(seen, saved, told);
+    if (Symbol.asyncIterator in saved) return withHeaderAsync(header, saved, onChecksum);
+    return withHeader(header, saved, onChecksum);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const iterator = chunks[Symbol.asyncIterator]();
     let head = Buffer.alloc(0);
-    while (head.length < seenBytes) {
+    while (head.length < headerBytes) {
       const next = await iterator.next();
-      if (next.done === true) throw new Error('a state that no witness has saved');
+      if (next.done === true) throw new Error('the snapshot ends before the recorder header');
       head = Buffer.concat([head, next.value]);
     }
     const rest = { [Symbol.asyncIterator]: () => iterator };
     let stateChecksum = 0;
-    const told = (sum: number): void => void (stateChecksum = sum);
-    await this.#machine.load(summed(joined(head.subarray(seenBytes), rest), told));
+    const onChecksum = (checksum: number): void => void (stateChecksum = checksum);
+    await this.#machine.load(withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum));
     this.slot = head.readDoubleLE();
     this.digest = head.readUInt32LE(8);
     this.#onState('loaded', { slot: this.slot, digest: this.digest, stateChecksum });
   }
 }
 
-const seenBytes = 12;
+const headerBytes = 12;
 
-/** Tells the checksum of all once they have been taken. */
-async function* summed(
+/** Yields the chunks, then reports their checksum. */
+async function* withChecksum(
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  told: (sum: number) => void,
+  onChecksum: (checksum: number) => void,
 ): AsyncGenerator<Uint8Array> {
   let sum = 0;
   for await (const chunk of chunks) {
     sum = crc32(chunk, sum);
     yield chunk;
   }
-  told(sum);
+  onChecksum(sum);
 }
 
 /**
- * Yields `seen`, then the chunks, and reports their checksum. The first chunk is requested before
- * `seen` is yielded, because a replica's first request must reach the wrapped state machine.
+ * Yields `header`, then the chunks, and reports their checksum. The first chunk is requested before
+ * `header` is yielded, because a replica's first request must reach the wrapped state machine.
  */
-function* seenAndSummed(
-  seen: Uint8Array,
+function* withHeader(
+  header: Uint8Array,
   chunks: Iterable<Uint8Array>,
-  told: (sum: number) => void,
+  onChecksum: (checksum: number) => void,
 ): Generator<Uint8Array> {
-  const header = [seen];
+  const unsent = [header];
   let sum = 0;
   for (const chunk of chunks) {
-    yield* header.splice(0);
+    yield* unsent.splice(0);
     sum = crc32(chunk, sum);
     yield chunk;
   }
-  yield* header;
-  told(sum);
+  yield* unsent;
+  onChecksum(sum);
 }
 
-async function* seenAndSummedAsync(
-  seen: Uint8Array,
+async function* withHeaderAsync(
+  header: Uint8Array,
   chunks: AsyncIterable<Uint8Array>,
-  told: (sum: number) => void,
+  onChecksum: (checksum: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const header = [seen];
-  for await (const chunk of summed(chunks, told)) yield* [...header.splice(0), chunk];
-  yield* header;
+  const unsent = [header];
+  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...unsent.splice(0), chunk];
+  yield* unsent;
 }
 
-async function* joined(
+async function* prepend(
   first: Uint8Array,
   rest: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
@@ -155,43 +156,43 @@ async function* joined(
   yield* rest;
 }
 
-/** A batch whose commands begin behind their numbers. */
-class ShiftedBatch implements Batch {
+/** A view of a batch that hides the command ID prefixes. */
+class UnprefixedBatch implements Batch {
   inner: Batch | undefined;
 
   get slot(): number {
-    return this.#given().slot;
+    return this.#current().slot;
   }
 
   get timeMs(): number {
-    return this.#given().timeMs;
+    return this.#current().timeMs;
   }
 
   get live(): boolean {
-    return this.#given().live;
+    return this.#current().live;
   }
 
   get count(): number {
-    return this.#given().count;
+    return this.#current().count;
   }
 
   get bytes(): Uint8Array {
-    return this.#given().bytes;
+    return this.#current().bytes;
   }
 
   start(i: number): number {
-    return this.#given().start(i) + commandIdBytes;
+    return this.#current().start(i) + commandIdBytes;
   }
 
   end(i: number): number {
-    return this.#given().end(i);
+    return this.#current().end(i);
   }
 
   session(i: number): SessionId | undefined {
-    return this.#given().session(i);
+    return this.#current().session(i);
   }
 
-  #given(): Batch {
+  #current(): Batch {
     if (this.inner === undefined) throw new Error('no batch is being executed');
     return this.inner;
   }

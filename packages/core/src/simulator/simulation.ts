@@ -1,10 +1,14 @@
+/** Runs one seed: builds a group, alternates faults with recovery, and checks the outcome. */
 import type { RetiredError } from '../errors/errors.ts';
-import { defaultTimings, type Timings } from '../limits.ts';
+import { defaultTimings, type Limits, type Timings } from '../limits.ts';
 import { type Membership, votersOf } from '../paxos/membership.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailedError } from './checkers/check.ts';
+import type { SnapshotCounts } from './checkers/snapshots.ts';
 import { checkStates } from './checkers/states.ts';
+import type { Workload } from './client-turn.ts';
 import { digestWorkload } from './digest-workload.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
@@ -35,24 +39,100 @@ import {
 } from './random-config.ts';
 import { SimBootstrap } from './bootstrap.ts';
 import { LocalClients } from './local-clients.ts';
-import { memoryAddress, SimProcess } from './process.ts';
-import type { SimulationReport } from './report.ts';
+import { memoryAddress, type SimLayerFactory, SimProcess } from './process.ts';
 import { SimWorld } from './world.ts';
-import type { SimulationOptions } from './options.ts';
 import { Trace } from './trace.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
 
-/** After faults have ended, everything must work again within this. */
-const calmMsMax = 30_000;
+/** Options for a `Simulation`. Those without a stated default are derived from the seed. */
+export interface SimulationOptions {
+  readonly seed: number;
+  /** Creates the state machine each time a replica starts. Defaults to a `DigestMachine`. */
+  readonly stateMachine?: () => StateMachine;
+  /** One turn of a client. Defaults to a mix of proposals and reads of random bytes. */
+  readonly workload?: Workload;
+  /** Runs each engine behind the worker protocol, as on a separate thread. Defaults to false. */
+  readonly useWorker?: boolean;
+  /** Creates each replica's layers, such as snapshots. Defaults to none. */
+  readonly layers?: SimLayerFactory;
+  /** Defaults to 4. Every other client waits for its calls to end before its next turn. */
+  readonly clients?: number;
+  /** The initial number of members: 3 or 5 by default. */
+  readonly replicas?: number;
+  /** Additional replicas that membership changes can bring in. Defaults to 0. */
+  readonly spares?: number;
+  /** Overrides the levels of individual faults. `'none'` disables all of them. */
+  readonly faults?: Partial<FaultProfile> | 'none';
+  /** Lets a majority of members lose data, and does not check liveness. */
+  readonly safetyOnly?: boolean;
+  /**
+   * Ends after the round that reaches this simulated time. By default, a run lasts until it has
+   * covered 60 s, 500 commands and 5 fault events.
+   */
+  readonly durationMs?: number;
+  /**
+   * Called when the run would end; returning false adds a round, up to 100 in total. Has no effect
+   * with `durationMs`, `safetyOnly` or `faults: 'none'`.
+   */
+  readonly canStop?: (report: SimulationReport) => boolean;
+  /** The length of each round's fault phase: 6 to 18 s by default. */
+  readonly faultPhaseMs?: number;
+  /** Ends each round with up to this much light load and rare faults. Defaults to 0. */
+  readonly soakMsMax?: number;
+  readonly limits?: Partial<Limits>;
+  readonly timings?: Partial<Timings>;
+  /** Lease settings and clock drift. */
+  readonly clocks?: ClockConfig;
+  /** Called with each line of the trace. */
+  readonly onTrace?: (line: string) => void;
+  /** See `SimWorldOptions`. */
+  readonly settle?: 'always' | 'as-needed';
+}
+
+/** Statistics of a simulation that passed. */
+export interface SimulationReport {
+  readonly seed: number;
+  readonly simulatedMs: number;
+  /** The number of simulation events. */
+  readonly steps: number;
+  /** The number of cycles of faults and recovery. */
+  readonly rounds: number;
+  /** True if a majority was allowed to lose data, so that liveness was not checked. */
+  readonly safetyOnly: boolean;
+  readonly slots: number;
+  readonly executed: number;
+  readonly acknowledged: number;
+  /** Commands whose outcome was reported as unknown. */
+  readonly unknown: number;
+  readonly notExecuted: number;
+  readonly reads: number;
+  /** Session commands that succeeded after more than one attempt. */
+  readonly retried: number;
+  /** How many times a replica was sampled as quiescent. */
+  readonly quiescentSamples: number;
+  /** Membership changes that completed. */
+  readonly membershipChanges: number;
+  /** The number of voters in each configuration, oldest first. */
+  readonly voterCounts: readonly number[];
+  readonly frames: number;
+  readonly faults: Readonly<Record<string, number>>;
+  /** All zero unless a layer saves snapshots. */
+  readonly snapshots: SnapshotCounts;
+  /** A hash of every frame, execution and fault. Identical on every machine and build. */
+  readonly traceHash: string;
+}
+
+/** After faults end, each step of the recovery must complete within this time. */
+const recoveryMsMax = 30_000;
 const durationMsMin = 60_000;
 const commandsMin = 500;
 const faultsMin = 5;
 const roundsMax = 100;
 
 /**
- * A whole group with the production host, protocol and codec on simulated time, network, disks and
- * clients. One seed gives one trace. Faults come and go: while they last nothing wrong may be done
- * or answered; after they have ended everything must work again, and all replicas be equal.
+ * Runs a whole group of production replicas on simulated time, network, disks and clients. The same
+ * seed and options always give the same trace. Safety is checked throughout, and liveness after
+ * each fault phase.
  */
 export class Simulation {
   readonly #options: SimulationOptions;
@@ -61,139 +141,126 @@ export class Simulation {
   readonly world: SimWorld;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
-  /** More may be lost than a group bears; only safety is demanded then. */
+  /** See `SimulationOptions.safetyOnly`. */
   readonly safetyOnly: boolean;
   readonly network: MemoryNetwork;
-  /** Those that take part; who is added or removed comes and goes. */
+  /** The processes that currently take part. Changes with the membership. */
   readonly processes: SimProcess[];
-  readonly #all: readonly SimProcess[];
-  readonly #field: FaultContext;
-  readonly #account: LossBudget;
+  readonly #allProcesses: readonly SimProcess[];
+  readonly #faultContext: FaultContext;
+  readonly #lossBudget: LossBudget;
   readonly #networkFaults: NetworkFaults;
   readonly #processFaults: ProcessFaults;
   readonly #diskFaults: DiskFaults;
-  readonly #successions: LeaderChurnFaults;
-  readonly #changes: MembershipFaults;
+  readonly #leaderChurn: LeaderChurnFaults;
+  readonly #membershipFaults: MembershipFaults;
   readonly checkers: CheckerSet;
-  readonly #clients: LocalClients;
-  readonly #outsiders: ExternalClients;
-  readonly #night: IdlePhase;
-  readonly #day: SoakPhase;
-  /** By then everybody has told everybody where its store stands. */
-  readonly #toldMs: number;
+  readonly #localClients: LocalClients;
+  readonly #externalClients: ExternalClients;
+  readonly #idlePhase: IdlePhase;
+  readonly #soakPhase: SoakPhase;
+  /** Long enough for all replicas to exchange their store versions. */
+  readonly #versionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
 
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
-    const r = this.#random.fork('group');
-    const drawn =
-      options.faults === 'none' ? faultFreeProfile : randomFaultProfile(this.#random.fork('mix'));
-    this.faultProfile = { ...drawn, ...(options.faults === 'none' ? {} : options.faults) };
+    const groupRandom = this.#random.fork('group');
+    this.faultProfile =
+      options.faults === 'none'
+        ? faultFreeProfile
+        : { ...randomFaultProfile(this.#random.fork('mix')), ...options.faults };
     this.#trace = new Trace(options.onTrace);
     this.world = new SimWorld({ settle: options.settle ?? 'as-needed' });
-    const members = options.replicas ?? r.pick([3, 3, 5]);
-    this.safetyOnly = options.safetyOnly ?? (hasDataLossFaults(this.faultProfile) && r.chance(15));
+    const members = options.replicas ?? groupRandom.pick([3, 3, 5]);
+    this.safetyOnly =
+      options.safetyOnly ?? (hasDataLossFaults(this.faultProfile) && groupRandom.chance(15));
     this.checkers = new CheckerSet((error) => this.#fail(error));
     this.network = new MemoryNetwork({
       schedule: (delayMs, run) => this.world.schedule(delayMs, () => this.checkers.runGuarded(run)),
-      deliveryDelays: (from, to, _, frame) => this.#fate(from, to, frame),
-      deliverAfterReconnect: r.chance(50),
+      deliveryDelays: (from, to, _, frame) => this.#onSend(from, to, frame),
+      deliverAfterReconnect: groupRandom.chance(50),
     });
-    const { soakMsMax = 0 } = options;
+    const { soakMsMax = 0, workload = digestWorkload } = options;
     const isLong = soakMsMax > 0;
-    const timings = { ...randomTimings(r, isLong), ...options.timings };
-    const { quiesceAfterMs = randomQuiescenceDelayMs(this.#random.fork('sleep'), timings) } =
-      timings;
-    const times = { quiesceAfterMs, isLong };
-    this.#toldMs = 4 * (timings.storeVersionIntervalMs ?? defaultTimings.storeVersionIntervalMs);
+    const timings = { ...randomTimings(groupRandom, isLong), ...options.timings };
+    timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
+    const { quiesceAfterMs, storeVersionIntervalMs } = { ...defaultTimings, ...timings };
+    this.#versionExchangeMs = 4 * storeVersionIntervalMs;
     this.clocks = options.clocks ?? randomClockConfig(this.#random.fork('clocks'), timings);
-    this.#all = this.#processesOf(members, { ...timings, quiesceAfterMs }, r);
-    this.processes = this.#all.slice(0, members);
-    const configurations = (): readonly Membership[] => this.checkers.decisions.configurations;
-    this.#account = this.#accountOf(configurations);
+    const allProcesses = this.#createProcesses(members, timings, groupRandom);
+    this.#allProcesses = allProcesses;
+    this.processes = allProcesses.slice(0, members);
     const { world, network, faultProfile, clocks, processes, checkers } = this;
-    const lossBudget = this.#account;
-    const recordTrace = (what: string): void => this.#trace.record(what);
-    const random = this.#random.fork('faults');
-    const allProcesses = this.#all;
-    this.#field = new FaultContext({
+    const configurations = (): readonly Membership[] => checkers.decisions.configurations;
+    const onDiskReplaced = (process: SimProcess): void => checkers.attachDisks(process);
+    this.#lossBudget = this.#createLossBudget(configurations);
+    const faultContext = new FaultContext({
       world,
       network,
-      random,
+      random: this.#random.fork('faults'),
       faultProfile,
       clocks,
-      lossBudget,
+      lossBudget: this.#lossBudget,
       processes,
       allProcesses,
-      recordTrace,
+      recordTrace: (line) => this.#trace.record(line),
     });
-    this.#networkFaults = new NetworkFaults(this.#field);
-    this.#processFaults = new ProcessFaults(this.#field);
-    this.#diskFaults = new DiskFaults(this.#field, (process) => this.checkers.attachDisks(process));
-    this.#successions = new LeaderChurnFaults(this.#field, this.#networkFaults);
-    this.#changes = new MembershipFaults({
-      faultContext: this.#field,
+    this.#faultContext = faultContext;
+    this.#networkFaults = new NetworkFaults(faultContext);
+    this.#processFaults = new ProcessFaults(faultContext);
+    this.#diskFaults = new DiskFaults(faultContext, onDiskReplaced);
+    this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
+    this.#membershipFaults = new MembershipFaults({
+      faultContext,
       activeProcesses: processes,
       allProcesses,
       configurations,
       addressOf,
-      onDiskReplaced: (process) => this.checkers.attachDisks(process),
+      onDiskReplaced,
     });
-    checkers.onNewConfiguration = (process) => this.#changes.onNewConfiguration(process);
-    for (const process of allProcesses) this.checkers.attachDisks(process);
-    const workload = options.workload ?? digestWorkload;
+    checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
+    for (const process of allProcesses) checkers.attachDisks(process);
     const onFailure = (error: unknown): void => this.#fail(error);
-    this.#clients = new LocalClients({
-      world,
-      processes,
-      checkers: this.checkers,
-      workload,
-      onFailure,
-    });
-    const outside = {
-      ...times,
-      world,
-      processes,
+    const shared = { world, processes, checkers, onFailure };
+    this.#localClients = new LocalClients({ ...shared, workload });
+    this.#externalClients = new ExternalClients({
+      ...shared,
       allProcesses,
-      checkers,
-      nextCommandId: this.#clients.nextCommandId,
-      onFailure,
-    };
-    this.#outsiders = new ExternalClients({ ...outside, random: this.#random.fork('outsiders') });
-    const advance = (forMs: number): Promise<void> => this.#advance(forMs);
-    const heal = (): void => this.#endStorm();
-    const both = { faultContext: this.#field, clients: [this.#clients, this.#outsiders], advance };
-    const isFaultFree = options.faults === 'none';
-    this.#night = new IdlePhase({
-      ...both,
-      random: this.#random.fork('night'),
       quiesceAfterMs,
-      isFaultFree,
+      isLong,
+      nextCommandId: this.#localClients.nextCommandId,
+      random: this.#random.fork('outsiders'),
     });
-    this.#day = new SoakPhase({ ...both, random: this.#random.fork('day'), soakMsMax, heal });
+    const advance = (forMs: number): Promise<void> => this.#advance(forMs);
+    const phase = { faultContext, clients: [this.#localClients, this.#externalClients], advance };
+    const idle = { ...phase, quiesceAfterMs, isFaultFree: options.faults === 'none' };
+    const soak = { ...phase, soakMsMax, heal: () => this.#heal() };
+    this.#idlePhase = new IdlePhase({ ...idle, random: this.#random.fork('night') });
+    this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
   }
 
-  /** Runs the seed to its end. CheckFailedError tells what went wrong. */
+  /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   async run(): Promise<SimulationReport> {
     const { durationMs = durationMsMin } = this.#options;
     this.#every(faultIntervalMs, () => this.#tick());
-    this.#every(10, () => this.#successions.tick());
-    this.#every(500, () => this.#look());
-    await this.#form();
+    this.#every(10, () => this.#leaderChurn.tick());
+    this.#every(500, () => this.#checkReplicas());
+    await this.#bootstrap();
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
-      this.#clients.start(client, this.#random.fork(`client ${client}`));
-    // They propose what only the digest machine understands.
-    const outsiders = this.#options.workload === undefined ? 2 : 0;
-    for (let client = 0; client < outsiders; client += 1) this.#outsiders.start(client);
-    for (this.#rounds = 0; this.#isShort(durationMs); this.#rounds += 1) {
-      this.#field.isFaultPhase = true;
+      this.#localClients.start(client, this.#random.fork(`client ${client}`));
+    // External clients send commands that only the digest machine understands.
+    const externalCount = this.#options.workload === undefined ? 2 : 0;
+    for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
+    for (this.#rounds = 0; this.#needsRound(durationMs); this.#rounds += 1) {
+      this.#faultContext.isFaultPhase = true;
       await this.#advance(this.#options.faultPhaseMs ?? 6_000 + this.#random.nextInt(12_000));
-      await this.#calm();
-      if (!this.safetyOnly && (await this.#night.run())) await this.#calm();
-      if (!this.safetyOnly && (await this.#day.run())) await this.#calm();
+      await this.#recover();
+      if (!this.safetyOnly && (await this.#idlePhase.run())) await this.#recover();
+      if (!this.safetyOnly && (await this.#soakPhase.run())) await this.#recover();
     }
     await checkStates(this.processes);
     return this.#report();
@@ -201,8 +268,8 @@ export class Simulation {
 
   // ---- phases
 
-  async #form(): Promise<void> {
-    this.#field.isFaultPhase = this.#random.fork('forming').chance(30);
+  async #bootstrap(): Promise<void> {
+    this.#faultContext.isFaultPhase = this.#random.fork('forming').chance(30);
     for (const process of this.processes) process.start();
     const bootstrap = new SimBootstrap({
       world: this.world,
@@ -211,76 +278,75 @@ export class Simulation {
       onFailure: (error) => this.#fail(error),
     });
     bootstrap.start();
-    await this.#until('the group is formed', 10_000, () => bootstrap.isDone, 'or go on');
-    this.#endStorm();
-    await this.#until('the group is formed', calmMsMax, () => bootstrap.isDone);
-    this.#account.enable();
+    await this.#until('bootstrap to complete', () => bootstrap.isDone, 10_000);
+    this.#heal();
+    await this.#until('bootstrap to complete', () => bootstrap.isDone);
+    this.#lossBudget.enable();
   }
 
-  #endStorm(): void {
-    this.#field.isFaultPhase = false;
-    this.#successions.heal();
+  #heal(): void {
+    this.#faultContext.isFaultPhase = false;
+    this.#leaderChurn.heal();
     this.#networkFaults.heal();
     this.#processFaults.heal();
     this.#diskFaults.heal();
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
-  /** Faults end: the group must work again, everybody must catch up, nobody may wait for ever. */
-  async #calm(): Promise<void> {
-    this.#endStorm();
+  /** Ends all faults, then requires progress, catch-up and the completion of overdue calls. */
+  async #recover(): Promise<void> {
+    this.#heal();
     if (this.safetyOnly) return this.#advance(5_000);
-    const goal = this.checkers.outcomes.acknowledged + 10;
-    await this.#until('commands are acknowledged again', calmMsMax, () => {
-      return this.checkers.outcomes.acknowledged >= goal;
-    });
-    const elsewhere = this.#outsiders.acknowledged;
-    await this.#until('clients elsewhere are answered again', calmMsMax, () =>
-      this.#outsiders.acknowledged.every((count, i) => count > (elsewhere[i] ?? 0)),
+    const { calls, outcomes } = this.checkers;
+    const goal = outcomes.acknowledged + 10;
+    await this.#until('commands to be acknowledged', () => outcomes.acknowledged >= goal);
+    const countsBefore = this.#externalClients.acknowledged;
+    await this.#until('every external client to make progress', () =>
+      this.#externalClients.acknowledged.every((count, i) => count > (countsBefore[i] ?? 0)),
     );
-    await this.#caughtUp();
-    await this.#putBack();
+    await this.#awaitCatchUp();
+    await this.#testRollback();
     const { nowMs } = this.world;
-    await this.#until('every call is answered', calmMsMax, () =>
-      this.checkers.calls.hasNoneDueBefore(nowMs),
-    );
+    await this.#until('overdue calls to end', () => calls.hasNoneDueBefore(nowMs));
     for (const { expectedErrorCodes } of this.processes) expectedErrorCodes.clear();
   }
 
-  async #caughtUp(): Promise<void> {
+  async #awaitCatchUp(): Promise<void> {
     const { lastSlot } = this.checkers.agreement;
-    const isDone = (): boolean => this.#changes.haveAllExecuted(lastSlot);
-    await this.#until('every replica has executed everything', calmMsMax, isDone);
+    await this.#until('every replica to catch up', () =>
+      this.#membershipFaults.haveAllExecuted(lastSlot),
+    );
   }
 
-  /** An older copy of a medium comes back: it must be found out, and learn as a newcomer (S2a). */
-  async #putBack(): Promise<void> {
-    if (this.#field.faultProfile.storeRollback === 0) return;
-    // Who is behind a stalled disk tells of nothing that is durable in the end (seed 3783).
-    await this.#until('what waits is written', calmMsMax, this.#diskFaults.trackPendingWrites());
-    await this.#advance(this.#toldMs);
+  /** Rolls back a store, which must then detect the rollback and rejoin as a non-voter. */
+  async #testRollback(): Promise<void> {
+    if (this.#faultContext.faultProfile.storeRollback === 0) return;
+    // A replica with a stalled disk cannot advertise its final store version yet.
+    await this.#until('pending writes to complete', this.#diskFaults.trackPendingWrites());
+    await this.#advance(this.#versionExchangeMs);
     const victim = this.#diskFaults.rollBackStore();
     if (victim === undefined) return;
-    const isFound = (): boolean => this.#account.isWiped(victim.id);
-    await this.#until('an older copy is found out', calmMsMax, isFound);
-    await this.#caughtUp();
+    await this.#until('the rollback to be detected', () => this.#lossBudget.isWiped(victim.id));
+    await this.#awaitCatchUp();
   }
 
-  #isShort(durationMs: number): boolean {
+  #needsRound(durationMs: number): boolean {
     if (this.#rounds === 0 || this.world.nowMs < durationMs) return true;
     const { executed } = this.checkers.outcomes;
     const { canStop = () => true } = this.#options;
-    const enough = executed >= commandsMin && this.#events >= faultsMin && canStop(this.#report());
-    const mayGoOn = this.#options.durationMs === undefined && this.#rounds < roundsMax;
-    return !enough && mayGoOn && !this.safetyOnly && this.#options.faults !== 'none';
+    const isEnough =
+      executed >= commandsMin && this.#faultEvents >= faultsMin && canStop(this.#report());
+    const canExtend = this.#options.durationMs === undefined && this.#rounds < roundsMax;
+    return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
-  async #until(what: string, forMs: number, done: () => boolean, or?: 'or go on'): Promise<void> {
-    const until = this.world.nowMs + forMs;
-    while (!done()) {
-      if (this.world.nowMs < until) await this.#advance(100);
-      else if (or === 'or go on') return;
-      else throw new CheckFailedError('liveness', `not in time: ${what}`);
+  /** Advances time until `isDone` holds. A timeout fails the run, unless `giveUpMs` is given. */
+  async #until(goal: string, isDone: () => boolean, giveUpMs?: number): Promise<void> {
+    const deadlineMs = this.world.nowMs + (giveUpMs ?? recoveryMsMax);
+    while (!isDone()) {
+      if (this.world.nowMs < deadlineMs) await this.#advance(100);
+      else if (giveUpMs !== undefined) return;
+      else throw new CheckFailedError('liveness', `timed out waiting for ${goal}`);
     }
   }
 
@@ -290,16 +356,16 @@ export class Simulation {
   }
 
   #every(periodMs: number, run: () => void): void {
-    const again = (): void => {
+    const tick = (): void => {
       this.checkers.runGuarded(run);
-      this.world.schedule(periodMs, again);
+      this.world.schedule(periodMs, tick);
     };
-    this.world.schedule(periodMs, again);
+    this.world.schedule(periodMs, tick);
   }
 
   // ---- processes
 
-  #processesOf(members: number, timings: Partial<Timings>, r: SeededRandom): SimProcess[] {
+  #createProcesses(members: number, timings: Partial<Timings>, random: SeededRandom): SimProcess[] {
     const { lease, initialRates } = this.clocks;
     const { spares = 0 } = this.#options;
     const ids = Array.from({ length: members + spares }, (_, i) => i + 1);
@@ -309,9 +375,9 @@ export class Simulation {
         world: this.world,
         network: this.network,
         random: this.#random.fork(`process ${id}`),
-        clockRate: r.pick(initialRates),
+        clockRate: random.pick(initialRates),
         peers: ids.filter((other) => other !== id && other <= members).map(addressOf),
-        limits: { ...randomLimits(r), ...this.#options.limits },
+        limits: { ...randomLimits(random), ...this.#options.limits },
         timings,
         lease,
         useWorker: this.#options.useWorker ?? false,
@@ -323,21 +389,22 @@ export class Simulation {
             this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
             this.checkers.onExecuted(id, executed, commands);
           },
-          started: (who) => this.#outsiders.serve(who),
-          beforeEffect: (who, effect) => this.#processFaults.beforeEffect(who, effect),
-          stopped: (who, error) => this.#onStopped(who, error),
-          exited: (who) => this.#field.scheduleRestart(who, 20 + this.#random.nextInt(1_000)),
-          alarm: (who, what) =>
-            this.#fail(new CheckFailedError('safety', `replica ${who.id}: ${what}`)),
+          started: () => this.#externalClients.serve(process),
+          beforeEffect: (_, effect) => this.#processFaults.beforeEffect(process, effect),
+          stopped: (_, error) => this.#onStopped(process, error),
+          exited: () =>
+            this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000)),
+          alarm: (_, message) =>
+            this.#fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
         },
       });
       return process;
     });
   }
 
-  #accountOf(configurations: () => readonly Membership[]): LossBudget {
+  #createLossBudget(configurations: () => readonly Membership[]): LossBudget {
     return new LossBudget({
-      storeOf: (id) => this.#all[id - 1]?.disk.store ?? '',
+      storeOf: (id) => this.#allProcesses[id - 1]?.disk.store ?? '',
       configurations,
       possibleNextMembers: () => this.checkers.decisions.possibleNextMembers,
       nowMs: () => this.world.nowMs,
@@ -345,30 +412,25 @@ export class Simulation {
     });
   }
 
-  /** A replica may stop by itself only for what was done to it. */
+  /** Fails the simulation unless an injected fault or a removal explains the stop. */
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.record(`stopped ${process.id} ${code} ${this.world.nowMs}`);
-    if (code === 'RSL_STORE_ROLLBACK') this.#onRenewed(process);
-    if (code === 'RSL_RETIRED' && this.#changes.handleRetirement(process, error as RetiredError))
-      return;
-    if ([...process.expectedErrorCodes].some((excuse) => excuse === code)) return;
+    // A rolled-back store is renewed under a new ID, and so loses its vote.
+    if (code === 'RSL_STORE_ROLLBACK') this.#lossBudget.recordWipe(process.id);
+    const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
+    if (retirement && this.#membershipFaults.handleRetirement(process, retirement)) return;
+    if ([...process.expectedErrorCodes].some((expected) => expected === code)) return;
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
-    const what = error instanceof Error ? (error.cause ?? error) : error;
-    const stack = what instanceof Error ? what.stack : String(what);
-    this.#fail(
-      new CheckFailedError(kind, `replica ${process.id} stops: ${stack}`, { cause: error }),
-    );
+    const root = error instanceof Error ? (error.cause ?? error) : error;
+    const stack = root instanceof Error ? root.stack : String(root);
+    const message = `replica ${process.id} stopped: ${stack}`;
+    this.#fail(new CheckFailedError(kind, message, { cause: error }));
   }
 
-  /** It was an older copy, and has another name now: from here on it is no member (S2a). */
-  #onRenewed({ id }: SimProcess): void {
-    this.#account.recordWipe(id);
-  }
-
-  #fate(from: number, to: number, frame: Uint8Array): readonly number[] {
-    const sender = this.#all[from - 1];
+  #onSend(from: number, to: number, frame: Uint8Array): readonly number[] {
+    const sender = this.#allProcesses[from - 1];
     if (sender === undefined) return [];
     this.#processFaults.beforeEffect(sender, 'send');
     if (!sender.isUp) return [];
@@ -380,20 +442,18 @@ export class Simulation {
   // ---- faults and checks
 
   #tick(): void {
-    if (!this.#field.isFaultPhase) return;
+    if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#processFaults.tick();
     this.#diskFaults.tick();
-    this.#changes.tick();
-    if (this.#field.shouldInject('clientConnectionReset')) {
-      this.#field.recordFault(
-        'clientConnectionReset',
-        this.#outsiders.resetRandomConnections(this.#random),
-      );
+    this.#membershipFaults.tick();
+    if (this.#faultContext.shouldInject('clientConnectionReset')) {
+      const id = this.#externalClients.resetRandomConnections(this.#random);
+      this.#faultContext.recordFault('clientConnectionReset', id);
     }
   }
 
-  #look(): void {
+  #checkReplicas(): void {
     for (const { id, replica, limits, monotonicity, disk } of this.processes) {
       if (replica === undefined) continue;
       const status = replica.status();
@@ -404,10 +464,10 @@ export class Simulation {
     }
   }
 
-  /** Faults that are events of their own. */
-  get #events(): number {
-    return Object.entries(this.#field.counts)
-      .filter(([kind]) => !frameFaultKinds.some((each) => each === kind))
+  /** The number of faults so far, not counting those that affect single frames. */
+  get #faultEvents(): number {
+    return Object.entries(this.#faultContext.counts)
+      .filter(([kind]) => !frameFaultKinds.some((frameKind) => frameKind === kind))
       .reduce((sum, [, count]) => sum + count, 0);
   }
 
@@ -418,7 +478,7 @@ export class Simulation {
 
   #report(): SimulationReport {
     const { acknowledged, notExecuted, executed, unknown } = this.checkers.outcomes;
-    check(acknowledged <= executed, () => 'more is acknowledged than executed');
+    check(acknowledged <= executed, () => 'more commands were acknowledged than executed');
     return {
       seed: this.#options.seed,
       simulatedMs: Math.round(this.world.nowMs),
@@ -431,12 +491,12 @@ export class Simulation {
       unknown,
       notExecuted,
       reads: this.checkers.reads.count,
-      retried: this.#clients.retried,
-      quiescentSamples: this.#night.quiescentSamples,
-      membershipChanges: this.#changes.completedChanges,
-      voterCounts: this.checkers.decisions.configurations.map((each) => votersOf(each).length),
+      retried: this.#localClients.retried,
+      quiescentSamples: this.#idlePhase.quiescentSamples,
+      membershipChanges: this.#membershipFaults.completedChanges,
+      voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
       frames: this.#trace.frames,
-      faults: this.#field.counts,
+      faults: this.#faultContext.counts,
       snapshots: this.checkers.snapshots.counts,
       traceHash: this.#trace.hash,
     };

@@ -1,26 +1,24 @@
+/**
+ * A long phase of light load with short bursts of faults minutes apart, so that sessions, logs,
+ * snapshots and clock drift age as they do in production.
+ */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** 0: there are no days. */
+  /** 0 disables this phase. */
   readonly soakMsMax: number;
-  /** Of so many turns they take only one. */
   readonly clients: readonly { turnDivisor: number }[];
   readonly advance: (forMs: number) => Promise<void>;
-  /** All that is wrong ends. */
+  /** Ends all faults. */
   readonly heal: () => void;
 }
 
 const quietMsMax = 600_000;
-const gustMsMax = 3_000;
+const burstMsMax = 3_000;
 
-/**
- * The group does its work for hours, as most groups do on most days: clients come now and then, and
- * what goes wrong does so minutes apart. So sessions, logs, snapshots and clocks that go apart get
- * as old as they do outside.
- */
 export class SoakPhase {
   readonly #options: SoakPhaseOptions;
 
@@ -28,23 +26,23 @@ export class SoakPhase {
     this.#options = options;
   }
 
-  /** True if there was one. */
+  /** Returns false if the phase is disabled. */
   async run(): Promise<boolean> {
     const { advance, clients, soakMsMax, faultContext, heal, random } = this.#options;
     if (soakMsMax === 0) return false;
-    const slowness = random.pick([10, 30, 100]);
-    for (const each of clients) each.turnDivisor = slowness;
+    const turnDivisor = random.pick([10, 30, 100]);
+    for (const client of clients) client.turnDivisor = turnDivisor;
     let leftMs = soakMsMax / 4 + random.nextInt((3 * soakMsMax) / 4);
     while (leftMs > 0) {
       const quietMs = random.nextInt(quietMsMax);
-      const gustMs = random.nextInt(gustMsMax);
+      const burstMs = random.nextInt(burstMsMax);
       await advance(quietMs);
       faultContext.isFaultPhase = true;
-      await advance(gustMs);
+      await advance(burstMs);
       heal();
-      leftMs -= quietMs + gustMs;
+      leftMs -= quietMs + burstMs;
     }
-    for (const each of clients) each.turnDivisor = 1;
+    for (const client of clients) client.turnDivisor = 1;
     return true;
   }
 }

@@ -1,17 +1,16 @@
+/** A running checksum of every frame, execution and fault, to verify that a run is repeatable. */
 import { crc32 as crc32OfText } from 'node:zlib';
 import { crc32 } from '../codec/crc32.ts';
 
-/** A checksum over everything that happens: frames, executions, faults, and when. */
 export class Trace {
-  readonly #tell: ((line: string) => void) | undefined;
+  readonly #onLine: ((line: string) => void) | undefined;
   readonly #head = new Float64Array(3);
   readonly #headBytes = new Uint8Array(this.#head.buffer);
   #hash = 0;
   frames = 0;
 
-  /** `tell` hears every line. */
-  constructor(tell?: (line: string) => void) {
-    this.#tell = tell;
+  constructor(onLine?: (line: string) => void) {
+    this.#onLine = onLine;
   }
 
   get hash(): string {
@@ -20,7 +19,7 @@ export class Trace {
 
   record(line: string): void {
     this.#hash = crc32OfText(line, this.#hash);
-    this.#tell?.(line);
+    this.#onLine?.(line);
   }
 
   recordFrame(from: number, to: number, nowMs: number, frame: Uint8Array): void {
@@ -29,6 +28,6 @@ export class Trace {
     this.#head[2] = nowMs;
     this.#hash = crc32(frame, crc32(this.#headBytes, this.#hash));
     this.frames += 1;
-    this.#tell?.(`frame ${from}>${to} ${frame[2]}.${frame[3]} ${frame.length} bytes ${nowMs}`);
+    this.#onLine?.(`frame ${from}>${to} ${frame[2]}.${frame[3]} ${frame.length} bytes ${nowMs}`);
   }
 }

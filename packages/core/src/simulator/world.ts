@@ -1,112 +1,137 @@
+/** Simulated time: a discrete event loop, and the clocks of simulated machines and processes. */
+import { promiseHooks } from 'node:v8';
 import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from '../testing/event-queue.ts';
-import { PromiseTracker } from './promise-tracker.ts';
 
-/** How simulated time and promises of the real event loop go together. */
+/** Options for a `SimWorld`. */
 export interface SimWorldOptions {
   /**
-   * `always`: a turn of the real event loop after each event. `as-needed`, unless given: all that
-   * waits for promises goes on, if one was made or settled. Both give the same trace.
+   * How promises settle between events. `always` yields to the real event loop after each event.
+   * `as-needed`, the default, drains microtasks only after promise activity, and is faster. Both
+   * give the same trace.
    */
   readonly settle?: 'always' | 'as-needed';
 }
 
-/** So that signals and timers of the real process are not starved. */
+/** Yields this often regardless, so that real signals and timers are not starved. */
 const eventsWithoutTurnMax = 20_000;
 
-/** Simulated time: events in order of their time, then of their making. No real time. */
+/** Detects promise activity, which may have queued microtasks. False positives are possible. */
+class PromiseTracker {
+  /** Meaningful only while tracking. Clear it once the microtask queue is empty. */
+  mayHaveMicrotasks = true;
+  #stopHooks: readonly (() => void)[] = [];
+
+  start(): void {
+    if (this.#stopHooks.length > 0) return;
+    const mark = (): void => void (this.mayHaveMicrotasks = true);
+    mark();
+    this.#stopHooks = [promiseHooks.onInit(mark), promiseHooks.onSettled(mark)] as (() => void)[];
+  }
+
+  stop(): void {
+    for (const stop of this.#stopHooks) stop();
+    this.#stopHooks = [];
+  }
+
+  get isTracking(): boolean {
+    return this.#stopHooks.length > 0;
+  }
+}
+
+/** A discrete event loop. Events run in order of simulated time, then in order of scheduling. */
 export class SimWorld {
   readonly #queue = new EventQueue();
-  readonly #watch = new PromiseTracker();
+  readonly #tracker = new PromiseTracker();
   readonly #settle: 'always' | 'as-needed';
-  #stopped = false;
+  #isStopped = false;
   nowMs = 0;
-  /** How many events have run. */
+  /** The number of events that have run. */
   steps = 0;
 
   constructor(options: SimWorldOptions = {}) {
     this.#settle = options.settle ?? 'as-needed';
   }
 
-  /** How many events wait for their time. */
+  /** The number of scheduled events that have not run yet. */
   get pendingEvents(): number {
     return this.#queue.size;
   }
 
-  /** Runs it after so much simulated time, behind what was asked for earlier. */
+  /** Calls `run` after `delayMs` of simulated time. */
   schedule(delayMs: number, run: () => void): void {
     this.#queue.push(this.nowMs + Math.max(0, delayMs), run);
   }
 
-  /** Ends `run` after the current event. */
+  /** Makes `run` return after the current event. */
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
   }
 
-  /** Runs everything up to `untilMs`; whatever waits for a promise goes on between two events. */
+  /** Runs all events up to `untilMs`, letting promises settle between them. */
   async run(untilMs: number): Promise<void> {
-    this.#stopped = false;
-    if (this.#settle === 'as-needed') this.#watch.start();
+    this.#isStopped = false;
+    if (this.#settle === 'as-needed') this.#tracker.start();
     try {
       await new Promise<void>((resolve, reject) => {
-        const goOn = (): void => {
+        const proceed = (): void => {
           try {
-            const pause = this.#runEvents(untilMs);
-            if (pause === undefined) resolve();
-            else pause(again);
+            const yieldTo = this.#runEvents(untilMs);
+            if (yieldTo === undefined) resolve();
+            else yieldTo(resume);
           } catch (error) {
             reject(error);
           }
         };
-        const again = (): void => {
-          this.#watch.reset();
-          goOn();
+        const resume = (): void => {
+          this.#tracker.mayHaveMicrotasks = false;
+          proceed();
         };
-        goOn();
+        proceed();
       });
-      if (!this.#stopped) this.nowMs = untilMs;
+      if (!this.#isStopped) this.nowMs = untilMs;
     } finally {
-      this.#watch.stop();
+      this.#tracker.stop();
     }
   }
 
-  /** Those that need not wait for a promise, and how to wait before the next; undefined: all. */
-  #runEvents(untilMs: number): ((goOn: () => void) => void) | undefined {
+  /** Runs events until one requires a yield. Returns the way to yield, or undefined when done. */
+  #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {
     const queue = this.#queue;
-    const watch = this.#watch;
-    while (queue.size > 0 && queue.firstAtMs <= untilMs && !this.#stopped) {
+    const tracker = this.#tracker;
+    while (queue.size > 0 && queue.firstAtMs <= untilMs && !this.#isStopped) {
       this.nowMs = queue.firstAtMs;
       this.steps += 1;
       queue.pop()();
-      if (!watch.isTracking || this.steps % eventsWithoutTurnMax === 0) return setImmediate;
-      if (watch.mayHaveMicrotasks) return afterMicrotasks;
+      if (!tracker.isTracking || this.steps % eventsWithoutTurnMax === 0) return setImmediate;
+      if (tracker.mayHaveMicrotasks) return afterMicrotasks;
     }
     return undefined;
   }
 }
 
-const settled = Promise.resolve();
+const resolved = Promise.resolve();
 
 /**
- * Late enough for every promise that can go on: a tick that a microtask asks for comes when no
- * microtask is left, and a microtask when no tick is. Of the real event loop nothing is heard
- * meanwhile, and it costs no turn.
+ * Calls `run` after all pending microtasks and ticks, without an event loop turn. A tick queued by
+ * a microtask runs only when no microtask is left, and vice versa.
  */
 const afterMicrotasks = (run: () => void): void =>
-  void settled.then(() => process.nextTick(() => void settled.then(run)));
+  void resolved.then(() => process.nextTick(() => void resolved.then(run)));
 
 const epochMs = 1_700_000_000_000;
 
 /**
- * The clock of one machine, which outlives its processes: it has a rate of its own, jumps ahead or
- * stands still when the machine is suspended, and its calendar may be set to anything.
+ * The clock of one machine, which outlives its processes. It can drift, jump ahead and be
+ * suspended, and its wall clock can be set arbitrarily.
  */
 export class MachineClock {
   readonly #world: SimWorld;
   #rate: number;
+  /** The clock read `#baseMs` at simulated time `#sinceMs`, which is in the future if suspended. */
   #sinceMs = 0;
-  #atMs = 0;
-  /** How far the calendar is ahead of the truth. */
+  #baseMs = 0;
+  /** An offset that is added to the wall clock only. */
   wallOffsetMs = 0;
 
   constructor(world: SimWorld, rate = 1) {
@@ -118,56 +143,53 @@ export class MachineClock {
     return this.#rate;
   }
 
-  /** From now on it runs so much faster than the world's. */
+  /** Sets the clock's speed relative to simulated time; 1 is exact. */
   set rate(rate: number) {
-    this.#atMs = this.nowMs();
+    this.#baseMs = this.nowMs();
     this.#sinceMs = Math.max(this.#sinceMs, this.#world.nowMs);
     this.#rate = rate;
   }
 
-  /**
-   * The whole machine stands still for so long, and its monotonic clock with it, as under Linux.
-   * Its calendar goes on.
-   */
+  /** Suspends the machine. As on Linux, the monotonic clock stops but the wall clock does not. */
   suspend(forMs: number): void {
-    this.#atMs = this.nowMs();
+    this.#baseMs = this.nowMs();
     this.#sinceMs = this.#world.nowMs + forMs;
     this.wallOffsetMs += forMs;
   }
 
-  /** It goes on now, if it stands still. */
+  /** Ends a suspension early. */
   resume(): void {
     this.#sinceMs = Math.min(this.#sinceMs, this.#world.nowMs);
   }
 
-  /** How long it still stands still. */
+  /** The remaining time of the current suspension. */
   get suspendedMs(): number {
     return Math.max(0, this.#sinceMs - this.#world.nowMs);
   }
 
-  /** Its monotonic clock is so far ahead at once. */
+  /** Moves the clock forward instantly. */
   jump(aheadMs: number): void {
-    this.#atMs += aheadMs;
+    this.#baseMs += aheadMs;
   }
 
-  /** Its monotonic clock, at a time of the world. */
+  /** Returns the monotonic clock's reading at simulated time `worldMs`. */
   nowMs(worldMs: number = this.#world.nowMs): number {
-    return this.#atMs + Math.max(0, worldMs - this.#sinceMs) * this.#rate;
+    return this.#baseMs + Math.max(0, worldMs - this.#sinceMs) * this.#rate;
   }
 
-  /** Its calendar, at a time of the world. */
+  /** Returns the wall clock's reading at simulated time `worldMs`. */
   wallMs(worldMs: number = this.#world.nowMs): number {
     return epochMs + Math.floor(this.nowMs(worldMs)) + this.wallOffsetMs;
   }
 }
 
-/** What one process sees of it: silence once it is dead, and everything later while it waits. */
+/** The clock of one process. Its callbacks are delayed by pauses, and dropped after `kill`. */
 export class ProcessClock implements Clock {
   readonly #world: SimWorld;
   readonly #machine: MachineClock;
-  #dead = false;
-  #waitsUntilMs = 0;
-  #readMs = 0;
+  #isKilled = false;
+  #pausedUntilMs = 0;
+  #lastReadMs = 0;
 
   constructor(world: SimWorld, machine: MachineClock = new MachineClock(world)) {
     this.#world = world;
@@ -175,34 +197,34 @@ export class ProcessClock implements Clock {
   }
 
   /**
-   * A turn that blocks sees the time at which it goes on. That may be earlier than was thought, if
-   * the machine's clock has become slower meanwhile: no process sees time go back.
+   * While the process is blocked, returns the time at which it will continue. Never decreases, even
+   * if the machine's clock slows down in the meantime.
    */
   nowMs(): number {
-    this.#readMs = Math.max(this.#readMs, this.#machine.nowMs(this.#currentMs()));
-    return this.#readMs;
+    this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#currentMs()));
+    return this.#lastReadMs;
   }
 
   wallMs(): number {
     return this.#machine.wallMs(this.#currentMs());
   }
 
-  /** How long the process still waits, or the current turn still blocks. */
+  /** How much longer the process is paused, suspended, or blocked in its current turn. */
   get blockedMs(): number {
-    return Math.max(0, this.#waitsUntilMs - this.#world.nowMs, this.#machine.suspendedMs);
+    return Math.max(0, this.#pausedUntilMs - this.#world.nowMs, this.#machine.suspendedMs);
   }
 
   everyMs(periodMs: number, tick: () => void): () => void {
-    let on = true;
-    const again = (): void => {
-      if (!on || this.#dead) return;
+    let isActive = true;
+    const fire = (): void => {
+      if (!isActive || this.#isKilled) return;
       tick();
       next();
     };
-    const next = (): void => this.schedule(periodMs / this.#machine.rate, again);
+    const next = (): void => this.schedule(periodMs / this.#machine.rate, fire);
     next();
     return () => {
-      on = false;
+      isActive = false;
     };
   }
 
@@ -210,23 +232,23 @@ export class ProcessClock implements Clock {
     this.schedule(0, run);
   }
 
-  /** Runs in this process after a while, unless it is dead by then; a pause makes it later. */
+  /** Calls `run` after a delay and any pause, unless the process is killed first. */
   schedule(delayMs: number, run: () => void): void {
     this.#world.schedule(delayMs, () => {
-      if (this.#dead) return;
+      if (this.#isKilled) return;
       if (this.blockedMs > 0) this.schedule(this.blockedMs, run);
       else run();
     });
   }
 
-  /** The process does nothing for so long: all that is due comes later. */
+  /** Pauses the process for `forMs` from now, replacing any current pause. */
   pause(forMs: number): void {
-    this.#waitsUntilMs = this.#world.nowMs + forMs;
+    this.#pausedUntilMs = this.#world.nowMs + forMs;
   }
 
-  /** The process is gone: nothing of it runs any more. */
+  /** Cancels all current and future callbacks. */
   kill(): void {
-    this.#dead = true;
+    this.#isKilled = true;
   }
 
   #currentMs(): number {

@@ -1,12 +1,13 @@
+/** Byte concatenation for the in-memory ports. */
 import { allocateFromSlab } from '../codec/slab.ts';
 
-/** The parts of one frame, one after the other, in bytes that are nobody else's. */
+/** Copies `parts`, whose lengths must add up to `length`, into a new byte array. */
 export function concatBytes(parts: readonly Uint8Array[], length: number): Uint8Array {
   const bytes = allocateFromSlab(length);
-  let at = 0;
+  let offset = 0;
   for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
+    bytes.set(part, offset);
+    offset += part.length;
   }
   return bytes;
 }

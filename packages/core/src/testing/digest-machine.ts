@@ -1,39 +1,40 @@
+/** A minimal state machine for tests, whose state is a digest of the commands it has executed. */
 import { crc32 as crc32OfText } from 'node:zlib';
 import { crc32 } from '../codec/crc32.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 
-/** What was executed in one slot. */
+/** Describes one batch that a `DigestMachine` has executed. */
 export interface ExecutedDigest {
   readonly slot: number;
   readonly timeMs: number;
   readonly commands: readonly string[];
-  /** Of everything executed so far, in order. */
+  /** The digest of all batches up to and including this one. */
   readonly digest: number;
 }
 
-/** Remembers what it executed by a digest; the result of a command is its position. */
+/** Folds every command into a running digest. A command's result is `<slot>.<index in batch>`. */
 export class DigestMachine implements StateMachine {
-  readonly #executed: ((what: ExecutedDigest) => void) | undefined;
+  readonly #onExecuted: ((executed: ExecutedDigest) => void) | undefined;
   digest = 0;
   slot = 0;
 
-  constructor(executed?: (what: ExecutedDigest) => void) {
-    this.#executed = executed;
+  constructor(onExecuted?: (executed: ExecutedDigest) => void) {
+    this.#onExecuted = onExecuted;
   }
 
   execute(batch: Batch, results: BatchResults): void {
     const { slot, timeMs } = batch;
     for (let i = 0; i < batch.count; i += 1) {
       const [start, end] = [batch.start(i), batch.end(i)];
-      this.digest = crc32(batch.bytes, this.#mixed(end - start), start, end);
+      this.digest = crc32(batch.bytes, this.#mixLength(end - start), start, end);
       results.push(Buffer.from(`${slot}.${i}`));
     }
     this.digest = crc32OfText(`${slot} at ${timeMs}`, this.digest);
     this.slot = slot;
-    this.#executed?.({ slot, timeMs, commands: commandsOf(batch), digest: this.digest });
+    this.#onExecuted?.({ slot, timeMs, commands: commandsOf(batch), digest: this.digest });
   }
 
-  /** The slot that its state reflects. */
+  /** Returns the last executed slot, as decimal text. */
   query(): Uint8Array {
     return Buffer.from(`${this.slot}`);
   }
@@ -49,8 +50,8 @@ export class DigestMachine implements StateMachine {
     [this.slot, this.digest] = JSON.parse(Buffer.concat(parts).toString()) as [number, number];
   }
 
-  /** Where a command begins and ends counts as well as its bytes. */
-  #mixed(length: number): number {
+  /** Mixes in a command's length, so that command boundaries affect the digest. */
+  #mixLength(length: number): number {
     return Math.imul(this.digest ^ length, 0x0100_0193) >>> 0;
   }
 }

@@ -1,8 +1,9 @@
+/** Property test of the event queue against a sorted list. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 
-test('events come as from a list that is sorted by time, and otherwise left as it is', () => {
+test('pops events in the order of a stable sort by time', () => {
   const steps = fc.array(fc.option(fc.nat(20), { freq: 4 }), { maxLength: 400, size: 'max' });
   fc.assert(
     fc.property(steps, (times) => {

@@ -1,20 +1,20 @@
 /**
- * What is to happen, and when: the earliest first; of the same moment, the one that was put in
- * first. A heap of numbers only: whenever an object moves in an old array, V8 has to note it.
+ * A priority queue of callbacks, ordered by time and then by insertion. The binary heap holds only
+ * numbers, because moving objects in a long-lived array would trigger V8's write barrier.
  */
 export class EventQueue {
-  /** Three numbers for each event: its time, its order, and its place in `#runs`. */
+  /** Three numbers per event: its time, its insertion order, and its index in `#callbacks`. */
   #heap = new Float64Array(3 * 64);
   #end = 0;
   #order = 0;
-  readonly #runs: ((() => void) | undefined)[] = [];
-  readonly #free: number[] = [];
+  readonly #callbacks: ((() => void) | undefined)[] = [];
+  readonly #freeIndexes: number[] = [];
 
   get size(): number {
     return this.#end / 3;
   }
 
-  /** Of no meaning if there is none. */
+  /** The time of the earliest event. Meaningless if the queue is empty. */
   get firstAtMs(): number {
     return this.#heap[0] as number;
   }
@@ -22,39 +22,39 @@ export class EventQueue {
   push(atMs: number, run: () => void): void {
     if (this.#end === this.#heap.length) this.#grow();
     const heap = this.#heap;
-    const place = this.#free.pop() ?? this.#runs.length;
-    this.#runs[place] = run;
-    let at = this.#end;
+    const callbackIndex = this.#freeIndexes.pop() ?? this.#callbacks.length;
+    this.#callbacks[callbackIndex] = run;
+    let node = this.#end;
     this.#end += 3;
-    while (at > 0) {
-      const parent = 3 * (((at - 3) / 6) | 0);
+    while (node > 0) {
+      const parent = 3 * (((node - 3) / 6) | 0);
       if ((heap[parent] as number) <= atMs) break;
-      move(heap, parent, at);
-      at = parent;
+      move(heap, parent, node);
+      node = parent;
     }
-    heap[at] = atMs;
-    heap[at + 1] = this.#order;
-    heap[at + 2] = place;
+    heap[node] = atMs;
+    heap[node + 1] = this.#order;
+    heap[node + 2] = callbackIndex;
     this.#order += 1;
   }
 
-  /** Takes the first one away; there has to be one. */
+  /** Removes the earliest event and returns its callback. The queue must not be empty. */
   pop(): () => void {
     const heap = this.#heap;
-    const place = (heap[2] as number) | 0;
-    const run = this.#runs[place] as () => void;
-    this.#runs[place] = undefined;
-    this.#free.push(place);
+    const callbackIndex = (heap[2] as number) | 0;
+    const run = this.#callbacks[callbackIndex] as () => void;
+    this.#callbacks[callbackIndex] = undefined;
+    this.#freeIndexes.push(callbackIndex);
     this.#end -= 3;
     const last = this.#end;
-    let at = 0;
-    for (let child = 3; child < last; child = 2 * at + 3) {
+    let node = 0;
+    for (let child = 3; child < last; child = 2 * node + 3) {
       if (child + 3 < last && isBefore(heap, child + 3, child)) child += 3;
       if (!isBefore(heap, child, last)) break;
-      move(heap, child, at);
-      at = child;
+      move(heap, child, node);
+      node = child;
     }
-    move(heap, last, at);
+    move(heap, last, node);
     return run;
   }
 
@@ -66,8 +66,8 @@ export class EventQueue {
 }
 
 function isBefore(heap: Float64Array, a: number, b: number): boolean {
-  const by = heap[a] === heap[b] ? 1 : 0;
-  return (heap[a + by] as number) < (heap[b + by] as number);
+  const field = heap[a] === heap[b] ? 1 : 0;
+  return (heap[a + field] as number) < (heap[b + field] as number);
 }
 
 function move(heap: Float64Array, from: number, to: number): void {

@@ -1,3 +1,4 @@
+/** Runs the worker-thread code path on the calling thread, so that tests can control its clock. */
 import type { Replica, ReplicaOptions } from '../api.ts';
 import type { ReplicaEventEmitter } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
@@ -12,49 +13,46 @@ import { EngineWorker } from '../worker/engine-worker.ts';
 import { transferListOf } from '../worker/transfer-list.ts';
 
 /**
- * A replica as with `isolation: 'thread'`, but both halves, with all that is between them, on one
- * thread; on one clock unless the engine is given another. The words take a turn of the event loop
- * each way, and are cloned or moved as between threads.
+ * Starts a replica as `isolation: 'thread'` does, but runs the engine on the calling thread.
+ * Messages between the engine and the application take one event loop turn, and are cloned or
+ * transferred as they would be between threads. `engineClock` defaults to the replica's clock.
  */
 export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,
   engineClock: Clock = options.clock ?? systemClock,
 ): Promise<Replica<C, R>> =>
-  startReplicaWith(
-    (given, checked, context, events) => startBeside(given, checked, context, events, engineClock),
-    options,
-  );
+  startReplicaWith((...args) => startSides(engineClock, ...args), options);
 
-function startBeside<C, R>(
+function startSides<C, R>(
+  engineClock: Clock,
   options: ReplicaOptions<C, R>,
-  checked: ResolvedOptions,
+  resolved: ResolvedOptions,
   context: PortContext,
   events: ReplicaEventEmitter,
-  engineClock: Clock,
 ): Promise<ReplicaSides> {
   const { clock, random, logger } = context;
-  return startRemoteEngine(options, checked, context, events, (data) => {
-    const link: WorkerHandle = new WorkerHandle(
+  return startRemoteEngine(options, resolved, context, events, (data) => {
+    const handle: WorkerHandle = new WorkerHandle(
       {
-        post: (order) => {
-          const cloned = structuredClone(order, { transfer: transferListOf(order) });
-          engineClock.defer(() => side.onMessage(cloned));
+        post: (message) => {
+          const cloned = structuredClone(message, { transfer: transferListOf(message) });
+          engineClock.defer(() => worker.onMessage(cloned));
         },
-        terminate: () => link.onExit(),
+        terminate: () => handle.onExit(),
       },
       logger,
     );
-    const side = new EngineWorker({
+    const worker = new EngineWorker({
       data,
       ports: { ...options, layers: options.layers ?? [] },
       clock: engineClock,
       random,
-      send: (report) => {
-        const cloned = structuredClone(report, { transfer: transferListOf(report) });
-        clock.defer(() => link.onMessage(cloned));
+      send: (message) => {
+        const cloned = structuredClone(message, { transfer: transferListOf(message) });
+        clock.defer(() => handle.onMessage(cloned));
       },
     });
-    void side.open();
-    return link;
+    void worker.open();
+    return handle;
   });
 }

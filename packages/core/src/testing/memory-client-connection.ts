@@ -1,3 +1,4 @@
+/** One side of an in-memory client connection, with flow control and ordered delivery. */
 import type {
   ClientConnection,
   ClientConnectionEvents,
@@ -6,197 +7,199 @@ import type {
 import type { Clock } from '../ports/clock.ts';
 import { concatBytes } from './concat-bytes.ts';
 
-/** One way of one connection: of the listener at `address`, toward one of its sides. */
+/** Identifies one direction of the connections to the listener at `address`. */
 export interface ClientDirection {
   readonly address: string;
   readonly toward: 'client' | 'replica';
 }
 
-/** What carries frames. */
-interface Carrier {
-  /** Runs it when something of that way arrives that is sent now. */
+/** Schedules deliveries. Implemented by the network. */
+interface Scheduler {
+  /** Calls `run` when a frame sent now would arrive. */
   transmit(
-    way: ClientDirection,
+    direction: ClientDirection,
     frame: Uint8Array,
     clock: Clock | undefined,
-    run: () => void,
+    run: Task,
   ): void;
-  /** Runs it once this turn is over. */
-  soon(clock: Clock | undefined, run: () => void): void;
+  /** Calls `run` after the current turn. */
+  soon(clock: Clock | undefined, run: Task): void;
 }
 
-/** Who a side belongs to. */
-interface Side {
+type Task = () => void;
+
+/** The clock and limits of the process that owns one side of a connection. */
+export interface ConnectionOwner {
   readonly clock: Clock | undefined;
   readonly limits: ClientTransportLimits;
 }
 
-/** Something on its way to the other side. */
-interface Item {
+/** A frame or control event in flight. */
+interface InFlight {
   readonly bytes: number;
   arrived: boolean;
-  readonly run: () => void;
+  readonly run: Task;
 }
 
-const nothing = new Uint8Array(0);
+const noBytes = new Uint8Array(0);
 
-/** One side of a connection in memory. What it sends arrives in order at the other, or is lost. */
 export class MemoryClientConnection implements ClientConnection {
   remote: string;
   onClosed: () => void = () => {};
-  readonly #carrier: Carrier;
-  readonly #way: ClientDirection;
-  readonly #side: Side;
+  readonly #scheduler: Scheduler;
+  readonly #direction: ClientDirection;
+  readonly #owner: ConnectionOwner;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
   #on: ClientConnectionEvents | undefined;
-  /** What this side has sent and the other has not taken in. */
-  #sent: Item[] = [];
+  /** Sent by this side and not yet delivered to the other. */
+  #inFlight: InFlight[] = [];
   #queuedBytes = 0;
-  /** For so many bytes there has to be room before `drain`; 0 if nobody waits for it. */
-  #owedBytes = 0;
-  #stands = false;
-  #paused = false;
-  #over = false;
-  #delivering = false;
+  /** The size of the largest refused frame, which must fit before `drain`. 0 if none is owed. */
+  #refusedBytes = 0;
+  #isOpen = false;
+  #isPaused = false;
+  #isClosed = false;
+  #isDelivering = false;
 
-  constructor(carrier: Carrier, way: ClientDirection, side: Side) {
-    this.#carrier = carrier;
-    this.#way = way;
-    this.#side = side;
-    this.remote = way.address;
-    this.#frameBytesMax = side.limits.frameBytesMax;
+  constructor(scheduler: Scheduler, direction: ClientDirection, owner: ConnectionOwner) {
+    this.#scheduler = scheduler;
+    this.#direction = direction;
+    this.#owner = owner;
+    this.remote = direction.address;
+    this.#frameBytesMax = owner.limits.frameBytesMax;
   }
 
   get isClosed(): boolean {
-    return this.#over;
+    return this.#isClosed;
   }
 
   get queuedBytes(): number {
-    return this.#over ? 0 : this.#queuedBytes;
+    return this.#isClosed ? 0 : this.#queuedBytes;
   }
 
   setEventHandlers(on: ClientConnectionEvents): void {
     this.#on = on;
   }
 
-  /** These two are one connection. It stands for this side, and for the other once it hears. */
-  pairWith(other: MemoryClientConnection, heard: () => void): void {
+  /** Opens this side immediately, and `other` once a control event has reached it. */
+  pairWith(other: MemoryClientConnection, onOpen: () => void): void {
     this.#other = other;
     other.#other = this;
     const frameBytesMax = Math.min(this.#frameBytesMax, other.#frameBytesMax);
     this.#frameBytesMax = frameBytesMax;
-    this.#stands = true;
+    this.#isOpen = true;
     this.transmitControl(() => {
-      if (other.#over) return;
+      if (other.#isClosed) return;
       other.#frameBytesMax = frameBytesMax;
-      other.#stands = true;
-      heard();
+      other.#isOpen = true;
+      onOpen();
     });
   }
 
   send(parts: readonly Uint8Array[]): boolean {
     const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     if (bytes === 0 || bytes > this.#frameBytesMax) {
-      throw new RangeError(`a frame of ${bytes} bytes; 1 … ${this.#frameBytesMax} are possible`);
+      throw new RangeError(`expected a frame of 1 to ${this.#frameBytesMax} bytes, got ${bytes}`);
     }
     const other = this.#other;
-    if (this.#over || !this.#stands || other === undefined) return false;
-    if (this.#queuedBytes + bytes > this.#side.limits.sendQueueBytesMax) {
-      // If it is for want of a little, there is room by half already: then nothing else says so.
-      if (this.#owedBytes === 0) this.#carrier.soon(this.#side.clock, () => this.#drainIfDue());
-      this.#owedBytes = Math.max(this.#owedBytes, bytes);
+    if (this.#isClosed || !this.#isOpen || other === undefined) return false;
+    if (this.#queuedBytes + bytes > this.#owner.limits.sendQueueBytesMax) {
+      // Check for drain even if no delivery follows to trigger the check.
+      if (this.#refusedBytes === 0)
+        this.#scheduler.soon(this.#owner.clock, () => this.#drainIfDue());
+      this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
       return false;
     }
     const frame = concatBytes(parts, bytes);
     this.#queuedBytes += bytes;
-    this.#carry(frame, () => other.#receive(frame));
+    this.#transmit(frame, () => other.#receive(frame));
     return true;
   }
 
-  /** What is no frame, and arrives in its order. */
+  /** Sends a control event, which is delivered in order with frames. */
   transmitControl(run: () => void): void {
-    this.#carry(nothing, run);
+    this.#transmit(noBytes, run);
   }
 
   pause(): void {
-    this.#paused = this.#stands;
+    this.#isPaused = this.#isOpen;
   }
 
   resume(): void {
     const other = this.#other;
-    if (!this.#paused || other === undefined) return;
-    this.#paused = false;
-    this.#carrier.soon(this.#side.clock, () => other.#deliver());
+    if (!this.#isPaused || other === undefined) return;
+    this.#isPaused = false;
+    this.#scheduler.soon(this.#owner.clock, () => other.#deliver());
   }
 
   close(): void {
     const other = this.#other;
-    if (!this.#end()) return;
+    if (!this.#markClosed()) return;
     if (other !== undefined) this.transmitControl(() => other.fail(undefined));
   }
 
-  /** It is over for this side, which is told. */
+  /** Closes this side and emits `closed`. */
   fail(error: Error | undefined): void {
-    if (!this.#end()) return;
-    this.#sent = [];
+    if (!this.#markClosed()) return;
+    this.#inFlight = [];
     this.#on?.closed(error);
   }
 
-  /** It is over for both sides at once, with what is on its way. */
+  /** Closes both sides at once and drops everything in flight. */
   reset(error: Error): void {
     const other = this.#other;
     this.fail(error);
     if (other !== undefined) other.fail(error);
   }
 
-  #end(): boolean {
-    if (this.#over) return false;
-    this.#over = true;
+  #markClosed(): boolean {
+    if (this.#isClosed) return false;
+    this.#isClosed = true;
     this.onClosed();
-    // What it had not taken in is not waited for: the other side hears the end.
+    // If this side was paused, unblock the sender's queue so that it does not wait forever.
     const other = this.#other;
-    if (this.#paused && other !== undefined) {
-      this.#carrier.soon(this.#side.clock, () => other.#deliver());
+    if (this.#isPaused && other !== undefined) {
+      this.#scheduler.soon(this.#owner.clock, () => other.#deliver());
     }
     return true;
   }
 
-  #carry(frame: Uint8Array, run: () => void): void {
-    const item: Item = { bytes: frame.length, arrived: false, run };
-    this.#sent.push(item);
-    this.#carrier.transmit(this.#way, frame, this.#side.clock, () => {
+  #transmit(frame: Uint8Array, run: () => void): void {
+    const item: InFlight = { bytes: frame.length, arrived: false, run };
+    this.#inFlight.push(item);
+    this.#scheduler.transmit(this.#direction, frame, this.#owner.clock, () => {
       item.arrived = true;
       this.#deliver();
     });
   }
 
-  /** Whatever has arrived and has nothing before it that has not. */
+  /** Delivers the longest prefix of sent items that has arrived. */
   #deliver(): void {
-    if (this.#delivering) return;
-    this.#delivering = true;
+    if (this.#isDelivering) return;
+    this.#isDelivering = true;
     try {
-      for (let item = this.#next(); item !== undefined; item = this.#next()) {
-        this.#sent.shift();
+      for (let item = this.#nextDeliverable(); item !== undefined; item = this.#nextDeliverable()) {
+        this.#inFlight.shift();
         this.#queuedBytes -= item.bytes;
         item.run();
       }
     } finally {
-      this.#delivering = false;
+      this.#isDelivering = false;
     }
     this.#drainIfDue();
   }
 
-  #next(): Item | undefined {
-    const item = this.#sent[0];
+  #nextDeliverable(): InFlight | undefined {
+    const item = this.#inFlight[0];
     const other = this.#other;
     if (item?.arrived !== true) return undefined;
-    return other !== undefined && other.#paused && !other.#over ? undefined : item;
+    return other !== undefined && other.#isPaused && !other.#isClosed ? undefined : item;
   }
 
   #receive(frame: Uint8Array): void {
-    // A side that had closed before the connection broke may still have something under way.
-    if (this.#over) return;
+    // A sender that closed before a reset may still have frames in flight.
+    if (this.#isClosed) return;
     try {
       this.#on?.frame(frame);
     } catch (error) {
@@ -207,11 +210,11 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #drainIfDue(): void {
-    const { sendQueueBytesMax } = this.#side.limits;
-    if (this.#owedBytes === 0 || this.#over) return;
+    const { sendQueueBytesMax } = this.#owner.limits;
+    if (this.#refusedBytes === 0 || this.#isClosed) return;
     if (this.#queuedBytes * 2 > sendQueueBytesMax) return;
-    if (this.#queuedBytes + this.#owedBytes > sendQueueBytesMax) return;
-    this.#owedBytes = 0;
+    if (this.#queuedBytes + this.#refusedBytes > sendQueueBytesMax) return;
+    this.#refusedBytes = 0;
     this.#on?.drain();
   }
 }

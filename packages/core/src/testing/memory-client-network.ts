@@ -1,3 +1,4 @@
+/** The in-memory client transport. */
 import { InvalidOptionError, ListenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import type {
@@ -9,26 +10,28 @@ import type {
 } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Port } from '../ports/port.ts';
-import { type ClientDirection, MemoryClientConnection } from './memory-client-connection.ts';
+import {
+  type ClientDirection,
+  type ConnectionOwner,
+  MemoryClientConnection,
+} from './memory-client-connection.ts';
 
-/** Time on the way of frames; none unless given. */
+/** Controls the latency of a `MemoryClientNetwork`. */
 export interface MemoryClientNetworkOptions {
-  /** Runs something in the network after a while; the sender's clock unless given. */
+  /** Calls `run` after a delay. By default, frames arrive on the sender's next turn. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /**
-   * How long a frame is under way, in milliseconds; 0 unless given. A frame that is faster than one
-   * before it waits for that one: the order of a connection stays. What opens and ends a connection
-   * is under way like a frame of no bytes.
+   * Returns a frame's latency in milliseconds; defaults to 0 and requires `schedule`. Frames are
+   * never reordered within a connection. Opening and closing are delayed like empty frames.
    */
-  readonly delayMs?: (way: ClientDirection, frame: Uint8Array) => number;
+  readonly delayMs?: (direction: ClientDirection, frame: Uint8Array) => number;
 }
 
 type Accept = (connection: ClientConnection) => ClientConnectionEvents;
 
 /**
- * The in-memory twin of the connections between clients and replicas: listeners and connectors of
- * one process that find each other by any string as address. It has neither time nor chance of its
- * own. For tests, examples and the simulator.
+ * Connects clients and replicas within one process, for tests, examples and the simulator. Any
+ * string is a valid address. The network itself uses neither time nor randomness.
  */
 export class MemoryClientNetwork {
   readonly #options: MemoryClientNetworkOptions;
@@ -38,51 +41,48 @@ export class MemoryClientNetwork {
     this.#options = options;
   }
 
-  /** Where clients reach a replica. Opening rejects with RSL_LISTEN_FAILED if another has it. */
+  /** Returns a port for `address`. Opening it rejects with RSL_LISTEN_FAILED if that is in use. */
   listener(address: string): Port<ClientListener> {
     return {
       open: async ({ clock, limits }) => {
         if (this.#listeners.has(address)) {
           throw new ListenError(address, new Error('another listener has this address'));
         }
-        const listener = new MemoryClientListener(this, address, clock, limits);
+        const listener = new MemoryClientListener(this, address, { clock, limits });
         this.#listeners.set(address, listener);
         return listener;
       },
     };
   }
 
-  /** A client's way to every listener of the network. */
+  /** Returns a connector that can reach every listener on this network. */
   connector(clock?: Clock, limits: ClientTransportLimits = defaultLimits): ClientConnector {
     return { connect: (address, on) => this.#connect(address, on, { clock, limits }) };
   }
 
-  /**
-   * Every connection of the listener breaks now, with what is on its way in either direction. The
-   * listener stays, and takes new ones in.
-   */
+  /** Resets a listener's connections and drops frames in flight. It still accepts new ones. */
   resetConnections(address: string): void {
-    this.#listeners.get(address)?.break(new Error(`${address}: the connection broke`));
+    this.#listeners.get(address)?.resetAll(new Error(`${address}: connection reset`));
   }
 
-  /** Connections that a listener has now. */
+  /** Returns the number of open connections of the listener at `address`. */
   connectionCountOf(address: string): number {
     return this.#listeners.get(address)?.connections.size ?? 0;
   }
 
-  /** Runs it when something of that way arrives that is sent now. */
+  /** Calls `run` when a frame sent now would arrive. */
   transmit(
-    way: ClientDirection,
+    direction: ClientDirection,
     frame: Uint8Array,
     clock: Clock | undefined,
     run: () => void,
   ): void {
     const { schedule, delayMs } = this.#options;
-    if (schedule !== undefined) schedule(delayMs?.(way, frame) ?? 0, run);
+    if (schedule !== undefined) schedule(delayMs?.(direction, frame) ?? 0, run);
     else this.soon(clock, run);
   }
 
-  /** Runs it once this turn is over. */
+  /** Calls `run` after the current turn. */
   soon(clock: Clock | undefined, run: () => void): void {
     const { schedule } = this.#options;
     if (schedule !== undefined) schedule(0, run);
@@ -90,7 +90,7 @@ export class MemoryClientNetwork {
     else setImmediate(run);
   }
 
-  /** Its address is free again. */
+  /** Frees the listener's address. */
   removeListener(listener: MemoryClientListener): void {
     if (this.#listeners.get(listener.address) === listener) {
       this.#listeners.delete(listener.address);
@@ -100,14 +100,14 @@ export class MemoryClientNetwork {
   #connect(
     address: string,
     on: ClientConnectionEvents & { open(): void },
-    from: { readonly clock: Clock | undefined; readonly limits: ClientTransportLimits },
+    owner: ConnectionOwner,
   ): ClientConnection {
-    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, from);
+    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, owner);
     client.setEventHandlers(on);
     client.transmitControl(() => {
       const listener = this.#listeners.get(address);
-      if (listener?.isServing === true) listener.takeIn(client, () => on.open());
-      else client.fail(new Error(`${address}: no listener takes connections in`));
+      if (listener?.isServing === true) listener.accept(client, () => on.open());
+      else client.fail(new Error(`${address}: connection refused`));
     });
     return client;
   }
@@ -117,19 +117,14 @@ class MemoryClientListener implements ClientListener {
   readonly address: string;
   readonly connections = new Set<MemoryClientConnection>();
   readonly #network: MemoryClientNetwork;
-  readonly #side: { readonly clock: Clock; readonly limits: ClientTransportLimits };
+  readonly #owner: ConnectionOwner;
   #accept: Accept | undefined;
-  #accepted = 0;
+  #acceptedCount = 0;
 
-  constructor(
-    network: MemoryClientNetwork,
-    address: string,
-    clock: Clock,
-    limits: ClientTransportLimits,
-  ) {
+  constructor(network: MemoryClientNetwork, address: string, owner: ConnectionOwner) {
     this.#network = network;
     this.address = address;
-    this.#side = { clock, limits };
+    this.#owner = owner;
   }
 
   get isServing(): boolean {
@@ -137,29 +132,25 @@ class MemoryClientListener implements ClientListener {
   }
 
   serve(accept: Accept): void {
-    if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'serve was called');
+    if (this.isServing) throw new InvalidOptionError('accept', 'serve was already called');
     this.#accept = accept;
   }
 
-  /** A client has come; `open` tells it that it is in. */
-  takeIn(client: MemoryClientConnection, open: () => void): void {
+  accept(client: MemoryClientConnection, onOpen: () => void): void {
     const accept = this.#accept;
     if (accept === undefined || client.isClosed) return;
-    this.#accepted += 1;
+    this.#acceptedCount += 1;
     const { address } = this;
-    const ours = new MemoryClientConnection(
-      this.#network,
-      { address, toward: 'client' },
-      this.#side,
-    );
-    ours.remote = `client ${this.#accepted} of ${address}`;
-    ours.onClosed = () => this.connections.delete(ours);
-    this.connections.add(ours);
-    ours.pairWith(client, open);
-    ours.setEventHandlers(accept(ours));
+    const direction = { address, toward: 'client' } as const;
+    const connection = new MemoryClientConnection(this.#network, direction, this.#owner);
+    connection.remote = `client ${this.#acceptedCount} of ${address}`;
+    connection.onClosed = () => this.connections.delete(connection);
+    this.connections.add(connection);
+    connection.pairWith(client, onOpen);
+    connection.setEventHandlers(accept(connection));
   }
 
-  break(error: Error): void {
+  resetAll(error: Error): void {
     for (const connection of this.connections) connection.reset(error);
   }
 

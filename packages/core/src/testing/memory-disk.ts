@@ -1,3 +1,4 @@
+/** The simulated disk behind `memoryLog`, with hooks for injecting faults. */
 import type { RslError } from '../errors/errors.ts';
 import {
   type Ballot,
@@ -10,71 +11,70 @@ import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, StoredValue } from '../ports/log-store.ts';
 
-/** The records of one append, and who waits for them. */
+/** An append that is not durable yet. */
 export interface PendingAppend {
   readonly records: readonly LogRecord[];
-  /** Runs once they are durable, or with why they are not. */
+  /** Called once the records are durable, or with an error. */
   readonly done: (error?: RslError) => void;
 }
 
 /**
- * A medium in memory, which outlives the stores opened on it: what a file is to a process. A test
- * gives the same one again to restart a replica, and `crash()` to lose what was not synced.
+ * The persistent state of an in-memory log, which outlives the stores opened on it. To restart a
+ * replica, reuse its disk; to lose unsynced writes, call `crash()` first.
  *
- * It is a log of groups that are written one after the other: what a crash leaves is a prefix of
- * them. Damage is told apart from a torn tail here; that a medium can do so is for its own tests.
+ * Appends are atomic and ordered, so a crash retains a prefix of them. Corruption is never mistaken
+ * for a torn tail; real log stores test that distinction themselves.
  */
 export class MemoryDisk {
   store: string | undefined;
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
-  /** Durable, in the order of their appends. */
+  /** Durable records, in append order. */
   records: LogRecord[] = [];
   readonly values = new Map<Slot, StoredValue>();
-  /** Slots whose vote is there but whose value cannot be read (S3). */
+  /** Slots whose value is lost, with the ballot of the vote. */
   readonly damaged = new Map<Slot, Ballot>();
   readonly #lostDecided = new Set<Slot>();
   bytes = 0;
-  /** Groups that were ever written (S2a). */
+  /** See `LogInfo.position`. Advances with each non-empty append and each renewal. */
   position = 0;
-  /** The longest lease that was granted (Q2). */
+  /** The longest lease on record. */
   leaseMs = 0;
-  /** Set by a test: how much room is left. */
+  /** Test hook: the free space that the store reports. */
   bytesFree: number = Number.MAX_SAFE_INTEGER;
-  /** Set by a test: nothing more fits, and what does not is refused (S5). */
+  /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
-  /** Set by a test: these are not the files that the store made (S2a). */
+  /** Test hook: the value reported as `LogInfo.copied`. */
   copied: LogInfo['copied'] = 'no';
   isOpen = false;
-  /** Appended, and not durable yet. */
   pending: PendingAppend[] = [];
-  /** Which opening it is: a store of an earlier one writes nothing any more. */
+  /** Advances on close and crash. A store from an earlier generation can no longer write. */
   generation = 0;
-  /** Set by a test: the next write fails with this. */
+  /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
-  /** A write has failed: what was appended after it is never written. */
+  /** True after a failed write. Later appends never reach the disk, even in a crash. */
   hasFailed = false;
-  /** Of the writes that fail, so many are on the medium all the same. */
+  /** How many appends of a failed write reach the disk anyway. */
   appendsKeptOnFailure = 0;
-  /** Set by a test: what is stored for this slot cannot be read. */
+  /** Test hook: makes reads of a slot fail with RSL_LOG_CORRUPT. */
   isUnreadable: (slot: Slot) => boolean = () => false;
-  /** Set by a test: hears every record as it becomes durable. */
+  /** Test hook: called for each record as it becomes durable. */
   onPersisted: (record: LogRecord) => void = () => {};
-  /** Set by a test: hears before slots below `before` are forgotten. */
+  /** Test hook: called just before the slots below `before` are deleted. */
   onTruncate: (before: Slot) => void = () => {};
 
-  /** The process is gone: of what was not durable, the first `survivors` groups are there. */
-  crash(survivors = 0): void {
-    const lost = this.pending;
+  /** Simulates a process crash. Of the pending appends, only the first `appendsKept` persist. */
+  crash(appendsKept = 0): void {
+    const pending = this.pending;
     this.pending = [];
-    const kept = this.hasFailed ? 0 : survivors;
-    for (const { records } of lost.slice(0, kept)) this.persist(records);
+    const count = this.hasFailed ? 0 : appendsKept;
+    for (const { records } of pending.slice(0, count)) this.persist(records);
     this.hasFailed = false;
     this.isOpen = false;
     this.generation += 1;
   }
 
-  /** Of values that were appended and are not durable yet. */
+  /** The total size of the values in pending appends. */
   get pendingBytes(): number {
     let bytes = 0;
     for (const { records } of this.pending) {
@@ -86,7 +86,7 @@ export class MemoryDisk {
     return bytes;
   }
 
-  /** These are durable from now on. */
+  /** Makes the records of one append durable. */
   persist(records: readonly LogRecord[]): void {
     if (records.length > 0) this.position += 1;
     for (const record of records) {
@@ -101,7 +101,7 @@ export class MemoryDisk {
   /** See `LogStore.truncate`. */
   truncate(before: Slot): void {
     this.onTruncate(before);
-    this.#keepPromise(before);
+    this.#retainPromise(before);
     for (let slot = this.firstSlot; slot < before; slot += 1) {
       this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
       this.values.delete(slot);
@@ -111,31 +111,31 @@ export class MemoryDisk {
     this.firstSlot = Math.max(this.firstSlot, before);
     if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
     const through = this.#decidedThrough();
-    const standings = this.records.findLast(({ kind }) => kind === 'store-versions');
-    this.records = this.records.filter((r) => {
-      if (r.kind === 'decided-through') return r.slot === through;
-      if (r.kind === 'store-versions') return r === standings;
-      return (r.kind !== 'vote' && r.kind !== 'decided') || r.slot >= this.firstSlot;
+    const latestVersions = this.records.findLast(({ kind }) => kind === 'store-versions');
+    this.records = this.records.filter((record) => {
+      if (record.kind === 'decided-through') return record.slot === through;
+      if (record.kind === 'store-versions') return record === latestVersions;
+      return (record.kind !== 'vote' && record.kind !== 'decided') || record.slot >= this.firstSlot;
     });
   }
 
   #decidedThrough(): Slot {
     let through = 0;
-    for (const r of this.records) {
-      if (r.kind === 'decided-through') through = Math.max(through, r.slot);
+    for (const record of this.records) {
+      if (record.kind === 'decided-through') through = Math.max(through, record.slot);
     }
     return through;
   }
 
-  /** A vote raises the promise (P1), so a forgotten one leaves its ballot behind. */
-  #keepPromise(before: Slot): void {
+  /** A vote implies a promise, so the ballots of truncated votes must survive as a promise. */
+  #retainPromise(before: Slot): void {
     let ballot = zeroBallot;
     let promised = zeroBallot;
-    for (const r of this.records) {
-      if (r.kind === 'promise') promised = higherBallot(promised, r.ballot);
-      else if (r.kind === 'vote') {
-        if (r.slot < before) ballot = higherBallot(ballot, r.vote.ballot);
-        else promised = higherBallot(promised, r.vote.ballot);
+    for (const record of this.records) {
+      if (record.kind === 'promise') promised = higherBallot(promised, record.ballot);
+      else if (record.kind === 'vote') {
+        if (record.slot < before) ballot = higherBallot(ballot, record.vote.ballot);
+        else promised = higherBallot(promised, record.vote.ballot);
       }
     }
     for (const [slot, lost] of this.damaged) {
@@ -144,12 +144,12 @@ export class MemoryDisk {
     if (compareBallots(ballot, promised) > 0) this.records.push({ kind: 'promise', ballot });
   }
 
-  /** Another store from now on: of the old one only what is decided stays (S2). */
+  /** Switches to a new store ID and retains only decided values. See `LogStore.renew`. */
   renew(store: string): void {
     const through = this.#decidedThrough();
-    const stays = (r: LogRecord): boolean =>
-      r.kind !== 'promise' && (r.kind !== 'vote' || r.slot <= through);
-    this.records = this.records.filter(stays);
+    const isRetained = (record: LogRecord): boolean =>
+      record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= through);
+    this.records = this.records.filter(isRetained);
     for (const [slot, { ballot }] of this.values) {
       if (ballot !== undefined && slot > through) this.values.delete(slot);
     }
@@ -159,7 +159,7 @@ export class MemoryDisk {
     this.copied = 'no';
   }
 
-  /** What is stored for the slot loses its value, while nobody has it open. */
+  /** Corrupts a slot's value; call it only while the disk is closed. False if there is none. */
   damage(slot: Slot): boolean {
     const stored = this.values.get(slot);
     if (stored === undefined) return false;
@@ -170,7 +170,7 @@ export class MemoryDisk {
     return true;
   }
 
-  /** The same medium as it is now; whoever opens the copy takes it for the original. */
+  /** Returns a point-in-time copy. A store opened on it does not report it as copied. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk();
     copy.store = this.store;
@@ -191,10 +191,10 @@ export class MemoryDisk {
 
   #put(slot: Slot, ballot: StoredValue['ballot'], value: StoredValue['value']): void {
     if (slot < this.firstSlot) return;
-    const known = this.values.get(slot);
-    // A decided value wins over any vote (P11).
-    if (ballot !== undefined && known !== undefined && known.ballot === undefined) return;
-    if (!this.#standsFor(slot, ballot)) return;
+    const existing = this.values.get(slot);
+    // A decided value takes precedence over any vote.
+    if (ballot !== undefined && existing !== undefined && existing.ballot === undefined) return;
+    if (!this.#canReplaceLost(slot, ballot)) return;
     this.damaged.delete(slot);
     this.#lostDecided.delete(slot);
     this.values.set(slot, { slot, ballot, value });
@@ -202,8 +202,8 @@ export class MemoryDisk {
     this.bytes += value.bytes.length;
   }
 
-  /** An older vote never stands in for a lost one, nor any vote for a decided value (S3, P11). */
-  #standsFor(slot: Slot, ballot: Ballot | undefined): boolean {
+  /** A lost vote cannot be replaced by an older vote, nor a lost decided value by any vote. */
+  #canReplaceLost(slot: Slot, ballot: Ballot | undefined): boolean {
     const lost = this.damaged.get(slot);
     if (lost === undefined || ballot === undefined) return true;
     return !this.#lostDecided.has(slot) && higherBallot(ballot, lost) === ballot;
@@ -216,7 +216,7 @@ export class MemoryDisk {
     this.damaged.set(slot, ballot);
   }
 
-  /** Who lost a learned value has still cast the votes that are there. */
+  /** The slot's vote records remain, so the highest of their ballots is reported as damaged. */
   #loseDecided(slot: Slot): void {
     this.records = this.records.filter((r) => r.kind !== 'decided' || r.slot !== slot);
     let voted = this.damaged.get(slot) ?? zeroBallot;

@@ -1,3 +1,4 @@
+/** The in-memory LogStore. */
 import { crc32 } from '../codec/crc32.ts';
 import {
   CorruptionError,
@@ -12,57 +13,60 @@ import type { Port, PortContext } from '../ports/port.ts';
 import type { Random } from '../ports/random.ts';
 import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 
-/** A medium that outlives the log, and when writes on it are durable. */
+/** Options for `memoryLog`. */
 export interface MemoryLogOptions {
-  /** The medium; a new one unless given. */
+  /** The disk to open. Defaults to a new, empty one. */
   readonly disk?: MemoryDisk;
-  /** Calls `run` when a write that begins now is durable; after the current turn unless given. */
+  /** Calls `run` when a write started now is durable. Defaults to the next turn. */
   readonly scheduleWrite?: (run: () => void) => void;
-  /** Called before every append, which is ignored if the disk has crashed by then. */
+  /** Called before each append. If it crashes the disk, the append is dropped. */
   readonly onAppend?: () => void;
 }
 
-/** The in-memory twin of a log file: forgets everything with its disk. For tests and examples. */
+/**
+ * Returns a port for a log on a `MemoryDisk`, for tests and examples. Opening it rejects with
+ * RSL_STORAGE_LOCKED if the disk is already open.
+ */
 export function memoryLog(options: MemoryLogOptions = {}): Port<LogStore> {
   const disk = options.disk ?? new MemoryDisk();
   return {
     open: async (context) => {
-      if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'this disk is open already');
+      if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'the disk is already open');
       return new MemoryLogStore(disk, context, options);
     },
   };
 }
 
-const none: LogInfo['damaged'] = new Map();
+const noDamage: LogInfo['damaged'] = new Map();
 
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
-  readonly #write: (run: () => void) => void;
+  readonly #scheduleWrite: (run: () => void) => void;
   readonly #onAppend: () => void;
   readonly #random: Random;
-  readonly #opening: number;
+  readonly #generation: number;
   readonly #created: boolean;
-  #idle: (() => void)[] = [];
-  #writing = false;
+  #idleWaiters: (() => void)[] = [];
+  #isWriting = false;
   #failure: RslError | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(disk: MemoryDisk, context: PortContext, options: MemoryLogOptions) {
     this.#disk = disk;
-    this.#write = options.scheduleWrite ?? ((run) => context.clock.defer(run));
+    this.#scheduleWrite = options.scheduleWrite ?? ((run) => context.clock.defer(run));
     this.#onAppend = options.onAppend ?? (() => {});
-    this.#opening = disk.generation;
+    this.#generation = disk.generation;
     this.#created = disk.store === undefined;
     this.#random = context.random;
-    disk.store ??= this.#newStore();
+    disk.store ??= this.#newStoreId();
     disk.isOpen = true;
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const { firstSlot } = this.#disk;
     for (const record of this.#disk.records) {
-      const ofSlot = record.kind === 'vote' || record.kind === 'decided';
-      if (!ofSlot || record.slot >= firstSlot) visit(record);
+      const hasSlot = record.kind === 'vote' || record.kind === 'decided';
+      if (!hasSlot || record.slot >= firstSlot) visit(record);
     }
     return this.info();
   }
@@ -71,13 +75,13 @@ class MemoryLogStore implements LogStore {
     this.#onAppend();
     if (!this.#isCurrent) return;
     this.#disk.pending.push({ records, done });
-    if (!this.#writing) this.#next();
+    if (!this.#isWriting) this.#writeNext();
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const { firstSlot, values } = this.#disk;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
-    const found: StoredValue[] = [];
+    const result: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
       const stored = values.get(slot);
@@ -89,20 +93,20 @@ class MemoryLogStore implements LogStore {
         throw new CorruptionError('memory', slot, `the value of slot ${slot} is damaged`);
       }
       bytes += stored.value.bytes.length;
-      if (found.length > 0 && bytes > bytesMax) break;
-      found.push(stored);
+      if (result.length > 0 && bytes > bytesMax) break;
+      result.push(stored);
     }
-    return found;
+    return result;
   }
 
   async renew(): Promise<string> {
-    if (this.#writing) await new Promise<void>((resolve) => this.#idle.push(resolve));
-    const store = this.#newStore();
+    if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+    const store = this.#newStoreId();
     if (this.#isCurrent) this.#disk.renew(store);
     return store;
   }
 
-  #newStore(): string {
+  #newStoreId(): string {
     const parts = Array.from({ length: 4 }, () => this.#random.nextInt(2 ** 16));
     return parts.map((part) => part.toString(16).padStart(4, '0')).join('');
   }
@@ -122,7 +126,7 @@ class MemoryLogStore implements LogStore {
       bytesFree,
       position,
       copied,
-      damaged: damaged.size === 0 ? none : new Map(damaged),
+      damaged: damaged.size === 0 ? noDamage : new Map(damaged),
       mode: 'memory',
     };
   }
@@ -133,7 +137,7 @@ class MemoryLogStore implements LogStore {
   }
 
   async #close(): Promise<void> {
-    if (this.#writing) await new Promise<void>((resolve) => this.#idle.push(resolve));
+    if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     if (!this.#isCurrent) return;
     this.#disk.isOpen = false;
     this.#disk.hasFailed = false;
@@ -141,25 +145,25 @@ class MemoryLogStore implements LogStore {
     this.#disk.generation += 1;
   }
 
-  /** False once its process is gone: what it still does reaches the medium no more. */
+  /** False after a close or crash, when this store must not touch the disk. */
   get #isCurrent(): boolean {
-    return this.#disk.generation === this.#opening;
+    return this.#disk.generation === this.#generation;
   }
 
-  /** One write at a time; everything that waits when it begins goes into it. */
-  #next(): void {
+  /** Group commit: one write at a time, containing every append pending when it starts. */
+  #writeNext(): void {
     const disk = this.#disk;
-    const groups = disk.pending;
-    if (groups.length === 0) {
-      this.#writing = false;
-      for (const resolve of this.#idle.splice(0)) resolve();
+    const appends = disk.pending;
+    if (appends.length === 0) {
+      this.#isWriting = false;
+      for (const resolve of this.#idleWaiters.splice(0)) resolve();
       return;
     }
-    this.#writing = true;
-    const count = groups.length;
-    this.#write(() => {
+    this.#isWriting = true;
+    const count = appends.length;
+    this.#scheduleWrite(() => {
       if (!this.#isCurrent) return;
-      const written = groups.splice(0, this.#countFitting(groups, count));
+      const written = appends.splice(0, this.#countFitting(appends, count));
       if (this.#failure === undefined && disk.failure !== undefined) {
         this.#failure = disk.failure;
         disk.hasFailed = true;
@@ -168,21 +172,21 @@ class MemoryLogStore implements LogStore {
       }
       for (const { records } of written) if (this.#failure === undefined) disk.persist(records);
       for (const { done } of written) done(this.#failure);
-      if (written.length < count) this.#refuse(groups);
-      this.#next();
+      if (written.length < count) this.#failAsFull(appends);
+      this.#writeNext();
     });
   }
 
-  /** How many of the first groups can be written: on a full disk none that holds records (S5). */
-  #countFitting(groups: readonly PendingAppend[], count: number): number {
+  /** On a full disk, only the empty appends at the head of the queue succeed. */
+  #countFitting(appends: readonly PendingAppend[], count: number): number {
     if (!this.#disk.isFull) return count;
-    const first = groups.findIndex(({ records }) => records.length > 0);
+    const first = appends.findIndex(({ records }) => records.length > 0);
     return first < 0 ? count : Math.min(first, count);
   }
 
-  /** What does not fit is refused with all that was appended behind it. */
-  #refuse(groups: PendingAppend[]): void {
-    const error = new StorageError('RSL_STORAGE_FULL', 'this disk is full; make room');
-    for (const { done } of groups.splice(0)) done(error);
+  /** Fails the append that did not fit and all appends queued after it. */
+  #failAsFull(appends: PendingAppend[]): void {
+    const error = new StorageError('RSL_STORAGE_FULL', 'the disk is full; free some space');
+    for (const { done } of appends.splice(0)) done(error);
   }
 }

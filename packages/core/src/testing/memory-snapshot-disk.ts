@@ -1,168 +1,162 @@
+/** The simulated disk behind `memorySnapshots`, with hooks for injecting faults. */
 import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SnapshotMeta } from '../ports/snapshot-store.ts';
 
-/** A whole snapshot. Its bytes are never changed: a damaged one is another one. */
+/** An immutable snapshot. Corrupting it replaces it with a modified copy. */
 export interface MemorySnapshot {
   readonly meta: SnapshotMeta;
   readonly bytes: Uint8Array;
-  /** Which of its bytes are not those that were committed. */
+  /** Offsets of the bytes that differ from those committed. */
   readonly corruptOffsets?: readonly number[];
 }
 
-/** What ails a shelf, and what it met there. */
 export type SnapshotDiskFault = 'corruption' | 'full' | 'failure' | 'readError' | 'crash';
 export type SnapshotDiskOperation = 'save' | 'copy' | 'read' | 'removal';
+export type RemovalReason = 'discarded' | 'quarantined';
 
-/** Hears what happens on a shelf. */
+/** Lets a checker observe a snapshot disk. */
 export interface SnapshotDiskEvents {
-  /** Durable and visible from now on. */
-  readonly committed: (how: 'save' | 'copy') => void;
-  /** These are about to go. `why`: older ones make room, or one could not be verified. */
-  readonly removing: (slots: readonly Slot[], why: 'discarded' | 'quarantined') => void;
-  readonly faultHit: (ailment: SnapshotDiskFault, work: SnapshotDiskOperation) => void;
+  /** A snapshot has become durable and visible. */
+  readonly committed: (operation: 'save' | 'copy') => void;
+  /** These snapshots are about to be removed. */
+  readonly removing: (slots: readonly Slot[], reason: RemovalReason) => void;
+  /** An injected fault has affected an operation. */
+  readonly faultHit: (fault: SnapshotDiskFault, operation: SnapshotDiskOperation) => void;
 }
 
-const nobody: SnapshotDiskEvents = { committed: () => {}, removing: () => {}, faultHit: () => {} };
-
 /**
- * A medium in memory, which outlives the stores opened on it: what a directory is to a process. A
- * test gives the same one again to restart a replica.
+ * The persistent state of an in-memory snapshot store, which outlives the stores opened on it. To
+ * restart a replica, reuse its disk.
  */
 export class MemorySnapshotDisk {
   readonly snapshots = new Map<Slot, MemorySnapshot>();
-  /** What a copy has left: of which snapshot, and its first bytes. */
+  /** The metadata and the first bytes of an unfinished copy. */
   partialCopy: MemorySnapshot | undefined;
-  /** Set by a test: how many bytes more can be written. */
+  /** Test hook: how many more bytes can be written. */
   bytesFree = Infinity;
-  /** Set by a test: the next write, commit or removal fails with this. */
+  /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
-  /** Set by a test: a commit that fails got its name all the same; the next opening finds it. */
+  /** Test hook: a failed commit still takes effect, and is visible after the next open. */
   keepsFailedCommit = false;
-  /** Set by a test: nothing can be read, for this reason. */
+  /** Test hook: while set, reads fail with this error. */
   readFailure: RslError | undefined;
-  /** Set by a test: how much longer a piece takes that is written or read now. */
+  /** Test hook: extra latency for an operation that starts now. Applied by the simulator. */
   extraLatencyMs: () => number = () => 0;
-  /** Set by a test: hears when a commit begins; its process may die before it ends. */
+  /** Test hook: called when a commit starts, so that the test can crash the process during it. */
   onCommit: () => void = () => {};
-  /** Set by a test: hears what happens. */
-  on: SnapshotDiskEvents = nobody;
-  /** Which opening it is: a store of an earlier one writes nothing any more. */
+  /** Test hook: event callbacks. */
+  on: SnapshotDiskEvents = { committed: () => {}, removing: () => {}, faultHit: () => {} };
+  /** Advances on each crash. A store from an earlier generation can no longer write. */
   generation = 0;
-  /** Somebody keeps snapshots here. */
+  /** True once a store has been opened on this disk. */
   isUsed = false;
-  /** Set by a test: how many stay, by the options of whoever keeps them. */
+  /** Test hook: the number of snapshots that the replica is configured to retain. */
   snapshotsMax = Infinity;
-  /** How often older ones may have stayed, since some were removed last. */
+  /** Restarts and failed discards since the last discard. Each may leave an extra snapshot. */
   missedDiscards = 0;
-  /** Slots of open snapshots, once for each reader. */
+  /** The slot of each open reader. */
   openSlots: readonly Slot[] = [];
-  /** A commit is under way: at a crash its name may be durable, or not. */
+  /** Commits in progress. After a crash, each may or may not be durable. */
   readonly committing = new Set<MemorySnapshot>();
-  /** Have their name, and their process does not know. */
-  #unseen: MemorySnapshot[] = [];
-  /** As they were before they were damaged. */
-  readonly #sound = new Map<Slot, MemorySnapshot>();
-  readonly #mended = new WeakSet<MemorySnapshot>();
-  /** Something here was damaged at some time. */
+  /** Durable, but not visible until the next open. */
+  #hidden: MemorySnapshot[] = [];
+  /** The originals of corrupted snapshots. */
+  readonly #originals = new Map<Slot, MemorySnapshot>();
+  readonly #repaired = new WeakSet<MemorySnapshot>();
+  /** True if any snapshot on this disk was ever corrupted. */
   wasDamaged = false;
-  /** Set by a test: nothing good may be left here. */
+  /** Test hook: the disk is allowed to have no intact snapshot. */
   isLost = false;
 
-  /** Whoever opens it sees everything that has a name. */
+  /** Makes every durable snapshot visible. Returns the current generation. */
   open(): number {
     this.isUsed = true;
     this.missedDiscards += 1;
-    for (const whole of this.#unseen.splice(0)) this.put(whole);
+    for (const snapshot of this.#hidden.splice(0)) this.put(snapshot);
     return this.generation;
   }
 
   /**
-   * The process is gone. What was being committed is there as a whole or not at all, and of a copy
-   * a first part. `chance` draws below a limit; with always 0 no commit under way is there, and all
-   * of the copy.
+   * Simulates a process crash. Each commit in progress either completes or is lost, and a partial
+   * copy may be cut short. With the default `nextInt`, commits are lost and the copy is intact.
    */
-  crash(chance: (below: number) => number = () => 0): void {
+  crash(nextInt: (limit: number) => number = () => 0): void {
     this.generation += 1;
-    for (const whole of this.committing) {
-      this.on.faultHit(
-        'crash',
-        this.partialCopy?.meta.digest === whole.meta.digest ? 'copy' : 'save',
-      );
-      if (chance(2) === 1) this.#unseen.push(whole);
+    for (const snapshot of this.committing) {
+      const isCopy = this.partialCopy?.meta.digest === snapshot.meta.digest;
+      this.on.faultHit('crash', isCopy ? 'copy' : 'save');
+      if (nextInt(2) === 1) this.#hidden.push(snapshot);
     }
     this.committing.clear();
     this.openSlots = [];
     const { partialCopy } = this;
-    if (partialCopy === undefined || chance(3) !== 1) return;
+    if (partialCopy === undefined || nextInt(3) !== 1) return;
     this.partialCopy = {
       meta: partialCopy.meta,
-      bytes: partialCopy.bytes.slice(0, chance(partialCopy.bytes.length + 1)),
+      bytes: partialCopy.bytes.slice(0, nextInt(partialCopy.bytes.length + 1)),
     };
   }
 
-  /** Committed: there after a crash, in the place of one of the same slot. */
-  put(whole: MemorySnapshot): void {
-    this.#sound.delete(whole.meta.slot);
-    this.snapshots.set(whole.meta.slot, whole);
+  /** Stores a committed snapshot, replacing any other for the same slot. */
+  put(snapshot: MemorySnapshot): void {
+    this.#originals.delete(snapshot.meta.slot);
+    this.snapshots.set(snapshot.meta.slot, snapshot);
   }
 
-  /** A commit has failed, whose name may be there. */
-  failCommit(whole: MemorySnapshot): void {
-    if (this.keepsFailedCommit) this.#unseen.push(whole);
+  /** Records a failed commit. See `keepsFailedCommit`. */
+  failCommit(snapshot: MemorySnapshot): void {
+    if (this.keepsFailedCommit) this.#hidden.push(snapshot);
   }
 
-  /** Discarded, or set aside: whoever has it open reads on. */
-  remove(slots: readonly Slot[], why: 'discarded' | 'quarantined'): void {
-    // One that was found bad and mended since is as it was.
-    const gone = why === 'discarded' ? slots : slots.filter((slot) => !this.#isMended(slot));
-    this.on.removing(gone, why);
-    for (const slot of gone) {
+  /** Removes snapshots. Open readers can still read them. */
+  remove(slots: readonly Slot[], reason: RemovalReason): void {
+    // Do not quarantine a snapshot that was repaired after it failed verification.
+    const removed =
+      reason === 'discarded' ? slots : slots.filter((slot) => !this.#wasRepaired(slot));
+    this.on.removing(removed, reason);
+    for (const slot of removed) {
       this.snapshots.delete(slot);
-      this.#sound.delete(slot);
+      this.#originals.delete(slot);
     }
-    if (why === 'discarded') this.missedDiscards = 0;
+    if (reason === 'discarded') this.missedDiscards = 0;
   }
 
-  /** What is kept of the slot has one bit that is another; its meta still looks right. */
+  /** Flips one bit of a snapshot's content. Returns false if there is no content to corrupt. */
   damage(slot: Slot, bit: number): boolean {
-    const whole = this.snapshots.get(slot);
-    if (whole === undefined || whole.bytes.length === 0) return false;
-    const bytes = whole.bytes.slice();
-    const at = Math.floor(bit / 8) % bytes.length;
-    bytes[at] = (bytes[at] as number) ^ (1 << (bit % 8));
-    if (whole.corruptOffsets === undefined) this.#sound.set(slot, whole);
-    this.snapshots.set(slot, {
-      meta: whole.meta,
-      bytes,
-      corruptOffsets: [...(whole.corruptOffsets ?? []), at],
-    });
+    const snapshot = this.snapshots.get(slot);
+    if (snapshot === undefined || snapshot.bytes.length === 0) return false;
+    const bytes = snapshot.bytes.slice();
+    const offset = Math.floor(bit / 8) % bytes.length;
+    bytes[offset] = (bytes[offset] as number) ^ (1 << (bit % 8));
+    if (snapshot.corruptOffsets === undefined) this.#originals.set(slot, snapshot);
+    const corruptOffsets = [...(snapshot.corruptOffsets ?? []), offset];
+    this.snapshots.set(slot, { meta: snapshot.meta, bytes, corruptOffsets });
     this.wasDamaged = true;
     return true;
   }
 
-  /** It is as it was before it was damaged. */
+  /** Undoes `damage`. */
   repair(slot: Slot): void {
-    const sound = this.#sound.get(slot);
-    if (sound === undefined) return;
-    this.#mended.add(sound);
-    this.put(sound);
+    const original = this.#originals.get(slot);
+    if (original === undefined) return;
+    this.#repaired.add(original);
+    this.put(original);
   }
 
-  /** Slots of snapshots whose bytes are those that were committed. */
+  /** The slots of snapshots that are not corrupt. */
   get intactSlots(): readonly Slot[] {
-    const all = [...this.snapshots.values()];
-    return all
+    return [...this.snapshots.values()]
       .filter(({ corruptOffsets }) => corruptOffsets === undefined)
       .map(({ meta }) => meta.slot);
   }
 
-  /** As it is now, to be put in its place some day. */
+  /** Returns a point-in-time copy, for simulating a rollback. */
   copy(): MemorySnapshotDisk {
     const copy = new MemorySnapshotDisk();
-    for (const [slot, whole] of this.snapshots) copy.snapshots.set(slot, whole);
-    for (const [slot, whole] of this.#sound) copy.#sound.set(slot, whole);
-    copy.#unseen = [...this.#unseen];
+    for (const [slot, snapshot] of this.snapshots) copy.snapshots.set(slot, snapshot);
+    for (const [slot, snapshot] of this.#originals) copy.#originals.set(slot, snapshot);
+    copy.#hidden = [...this.#hidden];
     copy.partialCopy = this.partialCopy;
     copy.isUsed = this.isUsed;
     copy.snapshotsMax = this.snapshotsMax;
@@ -172,15 +166,15 @@ export class MemorySnapshotDisk {
     return copy;
   }
 
-  /** Bytes that are kept. */
+  /** The total size of the snapshots and the partial copy. */
   get bytes(): number {
     let bytes = this.partialCopy?.bytes.length ?? 0;
-    for (const whole of this.snapshots.values()) bytes += whole.bytes.length;
+    for (const snapshot of this.snapshots.values()) bytes += snapshot.bytes.length;
     return bytes;
   }
 
-  #isMended(slot: Slot): boolean {
-    const whole = this.snapshots.get(slot);
-    return whole !== undefined && this.#mended.has(whole);
+  #wasRepaired(slot: Slot): boolean {
+    const snapshot = this.snapshots.get(slot);
+    return snapshot !== undefined && this.#repaired.has(snapshot);
   }
 }

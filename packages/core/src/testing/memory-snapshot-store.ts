@@ -1,3 +1,4 @@
+/** The in-memory SnapshotStore. */
 import { hash } from 'node:crypto';
 import {
   InvalidOptionError,
@@ -22,35 +23,35 @@ import {
   type MemorySnapshot,
 } from './memory-snapshot-disk.ts';
 
-/** Resolves when a medium has done something; never, once its process is gone. */
+/** Resolves when a disk operation completes. Never resolves if the process has crashed. */
 export type IoDelay = () => Promise<void>;
 
-const atOnce: IoDelay = async () => {};
+const noDelay: IoDelay = async () => {};
 
-/** The in-memory twin of a directory of snapshots. For tests and examples. */
+/** Returns a port for snapshots on a `MemorySnapshotDisk`, for tests and examples. */
 export function memorySnapshots(
-  shelf = new MemorySnapshotDisk(),
-  pace = atOnce,
+  disk = new MemorySnapshotDisk(),
+  ioDelay = noDelay,
 ): Port<SnapshotStore> {
-  return { open: async () => new MemorySnapshotStore(shelf, pace) };
+  return { open: async () => new MemorySnapshotStore(disk, ioDelay) };
 }
 
 class MemorySnapshotStore implements SnapshotStore {
-  readonly #shelf: MemorySnapshotDisk;
-  readonly #pace: IoDelay;
-  readonly #opening: number;
-  readonly #writing: { create?: SnapshotWriter; copy?: SnapshotWriter } = {};
-  #closed = false;
+  readonly #disk: MemorySnapshotDisk;
+  readonly #ioDelay: IoDelay;
+  readonly #generation: number;
+  readonly #writers: { create?: SnapshotWriter; copy?: SnapshotWriter } = {};
+  #isClosed = false;
 
-  constructor(shelf: MemorySnapshotDisk, pace: IoDelay) {
-    this.#shelf = shelf;
-    this.#pace = pace;
-    this.#opening = shelf.open();
+  constructor(disk: MemorySnapshotDisk, ioDelay: IoDelay) {
+    this.#disk = disk;
+    this.#ioDelay = ioDelay;
+    this.#generation = disk.open();
   }
 
   async list(): Promise<readonly SnapshotMeta[]> {
-    await this.#pace();
-    const metas = [...this.#shelf.snapshots.values()].map(({ meta }) => meta);
+    await this.#ioDelay();
+    const metas = [...this.#disk.snapshots.values()].map(({ meta }) => meta);
     return metas.sort((a, b) => b.slot - a.slot);
   }
 
@@ -58,114 +59,115 @@ class MemorySnapshotStore implements SnapshotStore {
     return `memory, slot ${slot}`;
   }
 
-  async create(about: SnapshotDescriptor): Promise<SnapshotWriter> {
-    return this.#begin('create', about, undefined);
+  async create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter> {
+    return this.#openWriter('create', descriptor, undefined);
   }
 
   async copy(meta: SnapshotMeta): Promise<SnapshotWriter> {
-    return this.#begin('copy', meta, meta);
+    return this.#openWriter('copy', meta, meta);
   }
 
   async findPartialCopy(): Promise<SnapshotKey | undefined> {
-    const meta = this.#shelf.partialCopy?.meta;
+    const meta = this.#disk.partialCopy?.meta;
     return meta && { slot: meta.slot, digest: meta.digest };
   }
 
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
-    this.#mustBeOpen();
-    const whole = this.#shelf.snapshots.get(meta.slot);
-    if (whole?.meta.digest !== meta.digest) throw new SnapshotGoneError(meta.slot);
-    await this.#pace();
-    mustBeReadable(this.#shelf);
-    return readerOf(this.#shelf, whole, this.#pace);
+    this.#assertOpen();
+    const snapshot = this.#disk.snapshots.get(meta.slot);
+    if (snapshot?.meta.digest !== meta.digest) throw new SnapshotGoneError(meta.slot);
+    await this.#ioDelay();
+    checkReadable(this.#disk);
+    return openReader(this.#disk, snapshot, this.#ioDelay);
   }
 
   async discard(before: Slot): Promise<void> {
-    this.#mustBeOpen();
-    await this.#pace();
+    this.#assertOpen();
+    await this.#ioDelay();
     if (!this.#isCurrent) return;
-    this.#shelf.missedDiscards += 1;
-    mustWork(this.#shelf, 'removal');
-    const slots = [...this.#shelf.snapshots.keys()].filter((slot) => slot < before);
-    this.#shelf.remove(slots, 'discarded');
+    this.#disk.missedDiscards += 1;
+    checkWritable(this.#disk, 'removal');
+    const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
+    this.#disk.remove(slots, 'discarded');
   }
 
   async quarantine({ digest, slot }: SnapshotMeta): Promise<void> {
-    this.#mustBeOpen();
-    const isThere = this.#shelf.snapshots.get(slot)?.meta.digest === digest;
-    if (!isThere || !this.#isCurrent) return;
-    mustWork(this.#shelf, 'removal');
-    this.#shelf.remove([slot], 'quarantined');
+    this.#assertOpen();
+    const exists = this.#disk.snapshots.get(slot)?.meta.digest === digest;
+    if (!exists || !this.#isCurrent) return;
+    checkWritable(this.#disk, 'removal');
+    this.#disk.remove([slot], 'quarantined');
   }
 
   async close(): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
-    await this.#writing.create?.abort();
-    await this.#writing.copy?.suspend();
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    await this.#writers.create?.abort();
+    await this.#writers.copy?.suspend();
   }
 
   get #isCurrent(): boolean {
-    return this.#opening === this.#shelf.generation;
+    return this.#generation === this.#disk.generation;
   }
 
-  #begin(
+  #openWriter(
     kind: 'create' | 'copy',
-    about: SnapshotDescriptor,
-    wanted: SnapshotMeta | undefined,
+    descriptor: SnapshotDescriptor,
+    source: SnapshotMeta | undefined,
   ): SnapshotWriter {
-    this.#mustBeOpen();
-    if (this.#writing[kind] !== undefined) {
-      throw new InvalidOptionError(kind, 'another one is being written; end it first');
+    this.#assertOpen();
+    if (this.#writers[kind] !== undefined) {
+      throw new InvalidOptionError(kind, 'another writer is open; commit or abort it first');
     }
-    mustWork(this.#shelf, kind === 'copy' ? 'copy' : 'save');
-    const ended = (): void => void delete this.#writing[kind];
-    const medium = { shelf: this.#shelf, isCurrent: () => this.#isCurrent, pace: this.#pace };
-    const writer = new MemoryWriter(medium, about, wanted, ended);
-    this.#writing[kind] = writer;
+    checkWritable(this.#disk, kind === 'copy' ? 'copy' : 'save');
+    const onEnd = (): void => void delete this.#writers[kind];
+    const context = { disk: this.#disk, isCurrent: () => this.#isCurrent, ioDelay: this.#ioDelay };
+    const writer = new MemoryWriter(context, descriptor, source, onEnd);
+    this.#writers[kind] = writer;
     return writer;
   }
 
-  #mustBeOpen(): void {
-    if (this.#closed) throw new InvalidOptionError('store', 'this store was closed');
+  #assertOpen(): void {
+    if (this.#isClosed) throw new InvalidOptionError('store', 'the store is closed');
   }
 }
 
-interface Medium {
-  readonly shelf: MemorySnapshotDisk;
+interface WriterContext {
+  readonly disk: MemorySnapshotDisk;
   readonly isCurrent: () => boolean;
-  readonly pace: IoDelay;
+  readonly ioDelay: IoDelay;
 }
 
 class MemoryWriter implements SnapshotWriter {
-  readonly #shelf: MemorySnapshotDisk;
+  readonly #disk: MemorySnapshotDisk;
   readonly #isCurrent: () => boolean;
-  readonly #pace: IoDelay;
-  readonly #about: SnapshotDescriptor;
-  readonly #wanted: SnapshotMeta | undefined;
-  readonly #ended: () => void;
-  #parts: Uint8Array[] = [];
+  readonly #ioDelay: IoDelay;
+  readonly #descriptor: SnapshotDescriptor;
+  /** The metadata of the snapshot being copied. Undefined for a new snapshot. */
+  readonly #source: SnapshotMeta | undefined;
+  readonly #onEnd: () => void;
+  #chunks: Uint8Array[] = [];
   #bytes = 0;
   #isOpen = true;
 
   constructor(
-    { isCurrent, pace, shelf }: Medium,
+    { isCurrent, ioDelay, disk }: WriterContext,
     { layout, membership, slot }: SnapshotDescriptor,
-    wanted: SnapshotMeta | undefined,
-    ended: () => void,
+    source: SnapshotMeta | undefined,
+    onEnd: () => void,
   ) {
-    this.#shelf = shelf;
+    this.#disk = disk;
     this.#isCurrent = isCurrent;
-    this.#pace = pace;
-    this.#about = { slot, membership, layout };
-    this.#wanted = wanted;
-    this.#ended = ended;
-    const { partialCopy } = shelf;
-    if (wanted === undefined) return;
+    this.#ioDelay = ioDelay;
+    this.#descriptor = { slot, membership, layout };
+    this.#source = source;
+    this.#onEnd = onEnd;
+    const { partialCopy } = disk;
+    if (source === undefined) return;
     const isSame =
-      partialCopy?.meta.slot === wanted.slot && partialCopy.meta.digest === wanted.digest;
-    if (isSame) this.#take(partialCopy.bytes);
-    else shelf.partialCopy = undefined;
+      partialCopy?.meta.slot === source.slot && partialCopy.meta.digest === source.digest;
+    if (isSame) this.#append(partialCopy.bytes);
+    else disk.partialCopy = undefined;
   }
 
   get bytes(): number {
@@ -173,97 +175,99 @@ class MemoryWriter implements SnapshotWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    await this.#pace();
-    this.#mustFit(bytes.length);
-    this.#take(bytes.slice());
-    if (this.#wanted === undefined || !this.#isCurrent()) return;
-    this.#shelf.partialCopy = { meta: this.#wanted, bytes: Buffer.concat(this.#parts) };
+    await this.#ioDelay();
+    this.#reserve(bytes.length);
+    this.#append(bytes.slice());
+    if (this.#source === undefined || !this.#isCurrent()) return;
+    this.#disk.partialCopy = { meta: this.#source, bytes: Buffer.concat(this.#chunks) };
   }
 
   async commit(): Promise<SnapshotMeta> {
-    const shelf = this.#shelf;
-    const bytes = concatBytes(this.#parts, this.#bytes);
+    const disk = this.#disk;
+    const bytes = concatBytes(this.#chunks, this.#bytes);
     const digest = hash('sha256', bytes);
-    const meta: SnapshotMeta = { ...this.#about, bytes: bytes.length, digest };
-    if (this.#wanted !== undefined && this.#wanted.digest !== digest) {
-      await this.#pace();
+    const meta: SnapshotMeta = { ...this.#descriptor, bytes: bytes.length, digest };
+    if (this.#source !== undefined && this.#source.digest !== digest) {
+      await this.#ioDelay();
       await this.abort();
-      throw new SnapshotCorruptError('memory', 0, 'a copy that is not what it was to be');
+      throw new SnapshotCorruptError('memory', 0, 'the copy does not match its digest');
     }
-    const whole: MemorySnapshot = { meta, bytes };
+    const snapshot: MemorySnapshot = { meta, bytes };
     if (this.#isCurrent()) {
-      shelf.committing.add(whole);
-      shelf.onCommit();
+      disk.committing.add(snapshot);
+      disk.onCommit();
     }
-    await this.#pace();
-    shelf.committing.delete(whole);
-    this.#mustCommit(whole);
+    await this.#ioDelay();
+    disk.committing.delete(snapshot);
+    this.#checkCommit(snapshot);
     this.#end();
     if (!this.#isCurrent()) return meta;
-    if (this.#wanted !== undefined) shelf.partialCopy = undefined;
-    shelf.put(whole);
-    shelf.on.committed(this.#work);
+    if (this.#source !== undefined) disk.partialCopy = undefined;
+    disk.put(snapshot);
+    disk.on.committed(this.#operation);
     return meta;
   }
 
   async abort(): Promise<void> {
     if (!this.#isOpen) return;
     this.#end();
-    if (this.#wanted !== undefined && this.#isCurrent()) this.#shelf.partialCopy = undefined;
+    if (this.#source !== undefined && this.#isCurrent()) this.#disk.partialCopy = undefined;
   }
 
   async suspend(): Promise<void> {
     if (this.#isOpen) this.#end();
   }
 
-  get #work(): 'copy' | 'save' {
-    return this.#wanted === undefined ? 'save' : 'copy';
+  get #operation(): 'copy' | 'save' {
+    return this.#source === undefined ? 'save' : 'copy';
   }
 
-  #mustFit(bytes: number): void {
-    const shelf = this.#shelf;
-    mustWork(shelf, this.#work);
-    if (bytes > shelf.bytesFree) {
-      shelf.on.faultHit('full', this.#work);
-      throw new StorageError('RSL_STORAGE_FULL', 'this shelf has no room');
+  #reserve(bytes: number): void {
+    const disk = this.#disk;
+    checkWritable(disk, this.#operation);
+    if (bytes > disk.bytesFree) {
+      disk.on.faultHit('full', this.#operation);
+      throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }
-    shelf.bytesFree -= bytes;
+    disk.bytesFree -= bytes;
   }
 
-  /** Its end has to fit as well; when its name cannot be made durable it may still be there. */
-  #mustCommit(whole: MemorySnapshot): void {
-    const shelf = this.#shelf;
-    if (shelf.failure !== undefined && this.#isCurrent()) {
-      if (shelf.keepsFailedCommit && this.#wanted !== undefined) shelf.partialCopy = undefined;
-      shelf.failCommit(whole);
+  /** Applies injected faults to a commit, which must also fit the snapshot's trailer. */
+  #checkCommit(snapshot: MemorySnapshot): void {
+    const disk = this.#disk;
+    if (disk.failure !== undefined && this.#isCurrent()) {
+      if (disk.keepsFailedCommit && this.#source !== undefined) disk.partialCopy = undefined;
+      disk.failCommit(snapshot);
     }
-    this.#mustFit(endBytes);
+    this.#reserve(trailerBytes);
   }
 
-  #take(bytes: Uint8Array): void {
-    this.#parts.push(bytes);
+  #append(bytes: Uint8Array): void {
+    this.#chunks.push(bytes);
     this.#bytes += bytes.length;
   }
 
   #end(): void {
     this.#isOpen = false;
-    this.#ended();
+    this.#onEnd();
   }
 }
 
-/** What a snapshot needs beside its content. */
-const endBytes = 56;
+const trailerBytes = 56;
 
-/** So much has a checksum of its own. */
+/** The granularity of simulated checksums. */
 const chunkBytes = 512;
 
-function mustWork({ failure, on }: MemorySnapshotDisk, work: SnapshotDiskOperation): void {
+function checkWritable(
+  { failure, on }: MemorySnapshotDisk,
+  operation: SnapshotDiskOperation,
+): void {
   if (failure === undefined) return;
-  on.faultHit('failure', work);
+  on.faultHit('failure', operation);
   throw failure;
 }
 
-function mustBeReadable({ on, readFailure }: MemorySnapshotDisk): void {
+function checkReadable({ on, readFailure }: MemorySnapshotDisk): void {
   if (readFailure === undefined) return;
   on.faultHit('readError', 'read');
   throw readFailure;
@@ -272,47 +276,47 @@ function mustBeReadable({ on, readFailure }: MemorySnapshotDisk): void {
 const digests = new WeakMap<Uint8Array, string>();
 
 function digestOf(bytes: Uint8Array): string {
-  const known = digests.get(bytes) ?? hash('sha256', bytes);
-  digests.set(bytes, known);
-  return known;
+  const digest = digests.get(bytes) ?? hash('sha256', bytes);
+  digests.set(bytes, digest);
+  return digest;
 }
 
-function readerOf(
-  shelf: MemorySnapshotDisk,
+function openReader(
+  disk: MemorySnapshotDisk,
   opened: MemorySnapshot,
-  pace: IoDelay,
+  ioDelay: IoDelay,
 ): SnapshotReader {
   const { meta } = opened;
-  let last = opened;
-  shelf.openSlots = [...shelf.openSlots, meta.slot];
-  /** What rots while it is open is bad; what is removed can be read all the same. */
-  const current = async (): Promise<MemorySnapshot> => {
-    await pace();
-    mustBeReadable(shelf);
-    const now = shelf.snapshots.get(meta.slot);
-    if (now?.meta.digest === meta.digest) last = now;
-    return last;
+  let latest = opened;
+  disk.openSlots = [...disk.openSlots, meta.slot];
+  // A reader sees corruption that happens after it opens, but is unaffected by removal.
+  const readSnapshot = async (): Promise<MemorySnapshot> => {
+    await ioDelay();
+    checkReadable(disk);
+    const stored = disk.snapshots.get(meta.slot);
+    if (stored?.meta.digest === meta.digest) latest = stored;
+    return latest;
   };
-  const corrupt = (offset: number): SnapshotCorruptError => {
-    shelf.on.faultHit('corruption', 'read');
-    return new SnapshotCorruptError('memory', offset, 'not the content that was committed');
+  const reportCorruption = (offset: number): SnapshotCorruptError => {
+    disk.on.faultHit('corruption', 'read');
+    return new SnapshotCorruptError('memory', offset, 'the content fails its checksum');
   };
   return {
     meta,
     async read(offset, bytesMax) {
-      const { bytes, corruptOffsets = [] } = await current();
+      const { bytes, corruptOffsets = [] } = await readSnapshot();
       const from = offset - (offset % chunkBytes);
-      const bad = corruptOffsets.find((at) => at >= from && at < offset + bytesMax);
-      if (bad !== undefined) throw corrupt(bad);
+      const corruptOffset = corruptOffsets.find((i) => i >= from && i < offset + bytesMax);
+      if (corruptOffset !== undefined) throw reportCorruption(corruptOffset);
       return bytes.slice(offset, offset + bytesMax);
     },
     async verify() {
-      const { bytes } = await current();
-      if (digestOf(bytes) !== meta.digest) throw corrupt(0);
+      const { bytes } = await readSnapshot();
+      if (digestOf(bytes) !== meta.digest) throw reportCorruption(0);
     },
     async close() {
-      const at = shelf.openSlots.indexOf(meta.slot);
-      shelf.openSlots = shelf.openSlots.filter((_, i) => i !== at);
+      const index = disk.openSlots.indexOf(meta.slot);
+      disk.openSlots = disk.openSlots.filter((_, i) => i !== index);
     },
   };
 }

@@ -1,3 +1,4 @@
+/** The in-memory Transport between replicas. */
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -13,8 +14,10 @@ import type {
 } from '../ports/transport.ts';
 import { concatBytes } from './concat-bytes.ts';
 
-/** Decides the fate of one frame: when it arrives, in milliseconds; never, or more than once. The
- * first arrival is the one that the sender's queue waits for. */
+/**
+ * Returns the delay, in milliseconds, of each delivery of a frame. An empty array drops the frame,
+ * and several entries duplicate it. The first entry decides when it leaves the sender's queue.
+ */
 export type DeliveryPolicy = (
   from: ReplicaId,
   to: ReplicaId,
@@ -22,26 +25,26 @@ export type DeliveryPolicy = (
   frame: Uint8Array,
 ) => readonly number[];
 
-/** What becomes of frames: all arrive, once and in order, unless given. */
+/** Controls delivery on a `MemoryNetwork`. By default, every frame arrives once and in order. */
 export interface MemoryNetworkOptions {
-  /** Runs something in the network after a while; the receiver's clock unless given. */
+  /** Calls `run` after a delay. By default, delays are ignored and it runs on the next turn. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
-  /** Every frame arrives once and at once unless given. */
+  /** Defaults to one delivery with no delay. */
   readonly deliveryDelays?: DeliveryPolicy;
-  /** A frame arrives also on a later connection of the same two replicas; false unless given. */
+  /** Lets a frame arrive on a later connection between the same replicas. Defaults to false. */
   readonly deliverAfterReconnect?: boolean;
 }
 
 /**
- * The in-memory twin of a network: transports of one process that find each other by any string as
- * address, under the name `memory`. For tests, examples and the simulator.
+ * Connects transports within one process, for tests, examples and the simulator. Any string is a
+ * valid address; members list it under the key `memory`.
  */
 export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
   readonly transports = new Map<string, MemoryTransport>();
-  /** Frames under way survive their sender and their connection, as they may in a network. */
+  /** See `MemoryNetworkOptions`. */
   readonly deliverAfterReconnect: boolean;
-  /** Whether these two can hear each other at all; a connection breaks when they cannot. */
+  /** Test hook for partitions. Call `updateConnections` after its result changes. */
   isReachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
 
   constructor(options: MemoryNetworkOptions = {}) {
@@ -49,19 +52,19 @@ export class MemoryNetwork {
     this.deliverAfterReconnect = options.deliverAfterReconnect ?? false;
   }
 
-  /** Runs something in the network after a while. */
+  /** Calls `run` through the `schedule` option, or on the next turn of `clock`. */
   schedule(delayMs: number, clock: Clock, run: () => void): void {
     const { schedule } = this.#options;
     if (schedule !== undefined) schedule(delayMs, run);
     else clock.defer(run);
   }
 
-  /** When this frame arrives, in milliseconds; never, or more than once. */
+  /** Applies the network's `DeliveryPolicy` to a frame. */
   deliveryDelays(from: ReplicaId, to: ReplicaId, lane: Lane, frame: Uint8Array): readonly number[] {
     return this.#options.deliveryDelays?.(from, to, lane, frame) ?? [0];
   }
 
-  /** Connects whoever can be, and disconnects whoever cannot hear the other any more. */
+  /** Disconnects unreachable peers and connects reachable ones. */
   updateConnections(): void {
     for (const a of this.endpoints()) {
       for (const link of a.links.values()) {
@@ -72,25 +75,24 @@ export class MemoryNetwork {
       for (const { id, addresses } of a.knownPeers) this.#connect(a, id, addresses.memory);
   }
 
-  /** A frame that was held back arrives now, if there is a connection. */
+  /** Delivers a frame immediately if the replicas are connected, such as one a test held back. */
   deliver(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
     this.findReceiver(from, to)?.receive(from, frame);
   }
 
-  /** The most bytes that this replica has queued for any one peer. */
+  /** Returns the size in bytes of the replica's longest send queue. */
   queuedBytesMax(id: ReplicaId): number {
-    let most = 0;
+    let max = 0;
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {
         if (endpoint.local.id !== id) continue;
-        for (const peer of endpoint.knownPeers)
-          most = Math.max(most, endpoint.queuedBytes(peer.id));
+        for (const peer of endpoint.knownPeers) max = Math.max(max, endpoint.queuedBytes(peer.id));
       }
     }
-    return most;
+    return max;
   }
 
-  /** The connection of these two breaks, with what is on its way in it; `settle` makes another. */
+  /** Resets the connection between two replicas. `updateConnections` reconnects them. */
   disconnect(a: ReplicaId, b: ReplicaId): void {
     for (const endpoint of this.endpoints()) {
       const peer = endpoint.local.id === a ? endpoint.links.get(b) : undefined;
@@ -98,7 +100,7 @@ export class MemoryNetwork {
     }
   }
 
-  /** Replica `to`, if it has a connection with replica `from` now. */
+  /** Returns the endpoint of replica `to` if it is connected to replica `from`. */
   findReceiver(from: ReplicaId, to: ReplicaId): MemoryEndpoint | undefined {
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {
@@ -108,7 +110,7 @@ export class MemoryNetwork {
     return undefined;
   }
 
-  /** Every group that any transport serves. */
+  /** Yields the endpoints of all transports. */
   *endpoints(): Iterable<MemoryEndpoint> {
     for (const transport of this.transports.values()) yield* transport.endpoints.values();
   }
@@ -116,14 +118,14 @@ export class MemoryNetwork {
   #connect(a: MemoryEndpoint, id: ReplicaId, address: string | undefined): void {
     const b = this.transports.get(address ?? '')?.endpoints.get(a.local.group);
     if (b === undefined || b === a || b.local.id !== id || a.local.id === id) return;
-    // Whoever was told of the last connection may have closed this very one.
+    // A handler for an earlier connection event may have closed this endpoint.
     if (a.isClosed) return;
     if (a.links.has(id) || b.links.has(a.local.id)) return;
     if (this.isReachable(a.local.id, id)) a.link(b);
   }
 }
 
-/** A transport on a network in memory, at `address`. */
+/** Returns a port for a transport that listens on `network` at `address`. */
 export function memoryTransport(
   network: MemoryNetwork,
   address: string,
@@ -153,7 +155,7 @@ export class MemoryTransport implements Transport {
 
   open(local: LocalIdentity, on: TransportEvents): Endpoint {
     if (this.endpoints.has(local.group)) {
-      throw new InvalidOptionError('group', `${local.group} is open already`);
+      throw new InvalidOptionError('group', `${local.group} is already open`);
     }
     const endpoint = new MemoryEndpoint(this, local, on);
     this.endpoints.set(local.group, endpoint);
@@ -173,14 +175,14 @@ export class MemoryTransport implements Transport {
 export class MemoryEndpoint implements Endpoint {
   readonly local: LocalIdentity;
   readonly links = new Map<ReplicaId, MemoryEndpoint>();
-  /** Which connection with a peer it is: another one carries no frames of this one. */
-  readonly #connections = new Map<ReplicaId, number>();
+  /** Counts connections per peer, to recognize frames that were sent on an earlier one. */
+  readonly #connectionCounts = new Map<ReplicaId, number>();
   knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
   readonly #on: TransportEvents;
   readonly #queues = new Map<ReplicaId, Record<Lane, number>>();
-  readonly #refused = new Set<ReplicaId>();
-  #closed = false;
+  readonly #awaitingDrain = new Set<ReplicaId>();
+  #isClosed = false;
 
   constructor(transport: MemoryTransport, local: LocalIdentity, on: TransportEvents) {
     this.#transport = transport;
@@ -199,29 +201,30 @@ export class MemoryEndpoint implements Endpoint {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const queue = this.#queueTo(to);
-    const full = queue[lane] + bytes > limits.sendQueueBytesMax;
-    if (peer === undefined || full || bytes > limits.frameBytesMax) {
-      this.#refused.add(to);
+    const isFull = queue[lane] + bytes > limits.sendQueueBytesMax;
+    if (peer === undefined || isFull || bytes > limits.frameBytesMax) {
+      this.#awaitingDrain.add(to);
       if (peer !== undefined && queue[lane] === 0)
-        network.schedule(0, clock, () => this.#sent(to, lane, 0));
+        network.schedule(0, clock, () => this.#dequeue(to, lane, 0));
       return false;
     }
     const frame = concatBytes(parts, bytes);
     queue[lane] += bytes;
-    const connection = this.#connections.get(to);
+    const connection = this.#connectionCounts.get(to);
     const delays = network.deliveryDelays(this.local.id, to, lane, frame);
-    // The way to its end takes the queue's room until the first copy has arrived, or is lost.
+    // The frame occupies the queue until its first copy arrives or is lost.
     for (let i = 0; i < delays.length; i += 1) {
       network.schedule(delays[i] as number, clock, () => {
-        if (i === 0) this.#sent(to, lane, bytes);
-        const stands = this.links.get(to) === peer && this.#connections.get(to) === connection;
-        if (!stands && !network.deliverAfterReconnect) return;
-        const receiver = stands ? peer : network.findReceiver(this.local.id, to);
+        if (i === 0) this.#dequeue(to, lane, bytes);
+        const isSameLink =
+          this.links.get(to) === peer && this.#connectionCounts.get(to) === connection;
+        if (!isSameLink && !network.deliverAfterReconnect) return;
+        const receiver = isSameLink ? peer : network.findReceiver(this.local.id, to);
         if (receiver !== undefined)
           receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
       });
     }
-    if (delays.length === 0) network.schedule(0, clock, () => this.#sent(to, lane, bytes));
+    if (delays.length === 0) network.schedule(0, clock, () => this.#dequeue(to, lane, bytes));
     return true;
   }
 
@@ -231,34 +234,34 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    // First: whoever is told may do what connects the others anew.
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    // Deregister first: a handler of the `down` event may trigger reconnection.
     this.#transport.endpoints.delete(this.local.group);
     for (const peer of this.links.values()) this.unlink(peer);
   }
 
   get isClosed(): boolean {
-    return this.#closed;
+    return this.#isClosed;
   }
 
   link(peer: MemoryEndpoint): void {
     const { id } = peer.local;
-    this.#connections.set(id, (this.#connections.get(id) ?? 0) + 1);
-    peer.#connections.set(this.local.id, (peer.#connections.get(this.local.id) ?? 0) + 1);
+    this.#connectionCounts.set(id, (this.#connectionCounts.get(id) ?? 0) + 1);
+    peer.#connectionCounts.set(this.local.id, (peer.#connectionCounts.get(this.local.id) ?? 0) + 1);
     this.links.set(id, peer);
     peer.links.set(this.local.id, this);
-    this.#announce(peer, true);
-    // Whoever is told may send at once, and the connection break with that frame.
-    if (this.links.get(id) === peer) peer.#announce(this, true);
+    this.#emitPeer(peer, true);
+    // The handler may have sent a frame that broke the connection.
+    if (this.links.get(id) === peer) peer.#emitPeer(this, true);
   }
 
   unlink(peer: MemoryEndpoint): void {
     if (this.links.get(peer.local.id) !== peer) return;
     this.links.delete(peer.local.id);
     peer.links.delete(this.local.id);
-    this.#announce(peer, false);
-    peer.#announce(this, false);
+    this.#emitPeer(peer, false);
+    peer.#emitPeer(this, false);
   }
 
   receive(from: ReplicaId, frame: Uint8Array): void {
@@ -266,16 +269,16 @@ export class MemoryEndpoint implements Endpoint {
     if (sender !== undefined) this.#receive(sender, frame.slice());
   }
 
-  #announce({ local }: MemoryEndpoint, up: boolean): void {
-    if (this.#closed) return;
+  #emitPeer({ local }: MemoryEndpoint, up: boolean): void {
+    if (this.#isClosed) return;
     const { id, store, instance } = local;
     this.#on.peer({ id, store, instance }, up);
-    if (up && this.#refused.delete(id)) this.#on.drain(id);
+    if (up && this.#awaitingDrain.delete(id)) this.#on.drain(id);
   }
 
   #receive(from: MemoryEndpoint, frame: Uint8Array): void {
     const { id, store } = from.local;
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     try {
       this.#on.frame({ id, store }, frame);
     } catch {
@@ -283,18 +286,18 @@ export class MemoryEndpoint implements Endpoint {
     }
   }
 
-  /** Bytes in each lane that wait for their way to that peer. */
+  /** Returns the bytes queued for a peer, per lane. */
   #queueTo(to: ReplicaId): Record<Lane, number> {
-    const known = this.#queues.get(to);
-    if (known !== undefined) return known;
+    const existing = this.#queues.get(to);
+    if (existing !== undefined) return existing;
     const queue = { votes: 0, bulk: 0 };
     this.#queues.set(to, queue);
     return queue;
   }
 
-  #sent(to: ReplicaId, lane: Lane, bytes: number): void {
+  #dequeue(to: ReplicaId, lane: Lane, bytes: number): void {
     const queue = this.#queueTo(to);
     queue[lane] = Math.max(0, queue[lane] - bytes);
-    if (!this.#closed && this.links.has(to) && this.#refused.delete(to)) this.#on.drain(to);
+    if (!this.#isClosed && this.links.has(to) && this.#awaitingDrain.delete(to)) this.#on.drain(to);
   }
 }

@@ -1,7 +1,8 @@
+/** Reproducible random numbers for tests and the simulator. */
 import { crc32 } from 'node:zlib';
 import type { Random } from '../ports/random.ts';
 
-/** The same numbers for the same seed, everywhere: SplitMix32. For tests, not for secrets. */
+/** SplitMix32: a seed gives the same sequence on every platform. Not cryptographically secure. */
 export class SeededRandom implements Random {
   #state: number;
 
@@ -15,19 +16,19 @@ export class SeededRandom implements Random {
     return (this.#next() * 2 ** 21 + (this.#next() >>> 11)) % limit;
   }
 
-  /** True `percent` times in a hundred. */
+  /** Returns true with a probability of `percent` / 100. */
   chance(percent: number): boolean {
     return this.#next() < (percent / 100) * 2 ** 32;
   }
 
-  /** Numbers of its own for one purpose: what others draw changes nothing. */
-  fork(purpose: string): SeededRandom {
-    return new SeededRandom(crc32(purpose, this.#state));
+  /** Derives an independent generator from the current state and a label, without advancing. */
+  fork(label: string): SeededRandom {
+    return new SeededRandom(crc32(label, this.#state));
   }
 
-  /** One of them, all with the same chance. */
-  pick<T>(from: readonly T[]): T {
-    return from[this.nextInt(from.length)] as T;
+  /** Returns a uniformly chosen element. `items` must not be empty. */
+  pick<T>(items: readonly T[]): T {
+    return items[this.nextInt(items.length)] as T;
   }
 
   #next(): number {

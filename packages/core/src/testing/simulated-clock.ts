@@ -8,7 +8,7 @@ const callbackMs = 0.01;
 
 /**
  * Simulated time for ordinary async tests. Give one instance to every replica and client of a test.
- * Callbacks from `soon` run on the real event loop. When none is pending, the clock jumps to its
+ * Callbacks from `defer` run on the real event loop. When none is pending, the clock jumps to its
  * next timer, so an election timeout costs no real time and a slow machine cannot cause one.
  *
  * The clock does not know about real I/O and would run ahead of it. Use it with the in-memory ports
@@ -65,15 +65,15 @@ export class SimulatedClock implements Clock {
   }
 
   /**
-   * Resolves once `holds` returns true; it is called after every turn of the event loop. Rejects if
-   * `holds` throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
+   * Resolves once `condition` returns true; it is called after every turn of the event loop.
+   * Rejects if it throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
    */
-  until(what: string, holds: () => boolean, timeoutMs = 20_000): Promise<void> {
+  until(what: string, condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#nowMs + timeoutMs;
     return new Promise((resolve, reject) => {
       const check = (): void => {
         try {
-          if (holds()) resolve();
+          if (condition()) resolve();
           else if (this.#nowMs < deadlineMs) return;
           else throw new Error(`waited ${timeoutMs} ms of simulated time for: ${what}`);
         } catch (error) {

@@ -1,8 +1,9 @@
+/** Runs a state machine as a replica would, but without consensus, for testing layers. */
 import { sealBatch } from '../codec/batch.ts';
 import { encodeSegment, type SegmentSession } from '../codec/segment.ts';
 import { StateMachineRunner } from '../application/state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
-import { type SnapshotSource, restoreStateMachine } from '../engine/recovery.ts';
+import { type SnapshotSource, restoreStateMachine } from '../application/restore.ts';
 import { LocalReplicatedState } from '../application/replicated-state.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -12,123 +13,126 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { encodeControl } from '../sessions/control.ts';
 import type { SessionKey } from '../sessions/session-key.ts';
 
-/** Decided slots, as a log has them: what stays when a lone machine is started again. */
+/** A log of decided values. Reuse it to restart a `StandaloneMachine`. */
 export class StandaloneLog {
   readonly #values = new Map<Slot, Value>();
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
 
-  /** Decides the next slot. */
+  /** Stores `value` in the next slot and returns that slot. */
   append(value: Value): Slot {
     this.lastSlot += 1;
     this.#values.set(this.lastSlot, value);
     return this.lastSlot;
   }
 
-  /** Slots below `before` are gone. */
+  /** Deletes the slots below `before`. */
   truncate(before: Slot): void {
     for (; this.firstSlot < before; this.firstSlot += 1) this.#values.delete(this.firstSlot);
     this.lastSlot = Math.max(this.lastSlot, this.firstSlot - 1);
   }
 
-  /** As it is now, for another machine. */
+  /** Returns a point-in-time copy. */
   copy(): StandaloneLog {
-    const other = new StandaloneLog();
-    for (const [slot, value] of this.#values) other.#values.set(slot, value);
-    other.firstSlot = this.firstSlot;
-    other.lastSlot = this.lastSlot;
-    return other;
+    const copy = new StandaloneLog();
+    for (const [slot, value] of this.#values) copy.#values.set(slot, value);
+    copy.firstSlot = this.firstSlot;
+    copy.lastSlot = this.lastSlot;
+    return copy;
   }
 
-  /** Of the values that are kept. */
+  /** The total size of the retained values. */
   get bytes(): number {
     return [...this.#values.values()].reduce((sum, { bytes }) => sum + bytes.length, 0);
   }
 
-  /** As `LogStore.read`, with no bound of bytes. */
+  /** Like `LogStore.read`, without a byte limit. */
   async read(from: Slot, to: Slot): Promise<{ slot: Slot; ballot: undefined; value: Value }[]> {
-    const found = [];
+    const values = [];
     for (let slot = from; slot <= to; slot += 1) {
       const value = this.#values.get(slot);
       if (value === undefined) break;
-      found.push({ slot, ballot: undefined, value });
+      values.push({ slot, ballot: undefined, value });
     }
-    return found;
+    return values;
   }
 }
 
 /**
- * A state machine that slots are executed on as in a replica, sessions and group time included,
- * with no protocol around it: for tests of what is done beside the state machine.
+ * Executes slots on a state machine exactly as a replica does, including sessions and group time,
+ * but without the protocol. Each new slot advances group time by one millisecond.
  */
 export class StandaloneMachine {
   readonly log: StandaloneLog;
   readonly state: ReplicatedState;
   readonly #machine: StateMachine;
-  readonly #execution: StateMachineRunner;
-  #kept: SnapshotSource | undefined;
+  readonly #runner: StateMachineRunner;
+  #snapshots: SnapshotSource | undefined;
 
   constructor(machine: StateMachine, log = new StandaloneLog()) {
     this.log = log;
     this.#machine = machine;
     const proposals = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
-    this.#execution = new StateMachineRunner(machine, 1, proposals);
-    this.state = new LocalReplicatedState(this.#execution, machine);
+    this.#runner = new StateMachineRunner(machine, 1, proposals);
+    this.state = new LocalReplicatedState(this.#runner, machine);
   }
 
-  /** As a replica starts: what was kept, then what the log has behind it. */
-  async start(kept?: SnapshotSource): Promise<void> {
-    this.#kept = kept;
+  /** Recovers as a replica does: loads a snapshot, if any, and replays the log after it. */
+  async start(snapshots?: SnapshotSource): Promise<void> {
+    this.#snapshots = snapshots;
     const { firstSlot, lastSlot: decidedThrough } = this.log;
     const restored = { firstSlot, decidedThrough };
-    await restoreStateMachine(this.log, restored, this.#machine, this.#execution, kept);
+    await restoreStateMachine(this.log, restored, this.#machine, this.#runner, snapshots);
   }
 
-  /** The next slot: these commands of somebody else's, a millisecond after the slot before. */
+  /** Executes commands in the next slot, as if another replica had proposed them. */
   execute(...commands: readonly (Uint8Array | string)[]): Slot {
-    return this.executeValue(this.#seal(commands, undefined));
+    return this.executeValue(this.#sealCommands(commands, undefined));
   }
 
-  /** The same under a session. */
+  /** Like `execute`, but within a session. */
   executeInSession(session: SegmentSession, ...commands: readonly (Uint8Array | string)[]): Slot {
-    return this.executeValue(this.#seal(commands, session));
+    return this.executeValue(this.#sealCommands(commands, session));
   }
 
-  /** In a slot of its own; `ttlMs`: led time, in milliseconds. */
+  /** Opens a session in the next slot. `ttlMs` is measured in leader time. */
   openSession(ttlMs: number): SessionKey {
-    const word = encodeControl({ kind: 'open', ttlMs });
+    const control = encodeControl({ kind: 'open', ttlMs });
     const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
-    const slot = this.executeValue(this.#sealed([encodeSegment(header, [word])]));
+    const slot = this.executeValue(this.#sealSegments([encodeSegment(header, [control])]));
     return { slot, offset: 0 };
   }
 
-  /** What the session keeps of this sequence. */
+  /** Returns the result that the session has cached for `sequence`. */
   resultOf({ slot, offset }: SessionKey, sequence: number): Uint8Array | undefined {
-    const all = [...this.#execution.sessions.all()];
-    return all.find((one) => one.slot === slot && one.offset === offset)?.resultOf(sequence);
+    const sessions = [...this.#runner.sessions.all()];
+    return sessions.find((s) => s.slot === slot && s.offset === offset)?.resultOf(sequence);
   }
 
-  /** A slot that the log has already. */
+  /** Executes a slot that is already in the log. */
   replay(slot: Slot, value: Value): void {
-    this.#execution.execute(slot, value, true);
-    this.#kept?.onExecuted(slot, value);
+    this.#runner.execute(slot, value, true);
+    this.#snapshots?.onExecuted(slot, value);
   }
 
-  /** The next slot has this sealed batch. */
+  /** Appends a sealed batch to the log and executes it. */
   executeValue(value: Value): Slot {
     const slot = this.log.append(value);
     this.replay(slot, value);
     return slot;
   }
 
-  #seal(commands: readonly (Uint8Array | string)[], session: SegmentSession | undefined): Value {
+  #sealCommands(
+    commands: readonly (Uint8Array | string)[],
+    session: SegmentSession | undefined,
+  ): Value {
     const header = { origin: 9, epoch: 1, firstSequence: 1, session };
-    const bytes = commands.map((one) => (typeof one === 'string' ? Buffer.from(one) : one));
-    return this.#sealed(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
+    const bytes = commands.map((c) => (typeof c === 'string' ? Buffer.from(c) : c));
+    return this.#sealSegments(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
   }
 
-  #sealed(segments: readonly Uint8Array[]): Value {
-    const stampMs = this.#execution.timeMs + 1;
+  #sealSegments(segments: readonly Uint8Array[]): Value {
+    const stampMs = this.#runner.timeMs + 1;
     return sealBatch(stampMs, { configuration: 1, round: 1, proposer: 1 }, segments);
   }
 }

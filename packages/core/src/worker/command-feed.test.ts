@@ -1,3 +1,4 @@
+/** Tests what CommandFeed writes to the ring, and when it holds commands back. */
 import { expect, test } from 'vitest';
 import { sealBatch } from '../codec/batch.ts';
 import { LocalApplication } from '../application/local-application.ts';
@@ -21,13 +22,13 @@ import {
 
 const clock: Clock = { nowMs: () => 0, wallMs: () => 0, everyMs: () => () => {}, defer() {} };
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
-const nobody = { result() {}, error() {} };
+const ignoreResults = { result() {}, error() {} };
 
-function stage(given: Partial<Limits> = {}) {
-  const limits = { ...defaultLimits, batchCommandsMax: 2, ...given };
+function createFixture(overrides: Partial<Limits> = {}) {
+  const limits = { ...defaultLimits, batchCommandsMax: 2, ...overrides };
   const memory = allocateRing(4_096);
-  const board = allocateSharedStatus(3);
-  const word = new SharedArrayBuffer(4);
+  const statusMemory = allocateSharedStatus(3);
+  const creditMemory = new SharedArrayBuffer(4);
   const timings = defaultTimings;
   const application = new LocalApplication({
     self: 1,
@@ -45,123 +46,131 @@ function stage(given: Partial<Limits> = {}) {
     engine: () => undefined,
   });
   const ring = new RingWriter(memory, () => undefined);
-  const credit = new StagingCredit(word, limits.stagedBytesMax);
-  const parts = { application, ring, sharedStatus: new SharedStatusReader(board), credit, limits };
-  const feed = new CommandFeed(parts, 0);
-  const staged = new StagedSegments(7, word);
+  const credit = new StagingCredit(creditMemory, limits.stagedBytesMax);
+  const options = {
+    application,
+    ring,
+    sharedStatus: new SharedStatusReader(statusMemory),
+    credit,
+    limits,
+  };
+  const feed = new CommandFeed(options, 0);
+  const staged = new StagedSegments(7, creditMemory);
   const reader = new RingReader(memory);
-  const outlook = new SharedStatusWriter(board);
+  const statusWriter = new SharedStatusWriter(statusMemory);
   return {
     application,
     feed,
     staged,
-    lead: (round: number) =>
-      outlook.writeLeaderInfo({ ballot: ballot(round), refusesCommands: false }),
-    propose: (bytes: number) => application.propose([new Uint8Array(bytes)], nobody, 1e9),
-    /** What comes out at the other end. */
-    take: (): string[] => {
-      const seen: string[] = [];
+    setLeader: (round: number) =>
+      statusWriter.writeLeaderInfo({ ballot: ballot(round), refusesCommands: false }),
+    propose: (bytes: number) => application.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
+    /** Drains the ring as the engine would, and describes each record. */
+    drain: (): string[] => {
+      const records: string[] = [];
       while (
         reader.read((kind, bytes) => {
           if (kind === segmentRecordKind) {
-            const { ballot: of, segment } = readSegment(bytes);
-            staged.add(of, segment);
-            seen.push(`commands in ${of.round}`);
+            const { ballot: segmentBallot, segment } = readSegment(bytes);
+            staged.add(segmentBallot, segment);
+            records.push(`commands in ${segmentBallot.round}`);
           } else if (kind === progressRecordKind)
-            seen.push(`executed ${readProgress(bytes).executedThrough}`);
-          else if (kind === readRecordKind) seen.push(`read ${readNumber(bytes)}`);
-          else if (kind === cancelReadRecordKind) seen.push(`forget ${readNumber(bytes)}`);
+            records.push(`executed ${readProgress(bytes).executedThrough}`);
+          else if (kind === readRecordKind) records.push(`read ${readNumber(bytes)}`);
+          else if (kind === cancelReadRecordKind) records.push(`cancel ${readNumber(bytes)}`);
         })
       );
-      return seen;
+      return records;
     },
   };
 }
 
 const batch = (round: number) => sealBatch(0, ballot(round), []);
 
-test('commands are taken for the leader that the engine shows, and for none wait here', () => {
-  const { application, feed, lead, propose, take } = stage();
+test('binds commands to the current leader and holds them while there is none', () => {
+  const { application, feed, setLeader, propose, drain } = createFixture();
   propose(1);
   feed.pump();
-  expect(take()).toEqual([]);
+  expect(drain()).toEqual([]);
   expect(application.commands.queuedCount).toBe(1);
-  lead(1);
+  setLeader(1);
   feed.pump();
-  lead(2);
+  setLeader(2);
   propose(1);
   feed.pump();
-  expect(take()).toEqual(['commands in 1', 'commands in 2']);
+  expect(drain()).toEqual(['commands in 1', 'commands in 2']);
 });
 
-test('what a leader did not get executed is given to the next, not before that is known', () => {
-  const { application, feed, lead, propose, take } = stage();
-  lead(1);
+test('resends a command to the next leader only once it can no longer execute', () => {
+  const { application, feed, setLeader, propose, drain } = createFixture();
+  setLeader(1);
   propose(1);
   feed.pump();
-  lead(2);
+  setLeader(2);
   feed.pump();
-  expect(take()).toEqual(['commands in 1']);
-  // A batch of a higher ballot, without the command: now it never will be executed.
+  expect(drain()).toEqual(['commands in 1']);
+  // A batch from a higher ballot proves that the first attempt will never execute.
   application.execute(1, batch(2));
   feed.pump();
-  expect(take()).toEqual(['executed 1', 'commands in 2']);
+  expect(drain()).toEqual(['executed 1', 'commands in 2']);
 });
 
-test('the engine is told how far its application has come, once for all since the last', () => {
-  const { application, feed, take } = stage();
+test('reports the progress of several slots in one record', () => {
+  const { application, feed, drain } = createFixture();
   application.execute(1, batch(1));
   application.execute(2, batch(1));
   feed.pump();
   feed.pump();
-  expect(take()).toEqual(['executed 2']);
+  expect(drain()).toEqual(['executed 2']);
 });
 
-test('no more is given than the engine may hold; the rest waits, and may be refused', () => {
-  const { application, feed, lead, propose, staged, take } = stage({ stagedBytesMax: 1_000 });
-  lead(1);
+test('sends no more than the staging limit and keeps the rest queued', () => {
+  const { application, feed, setLeader, propose, staged, drain } = createFixture({
+    stagedBytesMax: 1_000,
+  });
+  setLeader(1);
   for (let i = 0; i < 10; i += 1) propose(400);
   feed.pump();
-  expect(take()).toHaveLength(3);
+  expect(drain()).toHaveLength(3);
   expect(application.commands.queuedCount).toBe(7);
   feed.pump();
-  expect(take()).toEqual([]);
+  expect(drain()).toEqual([]);
   staged.takeSegments(ballot(1), 1, 1);
   feed.pump();
-  expect(take()).toHaveLength(1);
+  expect(drain()).toHaveLength(1);
 });
 
-test('what was taken and finds no room is not lost', () => {
-  const { feed, lead, propose, take } = stage();
-  lead(1);
+test('does not lose segments that do not fit in the ring', () => {
+  const { feed, setLeader, propose, drain } = createFixture();
+  setLeader(1);
   for (let i = 0; i < 10; i += 1) propose(1_000);
-  let seen: string[] = [];
+  let records: string[] = [];
   for (let turns = 0; turns < 10; turns += 1) {
     feed.pump();
-    seen = [...seen, ...take()];
+    records = [...records, ...drain()];
   }
-  expect(seen).toHaveLength(10);
+  expect(records).toHaveLength(10);
 });
 
-test('a large command gets through although nothing comes after it', () => {
-  const { feed, lead, propose, take } = stage();
-  lead(1);
+test('completes a fragmented command even if nothing follows it', () => {
+  const { feed, setLeader, propose, drain } = createFixture();
+  setLeader(1);
   propose(10_000);
-  let seen: string[] = [];
+  let records: string[] = [];
   for (let turns = 0; turns < 10; turns += 1) {
     feed.pump();
-    seen = [...seen, ...take()];
+    records = [...records, ...drain()];
   }
-  expect(seen).toEqual(['commands in 1']);
+  expect(records).toEqual(['commands in 1']);
 });
 
-test('reads that came together are one, and what nobody waits for is forgotten', async () => {
-  const { application, feed, take } = stage();
+test('combines concurrent reads into one and forwards its cancellation', async () => {
+  const { application, feed, drain } = createFixture();
   const reads = [application.barrier(1e9, {}), application.barrier(1e9, {})];
   feed.pump();
   feed.cancelReads([1]);
   feed.pump();
-  expect(take()).toEqual(['read 1', 'forget 1']);
+  expect(drain()).toEqual(['read 1', 'cancel 1']);
   application.onReadReady(1);
   expect(await Promise.all(reads)).toEqual([0, 0]);
 });

@@ -1,3 +1,7 @@
+/**
+ * Sends execution progress, reads and commands from the application to the engine thread. Commands
+ * beyond the engine's staging limit stay with the application, where they can still be rejected.
+ */
 import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -21,69 +25,63 @@ export interface CommandFeedOptions {
   readonly limits: Limits;
 }
 
-/**
- * What an application gives to its engine on another thread: how far it has come, its callers'
- * reads, and their commands. The commands are taken for the leader that the engine goes by now, no
- * more of them than it may hold; the rest waits here, where it can still be refused.
- */
 export class CommandFeed {
   readonly #options: CommandFeedOptions;
   readonly #commandsMax: number;
   readonly #bytesMax: number;
-  #toldThrough: Slot;
-  #read: ReadId | undefined;
-  #forgotten: ReadId[] = [];
-  /** Taken, and not yet in the ring: they count as sent. */
+  #reportedThrough: Slot;
+  #unsentRead: ReadId | undefined;
+  #canceledReads: ReadId[] = [];
+  /** Segments that count as sent but have not yet fit into the ring. */
   #segments: (readonly Uint8Array[])[] = [];
 
-  /** The engine knows that `executedThrough` is executed, and nothing else. */
+  /** `executedThrough` is the progress that the engine already knows about. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
-    this.#toldThrough = executedThrough;
-    // Half a batch: a leader that has another replica's commands too takes so much of its own.
+    this.#reportedThrough = executedThrough;
+    // Half a batch, which is the leader's own share when it also has forwarded commands.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
   }
 
-  /** Nobody waits for these any more. */
   cancelReads(reads: readonly ReadId[]): void {
-    this.#forgotten.push(...reads);
+    this.#canceledReads.push(...reads);
   }
 
-  /** Gives what there is to give, as far as there is room; the next call gives the rest. */
+  /** Writes as much as fits in the ring; the next call continues. */
   pump(): void {
-    // Also what is left of a large record: there may be nothing else to give.
+    // Flush first: a fragmented record must complete even if nothing follows it.
     const { ring } = this.#options;
-    if (ring.flush() && this.#tellProgress() && this.#ask()) this.#give();
+    if (ring.flush() && this.#sendProgress() && this.#sendReads()) this.#sendCommands();
   }
 
-  #tellProgress(): boolean {
+  #sendProgress(): boolean {
     const { application, ring } = this.#options;
     const { executedThrough } = application.progress;
-    if (executedThrough === this.#toldThrough) return true;
+    if (executedThrough === this.#reportedThrough) return true;
     if (!ring.tryWrite(progressRecordKind, writeProgress(application.progress))) return false;
-    this.#toldThrough = executedThrough;
+    this.#reportedThrough = executedThrough;
     return true;
   }
 
-  #ask(): boolean {
+  #sendReads(): boolean {
     const { application, ring } = this.#options;
-    this.#read ??= application.takeRead();
-    if (this.#read !== undefined) {
-      if (!ring.tryWrite(readRecordKind, writeNumber(this.#read))) return false;
-      this.#read = undefined;
+    this.#unsentRead ??= application.takeRead();
+    if (this.#unsentRead !== undefined) {
+      if (!ring.tryWrite(readRecordKind, writeNumber(this.#unsentRead))) return false;
+      this.#unsentRead = undefined;
     }
-    for (const read of this.#forgotten.splice(0)) {
-      if (!ring.tryWrite(cancelReadRecordKind, writeNumber(read))) this.#forgotten.push(read);
+    for (const read of this.#canceledReads.splice(0)) {
+      if (!ring.tryWrite(cancelReadRecordKind, writeNumber(read))) this.#canceledReads.push(read);
     }
-    return this.#forgotten.length === 0;
+    return this.#canceledReads.length === 0;
   }
 
-  #give(): void {
+  #sendCommands(): void {
     const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
     commands.requeueBelow(progress.highestBatchBallot);
-    while (this.#giveTaken() && commands.queuedCount > 0 && credit.availableBytes > 0) {
+    while (this.#flushSegments() && commands.queuedCount > 0 && credit.availableBytes > 0) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes);
@@ -94,8 +92,8 @@ export class CommandFeed {
     }
   }
 
-  /** True once all that was taken is in the ring. */
-  #giveTaken(): boolean {
+  /** Returns true once all buffered segments are in the ring. */
+  #flushSegments(): boolean {
     for (let next = this.#segments[0]; next !== undefined; next = this.#segments[0]) {
       if (!this.#options.ring.tryWrite(segmentRecordKind, next)) return false;
       this.#segments.shift();

@@ -1,3 +1,4 @@
+/** Tests flow control and coalescing in EngineEventQueue. */
 import { expect, test } from 'vitest';
 import { EngineEventQueue, queuedEventsMax, coalesceEvents } from './engine-event-queue.ts';
 import type { EngineEvent } from './messages.ts';
@@ -9,47 +10,55 @@ const leading = (round: number): EngineEvent => ({
 const ended: EngineEvent = { kind: 'leadership-ended' };
 const following: EngineEvent = { kind: 'following', payload: { leader: 2 } };
 const peer = (id: number, up: boolean): EngineEvent => ({ kind: 'peer', payload: { id, up } });
-const line: EngineEvent = { kind: 'log', level: 'warn', fields: {}, message: 'slow' };
+const logLine: EngineEvent = { kind: 'log', level: 'warn', fields: {}, message: 'slow' };
 
-function stage() {
+function createFixture() {
   const sent: (readonly EngineEvent[])[] = [];
-  return { sent, happenings: new EngineEventQueue((all) => void sent.push(all)) };
+  return { sent, queue: new EngineEventQueue((events) => void sent.push(events)) };
 }
 
-test('one message is on its way at a time; what comes meanwhile is the next one', () => {
-  const { happenings, sent } = stage();
-  happenings.add(leading(1));
-  happenings.flush();
-  happenings.add(ended);
-  happenings.add(following);
-  happenings.flush();
+test('keeps one message in flight and batches later events into the next', () => {
+  const { queue, sent } = createFixture();
+  queue.add(leading(1));
+  queue.flush();
+  queue.add(ended);
+  queue.add(following);
+  queue.flush();
   expect(sent).toEqual([[leading(1)]]);
-  happenings.onAck();
+  queue.onAck();
   expect(sent).toEqual([[leading(1)], [ended, following]]);
 });
 
-test('however much happens while nobody listens, it stays bounded and ends the same', () => {
-  // An application may stand still for as long as it likes.
-  const { happenings, sent } = stage();
-  happenings.add(leading(1));
-  happenings.flush();
+test('stays bounded without acks and still delivers the final state', () => {
+  // The application may stall indefinitely.
+  const { queue, sent } = createFixture();
+  queue.add(leading(1));
+  queue.flush();
   for (let round = 2; round < 10_000; round += 1) {
-    for (const each of [ended, following, peer(2, false), line, peer(2, true), leading(round)])
-      happenings.add(each);
-    happenings.flush();
-    expect(happenings.size).toBeLessThanOrEqual(queuedEventsMax);
+    for (const event of [ended, following, peer(2, false), logLine, peer(2, true), leading(round)])
+      queue.add(event);
+    queue.flush();
+    expect(queue.size).toBeLessThanOrEqual(queuedEventsMax);
   }
-  happenings.onAck();
-  const told = sent.at(-1) ?? [];
-  const roles = told.filter(({ kind }) => kind === 'leading' || kind === 'leadership-ended');
+  queue.onAck();
+  const delivered = sent.at(-1) ?? [];
+  const roles = delivered.filter(({ kind }) => kind === 'leading' || kind === 'leadership-ended');
   // The first leadership ends before the last one begins.
   expect(roles[0]).toEqual(ended);
   expect(roles.at(-1)).toEqual(leading(9_999));
-  expect(told.findLast(({ kind }) => kind === 'peer')).toEqual(peer(2, true));
-  expect(happenings.logLinesDropped).toBeGreaterThan(0);
+  expect(delivered.findLast(({ kind }) => kind === 'peer')).toEqual(peer(2, true));
+  expect(queue.logLinesDropped).toBeGreaterThan(0);
 });
 
-test('what is made shorter keeps the newest of each peer and what came since the last end', () => {
-  const all = [peer(2, true), leading(1), ended, line, peer(2, false), peer(3, true), following];
-  expect(coalesceEvents(all)).toEqual([ended, peer(2, false), peer(3, true), following]);
+test('coalescing keeps the latest event per peer and role changes since the last end', () => {
+  const events = [
+    peer(2, true),
+    leading(1),
+    ended,
+    logLine,
+    peer(2, false),
+    peer(3, true),
+    following,
+  ];
+  expect(coalesceEvents(events)).toEqual([ended, peer(2, false), peer(3, true), following]);
 });

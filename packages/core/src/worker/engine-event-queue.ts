@@ -1,79 +1,76 @@
+/**
+ * Queues engine events for an application that may be stalled. Only one message is in flight at a
+ * time, and a full queue is coalesced so that memory stays bounded.
+ */
 import type { EngineEvent } from './messages.ts';
 
-/** So many wait before they are made fewer. */
 export const queuedEventsMax = 256;
 
-/**
- * What happens on the engine's thread, for an application that may not listen for long. One message
- * at a time is on its way; what comes meanwhile waits. When there is too much of it, lines of the
- * log are left out, of each peer only the newest is kept, and of leaderships only what came since
- * the last one ended.
- */
 export class EngineEventQueue {
-  readonly #send: (happenings: readonly EngineEvent[]) => void;
-  #waiting: EngineEvent[] = [];
-  #isUnheard = false;
-  /** Lines of the log that were left out. */
+  readonly #send: (events: readonly EngineEvent[]) => void;
+  #queue: EngineEvent[] = [];
+  #isAwaitingAck = false;
   logLinesDropped = 0;
 
-  constructor(send: (happenings: readonly EngineEvent[]) => void) {
+  constructor(send: (events: readonly EngineEvent[]) => void) {
     this.#send = send;
   }
 
   get size(): number {
-    return this.#waiting.length;
+    return this.#queue.length;
   }
 
-  add(happening: EngineEvent): void {
-    if (this.#waiting.length >= queuedEventsMax) {
-      if (happening.kind === 'log') {
+  add(event: EngineEvent): void {
+    if (this.#queue.length >= queuedEventsMax) {
+      if (event.kind === 'log') {
         this.logLinesDropped += 1;
         return;
       }
-      const before = this.#waiting.filter(({ kind }) => kind === 'log').length;
-      this.logLinesDropped += before;
-      this.#waiting = coalesceEvents(this.#waiting);
+      this.logLinesDropped += this.#queue.filter(({ kind }) => kind === 'log').length;
+      this.#queue = coalesceEvents(this.#queue);
     }
-    this.#waiting.push(happening);
+    this.#queue.push(event);
   }
 
-  /** Sends what waits, unless the last message was not heard yet. */
+  /** Sends the queued events, unless the previous message is still unacknowledged. */
   flush(): void {
-    if (this.#isUnheard || this.#waiting.length === 0) return;
-    this.#isUnheard = true;
-    const happenings = this.#waiting;
-    this.#waiting = [];
-    this.#send(happenings);
+    if (this.#isAwaitingAck || this.#queue.length === 0) return;
+    this.#isAwaitingAck = true;
+    const events = this.#queue;
+    this.#queue = [];
+    this.#send(events);
   }
 
-  /** Sends what waits, heard or not: nothing more happens. */
+  /** Sends the remaining events at shutdown, without waiting for an ack. */
   end(): void {
-    this.#isUnheard = false;
-    this.flush();
+    this.onAck();
   }
 
   onAck(): void {
-    this.#isUnheard = false;
+    this.#isAwaitingAck = false;
     this.flush();
   }
 }
 
-/** Ends where all of them do: the same leader, the same peers, the same configuration. */
-export function coalesceEvents(all: readonly EngineEvent[]): EngineEvent[] {
-  const ended = all.findLastIndex(({ kind }) => kind === 'leadership-ended');
-  const newestOfPeer = new Map(
-    all.flatMap((happening, at) => (happening.kind === 'peer' ? [[happening.payload.id, at]] : [])),
+/**
+ * Drops log lines, all but the latest event per peer, and role changes before the last end of a
+ * leadership. The remaining events lead to the same leader, peers and configuration.
+ */
+export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
+  const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
+  const lastIndexByPeer = new Map(
+    events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
   );
-  return all.filter((happening, at) => {
-    switch (happening.kind) {
+  return events.filter((event, index) => {
+    switch (event.kind) {
       case 'log':
         return false;
       case 'peer':
-        return newestOfPeer.get(happening.payload.id) === at;
+        return lastIndexByPeer.get(event.payload.id) === index;
       case 'configuration':
         return true;
       default:
-        return at >= ended;
+        return index >= lastEndIndex;
     }
   });
 }

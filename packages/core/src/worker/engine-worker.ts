@@ -1,7 +1,7 @@
+/** Runs on the engine thread: connects a LocalEngine to the application on the other thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
-import { Histogram } from '../metrics/histogram.ts';
 import {
   createEngine,
   type EnginePorts,
@@ -16,279 +16,270 @@ import type { PortContext } from '../ports/port.ts';
 import type { Random } from '../ports/random.ts';
 import type { RslError } from '../errors/errors.ts';
 import { unreachable } from '../unreachable.ts';
-import { SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
+import { emptyMetrics, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { EngineEventQueue } from './engine-event-queue.ts';
 import { serializeError } from './serialized-error.ts';
 import { createRemoteLogger } from './remote-logger.ts';
 import { RemoteApplication } from './remote-application.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
-import {
-  wakeMessage,
-  type EngineThreadData,
-  type WorkerRequest,
-  type WorkerResponse,
-} from './messages.ts';
+import { wakeMessage, type WorkerRequest, type WorkerResponse } from './messages.ts';
+import type { RemoteEngineData } from './start-remote-engine.ts';
 
 export interface EngineWorkerOptions {
-  readonly data: Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
+  readonly data: RemoteEngineData;
   readonly ports: EnginePorts;
   readonly clock: Clock;
   readonly random: Random;
-  readonly send: (report: WorkerResponse) => void;
+  readonly send: (response: WorkerResponse) => void;
 }
 
-const none = new Histogram().distribution();
+/** How often the status and the metrics are published. */
+const statusIntervalMs = 20;
+const metricsIntervalMs = 200;
 
-/** How old the status is, at most, that callers see, and what was measured. */
-const noticeMs = 20;
-const measuresMs = 200;
-
-/** An engine, and the stand-in of its application: all that is on the engine's thread. */
 export class EngineWorker {
   readonly #options: EngineWorkerOptions;
   readonly #context: PortContext;
-  readonly #measures: Instrumentation;
-  readonly #happenings: EngineEventQueue;
+  readonly #instrumentation: Instrumentation;
+  readonly #events: EngineEventQueue;
   readonly #application: RemoteApplication;
-  readonly #board: SharedStatusWriter;
+  readonly #sharedStatus: SharedStatusWriter;
   readonly #stopTicks: () => void;
   #opening: Promise<EngineResources> | undefined;
-  #opened: EngineResources | undefined;
+  #resources: EngineResources | undefined;
   #feed: SlotFeed | undefined;
-  #host: LocalEngine | undefined;
-  /** Its application has opened its state machine, and takes slots. */
+  #engine: LocalEngine | undefined;
+  /** The application has opened its state machine and accepts slots. */
   #hasBegun = false;
-  /** It takes part once these slots are executed. */
+  /** The engine starts once the application has executed through this slot. */
   #replayThrough: Slot = 0;
-  #runs = false;
-  #resets = 0;
-  #noticeAtMs = 0;
-  #measuredAtMs = -Infinity;
-  #measured = { appendUs: none, decideUs: none, turnDelayUs: none, turnUs: none };
+  #isRunning = false;
+  #resetCount = 0;
+  #statusAtMs = 0;
+  #metricsAtMs = -Infinity;
+  #metrics = emptyMetrics;
   #closing: Promise<void> | undefined;
 
   constructor(options: EngineWorkerOptions) {
     this.#options = options;
     const { data, ports, clock, random, send } = options;
     const { group, self, limits, timings, shared } = data;
-    this.#happenings = new EngineEventQueue((events) => send({ kind: 'events', events }));
-    const logger = createRemoteLogger((happening) => this.#happenings.add(happening));
+    this.#events = new EngineEventQueue((events) => send({ kind: 'events', events }));
+    const logger = createRemoteLogger((event) => this.#events.add(event));
     this.#context = { group, self, limits, clock, random, logger };
-    this.#measures = createInstrumentation(data, clock, logger);
-    this.#board = new SharedStatusWriter(shared.status);
+    this.#instrumentation = createInstrumentation(data, clock, logger);
+    this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new RemoteApplication({
       epoch: data.epoch,
       commands: new RingReader(shared.commands),
       staged: shared.staged,
       feed: () => this.#feed as SlotFeed,
-      onEvent: (happening) => {
-        this.#happenings.add(happening);
-        this.#host?.wake();
+      onEvent: (event) => {
+        this.#events.add(event);
+        this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
       hasLayers: ports.layers.length > 0,
       onLayerRequest: (channel, request) => send({ kind: 'layer-request', channel, request }),
       onSnapshotInstalled: (slot) => send({ kind: 'installed', slot }),
-      onTurnEnd: () => this.#turnEnded(),
-      onStopped: (failure) => this.#stopped(failure),
+      onTurnEnd: () => this.#onTurnEnd(),
+      onStopped: (failure) => this.#onStopped(failure),
     });
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
   }
 
-  /** Opens log and transport, and says so; or says why not, and ends. */
+  /** Opens the log and transport and sends `opened`. On failure, reports the error and closes. */
   async open(): Promise<void> {
     const { data, ports, send } = this.#options;
     try {
       this.#opening = openPorts(ports, this.#context);
-      const opened = await this.#opening;
-      this.#opened = opened;
-      const { restored, info, membership } = opened.recovered;
-      this.#feed = this.#feedOf(opened);
+      const resources = await this.#opening;
+      this.#resources = resources;
+      const { restored, info, membership } = resources.recovered;
+      this.#feed = this.#createFeed(resources);
       const { timings, peers, lease, epoch } = data;
-      const parts = { ...this.#measures, application: this.#application };
-      this.#host = createEngine({ timings, peers, lease, epoch }, this.#context, opened, parts);
-      this.#happenings.flush();
+      const deps = { ...this.#instrumentation, application: this.#application };
+      this.#engine = createEngine({ timings, peers, lease, epoch }, this.#context, resources, deps);
+      this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
       send({ kind: 'opened', store: info.store, group, initialState, firstSlot, decidedThrough });
     } catch (error) {
-      this.#failed(error);
+      this.#fail(error);
       await this.close();
     }
   }
 
-  /** Whatever its application wants of it beside the commands. */
-  onMessage(order: WorkerRequest): void {
+  onMessage(request: WorkerRequest): void {
     try {
-      this.#obey(order);
+      this.#handle(request);
     } catch (error) {
-      this.#failed(error);
+      this.#fail(error);
     }
   }
 
-  /** Ends what runs, closes log and transport; a second call waits too. */
+  /** Stops the engine and closes the log and transport. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
-  #obey(order: WorkerRequest): void {
-    switch (order.kind) {
+  #handle(request: WorkerRequest): void {
+    switch (request.kind) {
       case 'wake':
-        return this.#takeIn();
-      case 'begin': {
-        this.#begin(order.executedThrough, (this.#opened as EngineResources).recovered.restored);
-        return this.#takeIn();
-      }
+        return this.#pollApplication();
+      case 'begin':
+        this.#begin(
+          request.executedThrough,
+          (this.#resources as EngineResources).recovered.restored,
+        );
+        return this.#pollApplication();
       case 'set-initial-state':
-        return this.#host?.bootstrapper.setInitialState(order.initialState);
+        return this.#engine?.bootstrapper.setInitialState(request.initialState);
       case 'set-membership':
-        return this.#host?.bootstrapper.setMembership(order.membership);
+        return this.#engine?.bootstrapper.setMembership(request.membership);
       case 'layer-response':
-        return this.#host?.handleLayerResponse(order.channel, order.response);
+        return this.#engine?.handleLayerResponse(request.channel, request.response);
       case 'events-ack':
-        return this.#happenings.onAck();
+        return this.#events.onAck();
       case 'bootstrap':
-        return this.#bootstrap(order);
+        return this.#bootstrap(request);
       case 'reset-metrics':
-        this.#resets += 1;
-        this.#measuredAtMs = -Infinity;
-        this.#measures.metrics.snapshot({}, true);
+        this.#resetCount += 1;
+        this.#metricsAtMs = -Infinity;
+        this.#instrumentation.metrics.snapshot({}, true);
         return;
       case 'close':
         void this.close();
         return;
       default:
-        return unreachable(order);
+        return unreachable(request);
     }
   }
 
   #begin(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
     this.#hasBegun = true;
     this.#application.progress.executedThrough = executedThrough;
-    // Without a state nothing is replayed: what is to come follows the one that is loaded.
+    // A replica that is awaiting a snapshot replays nothing; it resumes after the snapshot.
     const isAwaitingSnapshot = executedThrough < firstSlot - 1;
     this.#replayThrough = isAwaitingSnapshot ? executedThrough : decidedThrough;
     this.#feed?.start(executedThrough, this.#replayThrough);
   }
 
-  #takeIn(): void {
-    const isNew = this.#application.drainRing();
-    const opened = this.#opened;
-    const host = this.#host;
-    if (this.#runs) {
-      if (isNew) host?.wake();
-    } else if (this.#hasBegun && opened !== undefined && host !== undefined) {
+  #pollApplication(): void {
+    const hasInput = this.#application.drainRing();
+    const resources = this.#resources;
+    const engine = this.#engine;
+    if (this.#isRunning) {
+      if (hasInput) engine?.wake();
+    } else if (this.#hasBegun && resources !== undefined && engine !== undefined) {
       const { executedThrough } = this.#application.progress;
-      if (executedThrough >= this.#replayThrough) this.#run(host, opened);
+      if (executedThrough >= this.#replayThrough) this.#start(engine, resources);
     }
   }
 
-  #run(host: LocalEngine, opened: EngineResources): void {
-    this.#runs = true;
-    startEngine(host, this.#context, opened, this.#options.data.epoch);
-    this.#options.send({ kind: 'running', update: this.#show() });
+  #start(engine: LocalEngine, resources: EngineResources): void {
+    this.#isRunning = true;
+    startEngine(engine, this.#context, resources, this.#options.data.epoch);
+    this.#options.send({ kind: 'running', update: this.#publishStatus() });
   }
 
-  #feedOf({ log }: EngineResources): SlotFeed {
+  #createFeed({ log }: EngineResources): SlotFeed {
     const { data, send } = this.#options;
     return new SlotFeed({
       ring: new RingWriter(data.shared.slots, () => send(wakeMessage)),
       log,
       readBytesMax: data.limits.replyValueBytesMax,
-      whenDurable: (run) => (this.#runs ? this.#host?.whenDurable(run) : run()),
-      onFailure: (error) => this.#failed(error),
+      whenDurable: (run) => (this.#isRunning ? this.#engine?.whenDurable(run) : run()),
+      onFailure: (error) => this.#fail(error),
     });
   }
 
   #bootstrap({ callId, members, timeoutMs }: Extract<WorkerRequest, { kind: 'bootstrap' }>): void {
     const { clock, send } = this.#options;
-    const answer = (result: Extract<WorkerResponse, { kind: 'bootstrapped' }>['result']): void =>
+    const respond = (result: Extract<WorkerResponse, { kind: 'bootstrapped' }>['result']): void =>
       send({ kind: 'bootstrapped', callId, result });
-    this.#host
+    this.#engine
       ?.bootstrap(members, clock.nowMs() + timeoutMs)
-      .then(answer, (error: unknown) => answer(serializeError(error)));
+      .then(respond, (error: unknown) => respond(serializeError(error)));
   }
 
-  // ---- what it shows
+  // ---- publishing the status
 
   #tick(): void {
     try {
-      this.#takeIn();
+      this.#pollApplication();
       this.#feed?.pump();
-      if (this.#runs && this.#options.clock.nowMs() - this.#noticeAtMs >= noticeMs) this.#show();
+      if (this.#isRunning && this.#options.clock.nowMs() - this.#statusAtMs >= statusIntervalMs)
+        this.#publishStatus();
     } catch (error) {
-      this.#failed(error);
+      this.#fail(error);
     }
-    this.#happenings.flush();
+    this.#events.flush();
   }
 
-  #turnEnded(): void {
-    this.#showOutlook();
-    if (this.#happenings.size === 0) return;
-    // Whoever hears of it and looks at the status sees it.
-    this.#show();
-    this.#happenings.flush();
+  #onTurnEnd(): void {
+    this.#publishLeaderInfo();
+    if (this.#events.size === 0) return;
+    // Publish first, so that an event listener sees a status that reflects the event.
+    this.#publishStatus();
+    this.#events.flush();
   }
 
-  #show(): StatusUpdate {
-    const host = this.#host as LocalEngine;
-    const { metrics } = this.#measures;
-    this.#showOutlook();
+  #publishStatus(): StatusUpdate {
+    const engine = this.#engine as LocalEngine;
+    const { metrics } = this.#instrumentation;
+    this.#publishLeaderInfo();
     const nowMs = this.#options.clock.nowMs();
-    if (nowMs - this.#measuredAtMs >= measuresMs) {
-      this.#measuredAtMs = nowMs;
+    if (nowMs - this.#metricsAtMs >= metricsIntervalMs) {
+      this.#metricsAtMs = nowMs;
       const { appendUs, decideUs, turnDelayUs, turnUs } = metrics.snapshot({}, false);
-      this.#measured = { appendUs, decideUs, turnDelayUs, turnUs };
+      this.#metrics = { appendUs, decideUs, turnDelayUs, turnUs };
     }
-    const status = host.status();
-    const { logReadCount = 0 } = this.#feed ?? {};
+    const status = engine.status();
     const counters = {
       ...status.counters,
-      slotFeedLogReads: logReadCount,
+      slotFeedLogReads: this.#feed?.logReadCount ?? 0,
       segmentsDropped: this.#application.commands.dropped,
-      logLinesDropped: this.#happenings.logLinesDropped,
+      logLinesDropped: this.#events.logLinesDropped,
     };
-    const shown = { status: { ...status, counters }, metrics: this.#measured };
-    const notice = { ...shown, resetCount: this.#resets };
-    if (this.#board.tryWriteStatus(notice)) this.#noticeAtMs = nowMs;
-    return notice;
+    const resetCount = this.#resetCount;
+    const update = { status: { ...status, counters }, metrics: this.#metrics, resetCount };
+    if (this.#sharedStatus.tryWriteStatus(update)) this.#statusAtMs = nowMs;
+    return update;
   }
 
-  #showOutlook(): void {
-    const host = this.#host as LocalEngine;
-    const view = host.protocol?.view;
+  #publishLeaderInfo(): void {
+    const engine = this.#engine as LocalEngine;
+    const view = engine.protocol?.view;
     const ballot = view?.role === 'phase2' ? view.ballot : view?.leader?.ballot;
-    this.#board.writeLeaderInfo({ ballot, refusesCommands: host.refusesCommands });
+    this.#sharedStatus.writeLeaderInfo({ ballot, refusesCommands: engine.refusesCommands });
   }
 
-  // ---- the end
+  // ---- shutdown
 
-  #failed(error: unknown): void {
+  #fail(error: unknown): void {
     const failure = asRslError(error);
-    if (this.#runs && this.#host !== undefined) this.#host.fail(failure);
-    else this.#stopped(failure);
+    if (this.#isRunning && this.#engine !== undefined) this.#engine.fail(failure);
+    else this.#onStopped(failure);
   }
 
-  #stopped(failure: RslError | undefined): void {
-    if (this.#runs) this.#show();
+  #onStopped(failure: RslError | undefined): void {
+    if (this.#isRunning) this.#publishStatus();
     this.#feed?.stop();
-    this.#happenings.end();
-    this.#options.send({
-      kind: 'stopped',
-      error: failure === undefined ? undefined : serializeError(failure),
-    });
+    this.#events.end();
+    this.#options.send({ kind: 'stopped', error: failure && serializeError(failure) });
   }
 
   async #close(): Promise<void> {
-    if (this.#runs) this.#host?.stop();
+    if (this.#isRunning) this.#engine?.stop();
     this.#feed?.stop();
     this.#stopTicks();
-    // What is being opened has to be there to be closed.
-    const opened = await this.#opening?.catch(() => undefined);
-    await opened?.close();
-    this.#happenings.end();
+    // Wait for an open in progress, so that its resources are closed too.
+    const resources = await this.#opening?.catch(() => undefined);
+    await resources?.close();
+    this.#events.end();
     this.#options.send({ kind: 'closed' });
   }
 }

@@ -1,4 +1,4 @@
-/** What the two threads of a replica say to each other: through rings, and beside them. */
+/** The messages and ring records exchanged between the application and engine threads. */
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
@@ -6,31 +6,28 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { Port } from '../ports/port.ts';
+import type { RemotePortSpec } from '../ports/remote-port.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
 
-/** Kinds of records, engine to application. */
+/** The record kind in the ring from the engine to the application. */
 export const slotRecordKind = 1;
-/** Kinds of records, application to engine. */
+/** The record kinds in the ring from the application to the engine. */
 export const segmentRecordKind = 1;
 export const progressRecordKind = 2;
 export const readRecordKind = 3;
 export const cancelReadRecordKind = 4;
 
-export type RemotePortSpec = NonNullable<Port<unknown>['remote']>;
-
-/** The memory that both threads have. */
 export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
-  /** One word: bytes of segments that the engine has done with, modulo 2^32. */
+  /** One word: the bytes of segments that the engine has taken or dropped, modulo 2^32. */
   readonly staged: SharedArrayBuffer;
 }
 
-/** What an engine's thread is started with; survives structured cloning. */
+/** The `workerData` of an engine thread. Must survive structured cloning. */
 export interface EngineThreadData {
   readonly port: MessagePort;
   readonly shared: SharedBuffers;
@@ -49,7 +46,7 @@ export interface EngineThreadData {
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
-/** What happened, in its order. */
+/** Replica events and log lines, which are delivered in order. */
 export type EngineEvent =
   | { readonly kind: 'leading' | 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
@@ -63,26 +60,26 @@ export type EngineEvent =
       readonly message: string;
     };
 
-/** Engine to application, beside the slots. */
+/** Messages from the engine to the application. Slots go through the ring instead. */
 export type WorkerResponse =
-  /** There are slots for an application that slept. */
+  /** The ring has new slots, and the application had requested a wakeup. */
   | { readonly kind: 'wake' }
-  /** Its ports are open; it waits for `begin`. */
+  /** The ports are open, and the engine is waiting for `begin`. */
   | {
       readonly kind: 'opened';
       readonly store: StoreId;
-      /** That the log belongs to, if it is in one. */
+      /** The group that the log belongs to, if any. */
       readonly group: GroupId | undefined;
-      /** What that group began with, if not with nothing. */
+      /** The state that the group was bootstrapped from, if any. */
       readonly initialState: InitialState | undefined;
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
     }
-  /** What the log knew was executed, and it takes part. */
+  /** Replay has finished and the engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: LayerRequest }
-  /** The engine goes on behind the state that a layer has loaded. */
+  /** The engine resumes after the snapshot that a layer has loaded. */
   | { readonly kind: 'installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
   | {
@@ -90,32 +87,32 @@ export type WorkerResponse =
       readonly callId: number;
       readonly result: 'bootstrapped' | 'already-bootstrapped' | SerializedError;
     }
-  /** It does nothing any more; without an error it was told so. */
+  /** The engine has stopped. `error` is undefined if the stop was requested. */
   | { readonly kind: 'stopped'; readonly error: SerializedError | undefined }
-  /** Log and transport are closed, and the thread ends. */
+  /** The log and transport are closed, and the thread is exiting. */
   | { readonly kind: 'closed' };
 
-/** Application to engine, beside the commands. */
+/** Messages from the application to the engine. Commands go through the ring instead. */
 export type WorkerRequest =
   | { readonly kind: 'wake' }
-  /** The state machine has everything through this slot: send what comes after. */
+  /** The state machine has executed through this slot and is ready for the next. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
-  /** Before `begin`: the state machine has the state of a backup. */
+  /** Sent before `begin` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
-  /** Before `begin`: its state is one of this configuration. */
+  /** Sent before `begin` with the configuration of the restored snapshot. */
   | { readonly kind: 'set-membership'; readonly membership: Membership }
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: LayerResponse }
-  /** It has taken what happened, and may be told more. */
+  /** The last `events` message was handled, so the engine may send another. */
   | { readonly kind: 'events-ack' }
   | {
       readonly kind: 'bootstrap';
       readonly callId: number;
       readonly members: readonly PeerAddress[];
-      /** From now on: the threads' clocks have different origins. */
+      /** Relative, because the clocks of the two threads have different origins. */
       readonly timeoutMs: number;
     }
   | { readonly kind: 'reset-metrics' }
-  /** The replica ends: lead no more, then close log and transport. */
+  /** Stop the engine, then close the log and transport. */
   | { readonly kind: 'close' };
 
 export const wakeMessage = { kind: 'wake' } as const;

@@ -1,3 +1,4 @@
+/** Runs on the engine thread: a proxy for the application on the other thread. */
 import { requires } from '@rsl/contracts';
 import type { ReplicaEvents } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -25,18 +26,16 @@ export interface RemoteApplicationOptions {
   readonly commands: RingReader;
   readonly staged: SharedArrayBuffer;
   readonly feed: () => SlotFeed;
-  readonly onEvent: (happening: EngineEvent) => void;
+  readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** A layer may load a state. */
+  /** If true, a layer may load a snapshot and so jump ahead of the slots that were sent. */
   readonly hasLayers: boolean;
-  readonly onLayerRequest: (channel: number, order: LayerRequest) => void;
+  readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
-  /** The engine's turn is over. */
   readonly onTurnEnd: () => void;
   readonly onStopped: (failure: RslError | undefined) => void;
 }
 
-/** The application, as its engine sees it from another thread. */
 export class RemoteApplication implements Application {
   readonly #options: RemoteApplicationOptions;
   readonly commands: StagedSegments;
@@ -47,13 +46,13 @@ export class RemoteApplication implements Application {
     wakeAtMs: undefined,
     sessions: { nextExpiryInMs: undefined },
   };
-  /** What waits there is not known here; with a thread of its own, a group does not sleep. */
+  /** The application's pending work is not visible from here, so the group never quiesces. */
   readonly isIdle = false;
-  /** Reads that the application asked for, and the engine has not yet. */
-  #reads: ReadId[] = [];
-  /** Reads of the engine, each for some of the application's. */
-  readonly #asked = new Map<ReadId, ReadId[]>();
-  #read: ReadId = 0;
+  /** Application reads that the engine has not yet taken. */
+  #queuedReads: ReadId[] = [];
+  /** Maps each engine read to the application reads that it covers. */
+  readonly #inFlightReads = new Map<ReadId, ReadId[]>();
+  #lastReadId: ReadId = 0;
 
   constructor(options: RemoteApplicationOptions) {
     this.#options = options;
@@ -66,19 +65,19 @@ export class RemoteApplication implements Application {
     end: () => this.#options.onEvent({ kind: 'leadership-ended' }),
   };
 
-  readonly emit: EmitEvent = (event, what) => {
+  readonly emit: EmitEvent = (event, payload) => {
     if (event === 'following' || event === 'configuration' || event === 'peer') {
-      const happening = { kind: event, payload: what as ReplicaEvents[typeof event] };
-      this.#options.onEvent(happening as EngineEvent);
+      const engineEvent = { kind: event, payload: payload as ReplicaEvents[typeof event] };
+      this.#options.onEvent(engineEvent as EngineEvent);
     }
   };
 
-  /** Takes in all that the application has sent; true if that was anything. */
+  /** Handles all records in the ring. Returns true if there were any. */
   drainRing(): boolean {
     const { commands } = this.#options;
     let count = 0;
     do {
-      while (commands.read((kind, bytes) => this.#take(kind, bytes))) count += 1;
+      while (commands.read((kind, bytes) => this.#onRecord(kind, bytes))) count += 1;
     } while (!commands.requestWakeup());
     return count > 0;
   }
@@ -87,8 +86,8 @@ export class RemoteApplication implements Application {
     this.#options.feed().dispatch(slot, value);
   }
 
-  handleLayerRequest(channel: number, order: LayerRequest): void {
-    this.#options.onLayerRequest(channel, order);
+  handleLayerRequest(channel: number, request: LayerRequest): void {
+    this.#options.onLayerRequest(channel, request);
   }
 
   onSnapshotInstalled(slot: Slot): void {
@@ -97,30 +96,30 @@ export class RemoteApplication implements Application {
     this.#options.onSnapshotInstalled(slot);
   }
 
-  /** Those that came since the last call are one read. */
+  /** Combines all reads received since the last call into one. */
   takeRead(): ReadId | undefined {
-    if (this.#reads.length === 0) return undefined;
-    this.#read += 1;
-    this.#asked.set(this.#read, this.#reads);
-    this.#reads = [];
-    return this.#read;
+    if (this.#queuedReads.length === 0) return undefined;
+    this.#lastReadId += 1;
+    this.#inFlightReads.set(this.#lastReadId, this.#queuedReads);
+    this.#queuedReads = [];
+    return this.#lastReadId;
   }
 
   onReadReady(read: ReadId): void {
-    const reads = this.#asked.get(read);
-    this.#asked.delete(read);
+    const reads = this.#inFlightReads.get(read);
+    this.#inFlightReads.delete(read);
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /** The application has looked at its callers' deadlines by itself. */
+  /** Returns the reads that were fully canceled. The application enforces the deadlines. */
   expire(): readonly ReadId[] {
-    const forgotten: ReadId[] = [];
-    for (const [read, reads] of this.#asked) {
+    const canceled: ReadId[] = [];
+    for (const [read, reads] of this.#inFlightReads) {
       if (reads.length > 0) continue;
-      this.#asked.delete(read);
-      forgotten.push(read);
+      this.#inFlightReads.delete(read);
+      canceled.push(read);
     }
-    return forgotten;
+    return canceled;
   }
 
   onTurnEnd(): void {
@@ -131,7 +130,7 @@ export class RemoteApplication implements Application {
     this.#options.onStopped(failure);
   }
 
-  #take(kind: number, bytes: Uint8Array): void {
+  #onRecord(kind: number, bytes: Uint8Array): void {
     switch (kind) {
       case segmentRecordKind: {
         const { ballot, segment } = readSegment(bytes);
@@ -140,12 +139,12 @@ export class RemoteApplication implements Application {
       case progressRecordKind:
         return this.#onProgress(readProgress(bytes));
       case readRecordKind:
-        this.#reads.push(readNumber(bytes));
+        this.#queuedReads.push(readNumber(bytes));
         return;
       case cancelReadRecordKind:
-        return this.#forget(readNumber(bytes));
+        return this.#cancelRead(readNumber(bytes));
       default:
-        throw new RangeError(`no record is of kind ${kind}`);
+        throw new RangeError(`unknown ring record kind ${kind}`);
     }
   }
 
@@ -155,25 +154,23 @@ export class RemoteApplication implements Application {
     const { sentThrough } = feed();
     requires(
       () => progress.executedThrough >= before,
-      'remote-1 what is executed stays executed (P7)',
+      'remote-1 executedThrough never decreases (P7)',
     );
     requires(
       () => progress.executedThrough <= sentThrough,
-      'remote-2 only what was sent is executed, or what a layer has loaded (P7)',
+      'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers,
     );
-    // A state that was loaded may be told of here first; `installed` is when it counts.
+    // Progress from a loaded snapshot may arrive early; it counts only once it is installed.
     const executedThrough = Math.min(progress.executedThrough, sentThrough);
     Object.assign(this.progress, progress, { executedThrough });
   }
 
-  #forget(read: ReadId): void {
-    this.#reads = this.#reads.filter((r) => r !== read);
-    for (const [asked, reads] of this.#asked)
-      this.#asked.set(
-        asked,
-        reads.filter((r) => r !== read),
-      );
+  #cancelRead(read: ReadId): void {
+    const isOther = (id: ReadId): boolean => id !== read;
+    this.#queuedReads = this.#queuedReads.filter(isOther);
+    for (const [id, reads] of this.#inFlightReads)
+      this.#inFlightReads.set(id, reads.filter(isOther));
   }
 }
 

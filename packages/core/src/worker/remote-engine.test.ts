@@ -1,3 +1,4 @@
+/** Tests RemoteEngine on a simulated clock, with the test acting as the engine thread. */
 import { expect, test } from 'vitest';
 import type { RslError } from '../errors/errors.ts';
 import type { EngineStatus } from '../boundary.ts';
@@ -18,24 +19,24 @@ import { type WorkerRequest, type WorkerResponse, slotRecordKind } from './messa
 class Machine extends DigestMachine {
   onExecute: () => void = () => undefined;
 
-  override execute(...given: Parameters<DigestMachine['execute']>): void {
+  override execute(...args: Parameters<DigestMachine['execute']>): void {
     this.onExecute();
-    super.execute(...given);
+    super.execute(...args);
   }
 }
 
-/** Somebody looks at the board, or writes on it. */
+/** The index of the lock in the shared status memory. */
 const lockWord = 5;
 
-function stage() {
+function createFixture() {
   const world = new SimWorld();
   const clock = new ProcessClock(world, new MachineClock(world));
   const machine = new Machine();
   const events: string[] = [];
-  const orders: WorkerRequest['kind'][] = [];
+  const requests: WorkerRequest['kind'][] = [];
   const failures: RslError[] = [];
-  const sizes = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
-  const { counters, metrics } = createInstrumentation(sizes, clock, silentLogger);
+  const options = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
+  const { counters, metrics } = createInstrumentation(options, clock, silentLogger);
   const application: LocalApplication = new LocalApplication({
     self: 1,
     epoch: 7,
@@ -64,25 +65,26 @@ function stage() {
       clock,
       logger: silentLogger,
       counters,
-      send: ({ kind }) => void orders.push(kind),
+      send: ({ kind }) => void requests.push(kind),
       onFailure: (error) => void failures.push(error),
     },
     0,
   );
   const decide = (slot: number, value = noOp): boolean =>
     slots.tryWrite(slotRecordKind, writeSlot({ slot, live: true, value }));
-  const happened = (report: Extract<WorkerResponse, { kind: 'events' }>['events']): void =>
-    engine.onMessage({ kind: 'events', events: report });
-  const board = new Int32Array(shared.status);
-  const parts = { application, board, clock, engine, machine, world };
-  return { ...parts, decide, events, failures, happened, orders };
+  const deliverEvents = (
+    engineEvents: Extract<WorkerResponse, { kind: 'events' }>['events'],
+  ): void => engine.onMessage({ kind: 'events', events: engineEvents });
+  const statusWords = new Int32Array(shared.status);
+  const components = { application, statusWords, clock, engine, machine, world };
+  return { ...components, decide, events, failures, deliverEvents, requests };
 }
 
 const batch = sealBatch(0, { configuration: 1, round: 1, proposer: 1 }, []);
 
-test('a state machine that fails ends the replica, and its engine with it', async () => {
-  // The engine would lead on for an application that answers nobody.
-  const { decide, engine, events, failures, machine, orders, world } = stage();
+test('stops the replica and closes the engine when the state machine throws', async () => {
+  // Otherwise the engine would stay leader for an application that cannot respond.
+  const { decide, engine, events, failures, machine, requests, world } = createFixture();
   machine.onExecute = () => {
     throw new Error('broken');
   };
@@ -90,22 +92,22 @@ test('a state machine that fails ends the replica, and its engine with it', asyn
   await world.run(world.nowMs + 20);
   expect(failures).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
   expect(engine.hasEnded).toBe(true);
-  expect(orders).toEqual(['begin', 'close']);
+  expect(requests).toEqual(['begin', 'close']);
   expect(events).toEqual(['stopped']);
 });
 
-test('an engine that runs has a status, also while it writes a newer one', () => {
-  // On a busy machine its thread may stand still in the middle of that for long.
-  const { board, engine } = stage();
-  board[lockWord] = 1;
+test('returns a status while the engine thread holds the lock', () => {
+  // On a busy machine, that thread may stall for a long time in the middle of a write.
+  const { statusWords, engine } = createFixture();
+  statusWords[lockWord] = 1;
   expect(() => engine.status()).toThrow('has not started');
-  const status = { state: 'leader', counters: { sleeps: 3 } } as unknown as EngineStatus;
+  const status = { state: 'leader', counters: { quiescences: 3 } } as unknown as EngineStatus;
   engine.onMessage({ kind: 'running', update: { status, resetCount: 0 } as StatusUpdate });
-  expect(engine.status()).toMatchObject({ state: 'leader', counters: { sleeps: 3 } });
+  expect(engine.status()).toMatchObject({ state: 'leader', counters: { quiescences: 3 } });
 });
 
-test('slots that take long leave others their turn', async () => {
-  const { application, clock, decide, machine, world } = stage();
+test('yields to the event loop between slow slots', async () => {
+  const { application, clock, decide, machine, world } = createFixture();
   let turns = 0;
   machine.onExecute = () => clock.pause(10);
   for (let slot = 1; slot <= 5; slot += 1) decide(slot, batch);
@@ -119,14 +121,14 @@ test('slots that take long leave others their turn', async () => {
   expect(turns).toBeGreaterThan(4);
 });
 
-test('who leads hears of it, and when it ends; after the end nobody hears of anything', () => {
-  const { engine, events, happened, orders } = stage();
+test('forwards leadership events, and no events after the replica has stopped', () => {
+  const { engine, events, deliverEvents, requests } = createFixture();
   const ballot = { configuration: 1, round: 1, proposer: 1 };
-  happened([{ kind: 'leading', ballot }]);
-  happened([{ kind: 'recovered', ballot }]);
-  happened([{ kind: 'leadership-ended' }, { kind: 'following', payload: { leader: 2 } }]);
+  deliverEvents([{ kind: 'leading', ballot }]);
+  deliverEvents([{ kind: 'recovered', ballot }]);
+  deliverEvents([{ kind: 'leadership-ended' }, { kind: 'following', payload: { leader: 2 } }]);
   engine.end(undefined);
-  happened([{ kind: 'peer', payload: { id: 2, up: true } }]);
+  deliverEvents([{ kind: 'peer', payload: { id: 2, up: true } }]);
   expect(events).toEqual(['leading', 'recovered', 'following', 'stopped']);
-  expect(orders.filter((kind) => kind === 'events-ack')).toHaveLength(4);
+  expect(requests.filter((kind) => kind === 'events-ack')).toHaveLength(4);
 });

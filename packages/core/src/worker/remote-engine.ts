@@ -1,8 +1,8 @@
+/** Runs on the application thread: a proxy for the engine on the worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { Histogram } from '../metrics/histogram.ts';
 import { ClosedError, type RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -12,7 +12,7 @@ import type { Logger } from '../ports/logger.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
-import { SharedStatusReader, type StatusUpdate } from './shared-status.ts';
+import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { deserializeError } from './serialized-error.ts';
 import { readSlot } from './ring-records.ts';
@@ -35,65 +35,64 @@ export interface RemoteEngineOptions {
   readonly timings: Timings;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Of this thread. */
+  /** The counters of the application thread. */
   readonly counters: Counters;
-  readonly send: (order: WorkerRequest) => void;
-  /** The application cannot go on. */
+  readonly send: (request: WorkerRequest) => void;
+  /** Called after a failure in the application has stopped the replica. */
   readonly onFailure: (error: RslError) => void;
 }
 
-/** Slots are executed for so long at a time, at least one: then others get their turn. */
+/** After executing slots for this long, yield to the event loop. */
 const turnMsMax = 5;
 
-interface Bootstrap {
+interface PendingBootstrap {
   readonly resolve: (result: 'bootstrapped' | 'already-bootstrapped') => void;
   readonly reject: (error: Error) => void;
 }
 
-/** The engine, as its application sees it from another thread. */
 export class RemoteEngine implements Engine {
   readonly #options: RemoteEngineOptions;
   readonly #slots: RingReader;
-  readonly #board: SharedStatusReader;
+  readonly #sharedStatus: SharedStatusReader;
   readonly #feed: CommandFeed;
-  readonly #bootstraps = new Map<number, Bootstrap>();
+  readonly #bootstraps = new Map<number, PendingBootstrap>();
   readonly #stopTicks: () => void;
-  #bootstrapCalls = 0;
-  #resets = 0;
-  #isTurnDue = false;
-  #end: { readonly failure: RslError | undefined } | undefined;
+  #lastCallId = 0;
+  #resetCount = 0;
+  #isTurnScheduled = false;
+  #stopped: { readonly failure: RslError | undefined } | undefined;
 
-  /** The application has executed everything through `executedThrough`, and begins there. */
+  /** The engine resumes sending slots after `executedThrough`. */
   constructor(options: RemoteEngineOptions, executedThrough: Slot) {
     this.#options = options;
     const { application, clock, limits, send, shared, timings } = options;
     this.#slots = new RingReader(shared.slots);
-    this.#board = new SharedStatusReader(shared.status);
+    this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
     const credit = new StagingCredit(shared.staged, limits.stagedBytesMax);
-    const feed = { application, ring, sharedStatus: this.#board, credit, limits };
-    this.#feed = new CommandFeed(feed, executedThrough);
+    const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
+    this.#feed = new CommandFeed(feedOptions, executedThrough);
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
     send({ kind: 'begin', executedThrough });
   }
 
   get hasEnded(): boolean {
-    return this.#end !== undefined;
+    return this.#stopped !== undefined;
   }
 
-  // ---- callers
+  // ---- calls from the application
 
   wake(): void {
-    if (this.#isTurnDue || this.#end !== undefined) return;
-    this.#isTurnDue = true;
+    if (this.#isTurnScheduled || this.#stopped !== undefined) return;
+    this.#isTurnScheduled = true;
     this.#options.clock.defer(() => {
-      this.#isTurnDue = false;
+      this.#isTurnScheduled = false;
       this.#turn();
     });
   }
 
   get refusesCommands(): boolean {
-    return this.#board.readLeaderInfo().refusesCommands;
+    return this.#sharedStatus.readLeaderInfo().refusesCommands;
   }
 
   bootstrap(
@@ -101,8 +100,8 @@ export class RemoteEngine implements Engine {
     deadlineMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'> {
     const { clock, send } = this.#options;
-    this.#bootstrapCalls += 1;
-    const callId = this.#bootstrapCalls;
+    this.#lastCallId += 1;
+    const callId = this.#lastCallId;
     return new Promise((resolve, reject) => {
       this.#bootstraps.set(callId, { resolve, reject });
       send({ kind: 'bootstrap', callId, members, timeoutMs: deadlineMs - clock.nowMs() });
@@ -110,26 +109,26 @@ export class RemoteEngine implements Engine {
   }
 
   status(): EngineStatus {
-    const status = { ...this.#notice().status, counters: this.counters() };
-    if (this.#end === undefined) return status;
-    const { failure } = this.#end;
+    const status = { ...this.#readStatus().status, counters: this.counters() };
+    if (this.#stopped === undefined) return status;
+    const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
     const members = status.members.map((m) => ({ ...m, connected: m.id === this.#options.self }));
     return { ...status, state: 'stopped', reason, members };
   }
 
   counters(): Record<string, number> {
-    return { ...this.#notice().status.counters, ...this.#options.counters.counts };
+    return { ...this.#readStatus().status.counters, ...this.#options.counters.counts };
   }
 
   metrics(reset: boolean): EngineMetrics {
-    const { metrics, resetCount } = this.#notice();
-    const isReset = resetCount === this.#resets;
+    const { metrics, resetCount } = this.#readStatus();
+    const isCurrent = resetCount === this.#resetCount;
     if (reset) {
-      this.#resets += 1;
+      this.#resetCount += 1;
       this.#options.send({ kind: 'reset-metrics' });
     }
-    return isReset ? metrics : nothingMeasured;
+    return isCurrent ? metrics : emptyMetrics;
   }
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
@@ -140,49 +139,48 @@ export class RemoteEngine implements Engine {
     this.end(undefined);
   }
 
-  // ---- the other thread
+  // ---- messages from the engine thread
 
-  /** Whatever the engine says beside the slots. */
-  onMessage(report: WorkerResponse): void {
-    switch (report.kind) {
+  onMessage(response: WorkerResponse): void {
+    switch (response.kind) {
       case 'wake':
         return this.#turn();
       case 'reads-ready':
-        for (const read of report.reads) this.#options.application.onReadReady(read);
+        for (const read of response.reads) this.#options.application.onReadReady(read);
         return;
       case 'layer-request':
-        return this.#obey(report.channel, report.request);
+        return this.#onLayerRequest(response.channel, response.request);
       case 'installed':
-        this.#options.application.onSnapshotInstalled(report.slot);
+        this.#options.application.onSnapshotInstalled(response.slot);
         return this.wake();
       case 'events':
-        for (const happening of report.events) this.#tell(happening);
+        for (const event of response.events) this.#onEvent(event);
         return this.#options.send({ kind: 'events-ack' });
       case 'bootstrapped':
-        return this.#onBootstrapped(report);
+        return this.#onBootstrapped(response);
       case 'stopped':
-        return this.end(report.error && asRslError(deserializeError(report.error)));
+        return this.end(response.error && asRslError(deserializeError(response.error)));
       case 'running':
-        return this.#board.setInitialStatus(report.update);
-      // Who starts and ends the thread hears these.
+        return this.#sharedStatus.setInitialStatus(response.update);
+      // Handled by WorkerHandle.
       case 'opened':
       case 'closed':
         return;
       default:
-        return unreachable(report);
+        return unreachable(response);
     }
   }
 
-  /** The replica ends: here at once, and the engine, which must not lead on, when it hears. */
+  /** Stops the application immediately, and asks the engine to step down and close. */
   end(failure: RslError | undefined): void {
-    if (this.#end !== undefined) return;
-    this.#end = { failure };
+    if (this.#stopped !== undefined) return;
+    this.#stopped = { failure };
     this.#stopTicks();
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
-    const why = new ClosedError('the replica ended before the group was formed');
-    for (const { reject } of this.#bootstraps.values()) reject(why);
+    const error = new ClosedError('the replica stopped before bootstrap completed');
+    for (const { reject } of this.#bootstraps.values()) reject(error);
     this.#bootstraps.clear();
     this.#options.send({ kind: 'close' });
     application.emit('stopped', { error: failure });
@@ -195,91 +193,87 @@ export class RemoteEngine implements Engine {
   }
 
   #turn(): void {
-    if (this.#end !== undefined) return;
+    if (this.#stopped !== undefined) return;
     try {
       this.#execute();
-      if (this.#end === undefined) this.#feed.pump();
+      if (this.#stopped === undefined) this.#feed.pump();
     } catch (error) {
       this.fail(error);
     }
   }
 
-  /** The application cannot go on (P7). */
+  /** Stops the replica because the application cannot continue. */
   fail(error: unknown): void {
-    if (this.#end !== undefined) return;
+    if (this.#stopped !== undefined) return;
     const failure = asRslError(error);
-    this.#options.logger.error({ code: failure.code, err: failure }, 'the replica stops');
+    this.#options.logger.error({ code: failure.code, err: failure }, 'replica failed');
     this.end(failure);
     this.#options.onFailure(failure);
   }
 
-  /** Whatever it throws ends the replica. */
-  #obey(channel: number, order: LayerRequest): void {
-    if (this.#end !== undefined) return;
+  #onLayerRequest(channel: number, request: LayerRequest): void {
+    if (this.#stopped !== undefined) return;
     try {
-      this.#options.application.handleLayerRequest(channel, order);
+      this.#options.application.handleLayerRequest(channel, request);
     } catch (error) {
       this.fail(error);
     }
   }
 
-  /** Executes what has come, for a while. */
+  /** Executes slots from the ring until it is empty or `turnMsMax` has passed. */
   #execute(): void {
     const { application, clock } = this.#options;
-    const take = (_: number, bytes: Uint8Array): void => {
+    const executeRecord = (_: number, bytes: Uint8Array): void => {
       const { slot, live, value } = readSlot(bytes);
-      // One that was on its way when a layer loaded a later state.
+      // The slot was in flight when a layer loaded a later snapshot.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
     };
-    // A layer loads another state: what comes meanwhile is behind it, or in it.
+    // A layer is loading a snapshot. Slots stay in the ring until it has finished.
     if (application.isLoading) return;
     const untilMs = clock.nowMs() + turnMsMax;
     do {
-      while (this.#slots.read(take)) {
-        if (this.#end !== undefined) return;
+      while (this.#slots.read(executeRecord)) {
+        if (this.#stopped !== undefined) return;
         if (clock.nowMs() >= untilMs) return this.wake();
       }
     } while (!this.#slots.requestWakeup());
   }
 
-  #tell(happening: EngineEvent): void {
-    if (this.#end !== undefined && happening.kind !== 'log') return;
+  #onEvent(event: EngineEvent): void {
+    if (this.#stopped !== undefined && event.kind !== 'log') return;
     const { application, logger } = this.#options;
-    switch (happening.kind) {
+    switch (event.kind) {
       case 'leading':
-        return application.leadership.begin(happening.ballot);
+        return application.leadership.begin(event.ballot);
       case 'recovered':
-        return application.leadership.recover(happening.ballot);
+        return application.leadership.recover(event.ballot);
       case 'leadership-ended':
         return application.leadership.end();
       case 'following':
-        return application.emit('following', happening.payload);
+        return application.emit('following', event.payload);
       case 'configuration':
-        return application.emit('configuration', happening.payload);
+        return application.emit('configuration', event.payload);
       case 'peer':
-        return application.emit('peer', happening.payload);
+        return application.emit('peer', event.payload);
       case 'log':
-        return writeLogEvent(logger, happening);
+        return writeLogEvent(logger, event);
       default:
-        return unreachable(happening);
+        return unreachable(event);
     }
   }
 
   #onBootstrapped({ callId, result }: Extract<WorkerResponse, { kind: 'bootstrapped' }>): void {
-    const waiting = this.#bootstraps.get(callId);
+    const pending = this.#bootstraps.get(callId);
     this.#bootstraps.delete(callId);
-    if (typeof result === 'string') waiting?.resolve(result);
-    else waiting?.reject(deserializeError(result));
+    if (typeof result === 'string') pending?.resolve(result);
+    else pending?.reject(deserializeError(result));
   }
 
-  /** It comes with the word that the engine runs. */
-  #notice(): StatusUpdate {
-    const notice = this.#board.readStatus();
-    if (notice === undefined) throw new ClosedError('the engine has not started');
-    return notice;
+  /** A status is always available once the `running` message has arrived. */
+  #readStatus(): StatusUpdate {
+    const update = this.#sharedStatus.readStatus();
+    if (update === undefined) throw new ClosedError('the engine has not started');
+    return update;
   }
 }
-
-const none = new Histogram().distribution();
-const nothingMeasured = { appendUs: none, decideUs: none, turnDelayUs: none, turnUs: none };

@@ -1,21 +1,21 @@
+/** Forwards log lines from the engine thread to the application's logger. */
 import { inspect } from 'node:util';
 import type { Logger } from '../ports/logger.ts';
 import { serializeError, type SerializedError, deserializeError } from './serialized-error.ts';
 import type { EngineEvent, LogLevel } from './messages.ts';
 
-/** A logger whose lines are written on the other thread. */
-export function createRemoteLogger(tell: (happening: EngineEvent) => void): Logger {
-  const line =
+export function createRemoteLogger(emit: (event: EngineEvent) => void): Logger {
+  const logAt =
     (level: LogLevel) =>
     (fields: object, message: string): void =>
-      tell({ kind: 'log', level, fields: cloneable(fields), message });
-  return { debug: line('debug'), info: line('info'), warn: line('warn'), error: line('error') };
+      emit({ kind: 'log', level, fields: toCloneable(fields), message });
+  return { debug: logAt('debug'), info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 }
 
-/** Whatever cannot be cloned goes as text. */
-function cloneable(fields: object): Record<string, unknown> {
+/** Serializes errors, and converts other values that may not survive cloning to text. */
+function toCloneable(fields: object): Record<string, unknown> {
   const entries = Object.entries(fields).map(([name, value]: [string, unknown]) => {
-    if (value instanceof Error) return [name, { portableError: serializeError(value) }];
+    if (value instanceof Error) return [name, { serializedError: serializeError(value) }];
     return [name, isPlain(value) ? value : inspect(value)];
   });
   return Object.fromEntries(entries) as Record<string, unknown>;
@@ -28,11 +28,11 @@ const isPlain = (value: unknown): boolean =>
   plainTypes.includes(typeof value) ||
   (Array.isArray(value) && value.every(isPlain));
 
-/** The line, on the thread where it is written. */
+/** Writes a forwarded line on the application thread. */
 export function writeLogEvent(logger: Logger, line: Extract<EngineEvent, { kind: 'log' }>): void {
   const entries = Object.entries(line.fields).map(([name, value]) => {
-    const { portableError } = (value ?? {}) as { readonly portableError?: SerializedError };
-    return [name, portableError === undefined ? value : deserializeError(portableError)];
+    const { serializedError } = (value ?? {}) as { readonly serializedError?: SerializedError };
+    return [name, serializedError === undefined ? value : deserializeError(serializedError)];
   });
   logger[line.level](Object.fromEntries(entries) as object, line.message);
 }

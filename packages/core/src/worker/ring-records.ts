@@ -1,4 +1,4 @@
-/** The bytes of what goes through the rings: one process, one build, so the machine's own order. */
+/** Encodes ring records. Both threads are in one process, so numbers use native byte order. */
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -11,7 +11,7 @@ export interface SlotRecord {
   readonly value: Value;
 }
 
-/** A slot's words and its bytes, which are copied on the other side (P12). */
+/** The value's bytes are not copied here; `readSlot` copies them out of the ring. */
 export function writeSlot({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
   return [bytesOf([slot, value.checksum, live ? 1 : 0]), value.bytes];
 }
@@ -27,7 +27,7 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
   proposer,
 ];
 
-/** Commands, and the ballot of the leader that they were taken for. */
+/** Encodes a segment with the ballot of the leader that it is meant for. */
 export const writeSegment = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
   bytesOf(ballotNumbers(ballot)),
   segment,
@@ -38,32 +38,25 @@ export function readSegment(bytes: Uint8Array): { ballot: Ballot; segment: Uint8
   return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
 }
 
-/** Nothing is due. */
+/** Encodes an undefined deadline. */
 const never = Infinity;
 
 export function writeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
   const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = never } = progress;
   const { nextExpiryInMs = never } = progress.sessions;
-  return [
-    bytesOf([
-      executedThrough,
-      timeMs,
-      ...ballotNumbers(highestBatchBallot),
-      wakeAtMs,
-      nextExpiryInMs,
-    ]),
-  ];
+  const ballot = ballotNumbers(highestBatchBallot);
+  return [bytesOf([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
 }
 
 export function readProgress(bytes: Uint8Array): ExecutionProgress {
-  const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0, wake, ends] =
-    numbersOf(bytes, 7);
+  const numbers = numbersOf(bytes, 7);
+  const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
   return {
     executedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
-    wakeAtMs: wake === never ? undefined : wake,
-    sessions: { nextExpiryInMs: ends === never ? undefined : ends },
+    wakeAtMs: numbers[5] === never ? undefined : numbers[5],
+    sessions: { nextExpiryInMs: numbers[6] === never ? undefined : numbers[6] },
   };
 }
 

@@ -1,7 +1,8 @@
+/** Tests the shared-memory ring on a single thread. */
 import { expect, test } from 'vitest';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
 
-function stage(bytes = 4_096) {
+function createFixture(bytes = 4_096) {
   const memory = allocateRing(bytes);
   const wakes = { count: 0 };
   const writer = new RingWriter(memory, () => void (wakes.count += 1));
@@ -18,8 +19,8 @@ function stage(bytes = 4_096) {
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-test('records come out as they went in, in parts or not', () => {
-  const { writer, next } = stage();
+test('delivers records in order, joining their parts', () => {
+  const { writer, next } = createFixture();
   writer.tryWrite(1, [bytes('one')]);
   writer.tryWrite(2, [bytes('t'), bytes(''), bytes('wo')]);
   writer.tryWrite(3, []);
@@ -27,35 +28,35 @@ test('records come out as they went in, in parts or not', () => {
   expect(writer.usedBytes).toBe(0);
 });
 
-test('what does not fit is not taken, until something was read', () => {
-  const { writer, next } = stage();
+test('refuses a record while full and accepts it after a read', () => {
+  const { writer, next } = createFixture();
   const record = new Uint8Array(1_016);
-  const taken = Array.from({ length: 5 }, () => writer.tryWrite(1, [record]));
-  expect(taken).toEqual([true, true, true, true, false]);
+  const accepted = Array.from({ length: 5 }, () => writer.tryWrite(1, [record]));
+  expect(accepted).toEqual([true, true, true, true, false]);
   next();
   expect(writer.tryWrite(1, [record])).toBe(true);
 });
 
-test('a record larger than all memory goes in pieces, and is one again', () => {
-  const { writer, reader } = stage();
+test('fragments and reassembles a record larger than the ring', () => {
+  const { writer, reader } = createFixture();
   const large = Uint8Array.from({ length: 100_000 }, (_, i) => i % 251);
   expect(writer.tryWrite(7, [large.subarray(0, 10), large.subarray(10)])).toBe(true);
-  // Nothing overtakes it.
+  // No other record may overtake it.
   expect(writer.tryWrite(8, [bytes('next')])).toBe(false);
-  let whole: Uint8Array | undefined;
-  for (let turns = 0; whole === undefined && turns < 1_000; turns += 1) {
-    reader.read((kind, all) => {
+  let reassembled: Uint8Array | undefined;
+  for (let turns = 0; reassembled === undefined && turns < 1_000; turns += 1) {
+    reader.read((kind, record) => {
       expect(kind).toBe(7);
-      whole = all.slice();
+      reassembled = record.slice();
     });
     writer.flush();
   }
-  expect(whole).toEqual(large);
+  expect(reassembled).toEqual(large);
   expect(writer.tryWrite(8, [bytes('next')])).toBe(true);
 });
 
-test('a reader that sleeps is woken once, and one that does not is not', () => {
-  const { writer, reader, wakes, next } = stage();
+test('wakes the reader once, and only after it requests a wakeup', () => {
+  const { writer, reader, wakes, next } = createFixture();
   writer.tryWrite(1, [bytes('a')]);
   expect(wakes.count).toBe(0);
   expect(reader.requestWakeup()).toBe(false);

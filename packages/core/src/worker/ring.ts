@@ -1,32 +1,31 @@
+/**
+ * A single-producer, single-consumer ring of records in shared memory.
+ *
+ * The memory holds four control words and then a power-of-two buffer. `head` and `tail` count bytes
+ * modulo 2^32. A record is a length word, a kind word and a payload padded to eight bytes. Records
+ * never wrap, so they can be read in place; large ones are split into fragments. Only the reader
+ * advances `head` and only the writer `tail`, atomically and after touching the bytes, so a record
+ * is never seen incomplete or overwritten unread.
+ */
 import { ensures, requires } from '@rsl/contracts';
 
-/**
- * Records in shared memory, from one thread that writes to one that reads, in order.
- *
- * Four words, then a power of two of bytes. `head` and `tail` count bytes, modulo 2^32: what lies
- * between them is written and not yet read. Each record is a header of two words, its length and
- * its kind, and its bytes, padded to eight; none wraps around, so that it is read where it lies. A
- * record too large for that goes in pieces. Only the reader moves `head`, only the writer `tail`,
- * both atomically and after the bytes: no record is seen before it is whole, and none is written
- * over before it was read.
- */
-const word = { head: 0, tail: 1, asleep: 2 } as const;
+const word = { head: 0, tail: 1, wantsWakeup: 2 } as const;
 const controlBytes = 16;
 const headerBytes = 8;
-/** Kind of what is left at the end of the memory when a record does not fit there. */
-const padding = 0;
-/** Of the kind: the record goes on in the next one. */
-const unfinished = 0x1_00;
+/** The kind of the record that fills the end of the buffer when the next one does not fit. */
+const paddingKind = 0;
+/** A flag in the kind word: more fragments follow. */
+const moreFlag = 0x1_00;
 
 export const ringBytesMin = 4_096;
 
-/** Memory for a ring of at most so many bytes, and at least `ringBytesMin`: a power of two. */
+/** Rounds `bytesMax` down to a power of two, but not below `ringBytesMin`. */
 export function allocateRing(bytesMax: number): SharedArrayBuffer {
   const bytes = 2 ** Math.floor(Math.log2(Math.max(ringBytesMin, bytesMax)));
   return new SharedArrayBuffer(controlBytes + bytes);
 }
 
-const padded = (bytes: number): number => (bytes + 7) & ~7;
+const alignTo8 = (bytes: number): number => (bytes + 7) & ~7;
 
 class Ring {
   protected readonly control: Int32Array;
@@ -45,131 +44,126 @@ class Ring {
 
   /** Bytes written and not yet read, headers and padding included. */
   get usedBytes(): number {
-    const used = (Atomics.load(this.control, word.tail) - this.headNow()) >>> 0;
-    ensures(() => used <= this.capacity, 'ring-1 nothing is written over before it was read');
+    const used = (Atomics.load(this.control, word.tail) - this.loadHead()) >>> 0;
+    ensures(() => used <= this.capacity, 'ring-1 unread records are never overwritten');
     return used;
   }
 
-  protected headNow(): number {
+  protected loadHead(): number {
     return Atomics.load(this.control, word.head);
   }
 
-  protected at(position: number): number {
+  protected offsetOf(position: number): number {
     return position & (this.bytes.length - 1);
   }
 }
 
-/** The side that writes. */
 export class RingWriter extends Ring {
   readonly #wake: () => void;
-  readonly #pieceBytesMax: number;
-  /** A record of which a part is written. */
-  #rest: { readonly kind: number; readonly bytes: Uint8Array; at: number } | undefined;
+  readonly #fragmentBytesMax: number;
+  /** A large record that is only partly written. */
+  #partial: { readonly kind: number; readonly bytes: Uint8Array; offset: number } | undefined;
 
-  /** `wake` is called when there is something for a reader that sleeps. */
+  /** `wake` is called after a write if the reader has requested a wakeup. */
   constructor(memory: SharedArrayBuffer, wake: () => void) {
     super(memory);
     this.#wake = wake;
-    // Half of it fits, wherever in the empty memory it begins.
-    this.#pieceBytesMax = this.capacity / 2 - headerBytes;
+    // A record of half the capacity always fits in an empty ring, wherever the tail is.
+    this.#fragmentBytesMax = this.capacity / 2 - headerBytes;
   }
 
   /**
-   * Writes a record, or false: there is no room, and nothing was written. A record too large to fit
-   * at once is taken over, and written by this and later calls; meanwhile no other is taken.
+   * Writes a record, or returns false if the ring is full. An oversized record is copied and then
+   * written in fragments by this and later calls; no other record is accepted until it is done.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
-    requires(() => kind > padding && kind < unfinished, 'ring-2 kinds are 1 … 255');
+    requires(() => kind > paddingKind && kind < moreFlag, 'ring-2 record kinds are 1 to 255');
     if (!this.flush()) return false;
     const length = parts.reduce((sum, part) => sum + part.length, 0);
-    if (length <= this.#pieceBytesMax) return this.#write(kind, length, parts);
-    this.#rest = { kind, bytes: Buffer.concat(parts), at: 0 };
+    if (length <= this.#fragmentBytesMax) return this.#write(kind, length, parts);
+    this.#partial = { kind, bytes: Buffer.concat(parts), offset: 0 };
     this.flush();
     return true;
   }
 
-  /** Goes on with a large record; true once nothing is left of it. */
+  /** Continues a fragmented record. Returns true if nothing remains to be written. */
   flush(): boolean {
-    for (let rest = this.#rest; rest !== undefined; rest = this.#rest) {
-      const end = Math.min(rest.bytes.length, rest.at + this.#pieceBytesMax);
-      const isLast = end === rest.bytes.length;
-      const piece = rest.bytes.subarray(rest.at, end);
-      if (!this.#write(isLast ? rest.kind : rest.kind | unfinished, piece.length, [piece]))
-        return false;
-      rest.at = end;
-      if (isLast) this.#rest = undefined;
+    for (let partial = this.#partial; partial !== undefined; partial = this.#partial) {
+      const end = Math.min(partial.bytes.length, partial.offset + this.#fragmentBytesMax);
+      const isLast = end === partial.bytes.length;
+      const fragment = partial.bytes.subarray(partial.offset, end);
+      const kind = isLast ? partial.kind : partial.kind | moreFlag;
+      if (!this.#write(kind, fragment.length, [fragment])) return false;
+      partial.offset = end;
+      if (isLast) this.#partial = undefined;
     }
     return true;
   }
 
   #write(kind: number, length: number, parts: readonly Uint8Array[]): boolean {
-    const needed = headerBytes + padded(length);
+    const needed = headerBytes + alignTo8(length);
     const tail = Atomics.load(this.control, word.tail);
-    let at = this.at(tail);
-    const toEnd = this.capacity - at;
+    let offset = this.offsetOf(tail);
+    const toEnd = this.capacity - offset;
     const skipped = needed > toEnd ? toEnd : 0;
     if (this.usedBytes + skipped + needed > this.capacity) return false;
     if (skipped > 0) {
-      this.#header(at, skipped - headerBytes, padding);
-      at = 0;
+      this.#writeHeader(offset, skipped - headerBytes, paddingKind);
+      offset = 0;
     }
-    this.#header(at, length, kind);
-    let to = at + headerBytes;
+    this.#writeHeader(offset, length, kind);
+    let cursor = offset + headerBytes;
     for (const part of parts) {
-      this.bytes.set(part, to);
-      to += part.length;
+      this.bytes.set(part, cursor);
+      cursor += part.length;
     }
     Atomics.store(this.control, word.tail, tail + skipped + needed);
-    // After the tail: whoever falls asleep looks at it once more.
-    if (Atomics.exchange(this.control, word.asleep, 0) === 1) this.#wake();
+    // The flag is checked after storing the tail; see `requestWakeup`.
+    if (Atomics.exchange(this.control, word.wantsWakeup, 0) === 1) this.#wake();
     return true;
   }
 
-  #header(at: number, length: number, kind: number): void {
-    this.view.setUint32(at, length, true);
-    this.view.setUint32(at + 4, kind, true);
+  #writeHeader(offset: number, length: number, kind: number): void {
+    this.view.setUint32(offset, length, true);
+    this.view.setUint32(offset + 4, kind, true);
   }
 }
 
-/** The side that reads. */
 export class RingReader extends Ring {
-  #pieces: Uint8Array[] = [];
+  #fragments: Uint8Array[] = [];
 
-  /**
-   * Gives the next record to `take`, whose bytes are valid only during the call; false if there is
-   * none.
-   */
-  read(take: (kind: number, bytes: Uint8Array) => void): boolean {
+  /** Passes the next record to `visit`, or returns false. The bytes are valid only in the call. */
+  read(visit: (kind: number, bytes: Uint8Array) => void): boolean {
     for (;;) {
-      const head = this.headNow();
+      const head = this.loadHead();
       if (head === Atomics.load(this.control, word.tail)) return false;
-      const at = this.at(head);
-      const length = this.view.getUint32(at, true);
-      const kind = this.view.getUint32(at + 4, true);
-      const start = at + headerBytes;
-      const next = head + headerBytes + padded(length);
-      if (kind === padding) {
+      const offset = this.offsetOf(head);
+      const length = this.view.getUint32(offset, true);
+      const kind = this.view.getUint32(offset + 4, true);
+      const start = offset + headerBytes;
+      const next = head + headerBytes + alignTo8(length);
+      if (kind === paddingKind) {
         Atomics.store(this.control, word.head, next);
         continue;
       }
       const bytes = this.bytes.subarray(start, start + length);
-      if (kind >= unfinished) this.#pieces.push(bytes.slice());
-      else if (this.#pieces.length > 0) {
-        const whole = Buffer.concat([...this.#pieces, bytes]);
-        this.#pieces = [];
-        take(kind, new Uint8Array(whole.buffer, whole.byteOffset, whole.length));
-      } else take(kind, bytes);
+      if (kind >= moreFlag) this.#fragments.push(bytes.slice());
+      else if (this.#fragments.length > 0) {
+        const whole = Buffer.concat([...this.#fragments, bytes]);
+        this.#fragments = [];
+        visit(kind, new Uint8Array(whole.buffer, whole.byteOffset, whole.length));
+      } else visit(kind, bytes);
       Atomics.store(this.control, word.head, next);
-      if (kind < unfinished) return true;
+      if (kind < moreFlag) return true;
     }
   }
 
-  /** Asks to be woken by the next record; false if there is one already. */
+  /** Requests a wakeup on the next write. Returns false if a record is already available. */
   requestWakeup(): boolean {
-    Atomics.store(this.control, word.asleep, 1);
-    // Before the tail: whoever writes meanwhile sees that it sleeps, or is seen here.
-    if (this.headNow() === Atomics.load(this.control, word.tail)) return true;
-    Atomics.store(this.control, word.asleep, 0);
+    Atomics.store(this.control, word.wantsWakeup, 1);
+    // Set the flag before reading the tail: a concurrent writer either sees it or is seen here.
+    if (this.loadHead() === Atomics.load(this.control, word.tail)) return true;
+    Atomics.store(this.control, word.wantsWakeup, 0);
     return false;
   }
 }

@@ -1,11 +1,13 @@
+/** Tests passing errors through structured cloning. */
 import { expect, test } from 'vitest';
 import { CorruptionError, RslError, StorageError } from '../errors/errors.ts';
 import { serializeError, deserializeError } from './serialized-error.ts';
 
-const carried = (error: unknown): Error => deserializeError(structuredClone(serializeError(error)));
+const roundTrip = (error: unknown): Error =>
+  deserializeError(structuredClone(serializeError(error)));
 
-test('an error keeps its code, outcome, message, name and fields from thread to thread', () => {
-  const error = carried(new CorruptionError('00001.log', 4_096, 'a checksum fails'));
+test('preserves the code, outcome, message, name and fields', () => {
+  const error = roundTrip(new CorruptionError('00001.log', 4_096, 'a checksum fails'));
   expect(error).toBeInstanceOf(RslError);
   expect(error).toMatchObject({
     name: 'CorruptionError',
@@ -17,16 +19,16 @@ test('an error keeps its code, outcome, message, name and fields from thread to 
   expect(error.message).toContain('a checksum fails');
 });
 
-test('its cause comes with it, and a circle of causes ends', () => {
+test('preserves the cause and terminates on a cycle of causes', () => {
   const cause = Object.assign(new Error('no space'), { code: 'ENOSPC' });
-  const error = carried(new StorageError('RSL_STORAGE_FULL', 'full', { cause }));
+  const error = roundTrip(new StorageError('RSL_STORAGE_FULL', 'full', { cause }));
   expect(error.cause).toMatchObject({ message: 'no space', code: 'ENOSPC' });
-  const circle = new Error('around');
-  circle.cause = circle;
-  expect(carried(circle).message).toBe('around');
+  const cyclic = new Error('around');
+  cyclic.cause = cyclic;
+  expect(roundTrip(cyclic).message).toBe('around');
 });
 
-test('what is no error becomes one', () => {
-  expect(carried('broken').message).toBe('broken');
-  expect(carried({ why: 'broken' }).message).toContain('broken');
+test('wraps a value that is not an Error', () => {
+  expect(roundTrip('broken').message).toBe('broken');
+  expect(roundTrip({ reason: 'broken' }).message).toContain('broken');
 });

@@ -1,29 +1,29 @@
+/** Passes errors between threads. Structured cloning alone would lose their code and fields. */
 import { inspect } from 'node:util';
 import { errorCodes, type Outcome, RslError, type RslErrorCode } from '../errors/errors.ts';
 
-/** An error as plain data: structured cloning would lose its code and its class. */
 export interface SerializedError {
   readonly name: string;
   readonly message: string;
   readonly stack: string | undefined;
-  /** Undefined: none of these packages'. */
+  /** Undefined unless the error is an RslError. */
   readonly outcome: Outcome | undefined;
-  /** Its own fields, its code among them, as far as they are plain. */
+  /** The own properties with primitive values, including `code`. */
   readonly fields: Readonly<Record<string, string | number | boolean>>;
   readonly cause: SerializedError | undefined;
 }
 
-/** Causes of causes end somewhere, also where they go round in a circle. */
+/** Bounds the chain of causes, which may be cyclic. */
 const causesMax = 4;
 
 export function serializeError(error: unknown, causesLeft = causesMax): SerializedError {
   if (!(error instanceof Error)) {
     const message = typeof error === 'string' ? error : inspect(error);
-    const nothing = { stack: undefined, outcome: undefined, cause: undefined, fields: {} };
-    return { name: 'Error', message, ...nothing };
+    const empty = { stack: undefined, outcome: undefined, cause: undefined, fields: {} };
+    return { name: 'Error', message, ...empty };
   }
   const { name, message, stack, cause } = error;
-  const plain = Object.entries(error).filter(([, value]) =>
+  const primitives = Object.entries(error).filter(([, value]) =>
     ['string', 'number', 'boolean'].includes(typeof value),
   );
   return {
@@ -31,25 +31,19 @@ export function serializeError(error: unknown, causesLeft = causesMax): Serializ
     message,
     stack,
     outcome: error instanceof RslError ? error.outcome : undefined,
-    fields: Object.fromEntries(plain) as SerializedError['fields'],
+    fields: Object.fromEntries(primitives) as SerializedError['fields'],
     cause:
       cause === undefined || causesLeft === 0 ? undefined : serializeError(cause, causesLeft - 1),
   };
 }
 
-/** The error again: same code, outcome, message, name and fields; of its classes only RslError. */
-export function deserializeError({
-  name,
-  message,
-  stack,
-  outcome,
-  fields,
-  cause,
-}: SerializedError): Error {
+/** Restores the code, outcome, message, name and fields. Subclasses become a plain RslError. */
+export function deserializeError(serialized: SerializedError): Error {
+  const { name, message, stack, outcome, fields, cause } = serialized;
   const options = cause === undefined ? undefined : { cause: deserializeError(cause) };
   const code = fields['code'];
-  const isOurs = outcome !== undefined && typeof code === 'string' && code in errorCodes;
-  const error = isOurs
+  const isRslError = outcome !== undefined && typeof code === 'string' && code in errorCodes;
+  const error = isRslError
     ? new RslError(code as RslErrorCode, outcome, message, options)
     : new Error(message, options);
   if (stack !== undefined) error.stack = stack;

@@ -1,3 +1,4 @@
+/** Tests the seqlock and the non-blocking lock of the shared status. */
 import { expect, test } from 'vitest';
 import {
   SharedStatusReader,
@@ -7,16 +8,16 @@ import {
 } from './shared-status.ts';
 
 const lockWord = 5;
-const notice = (resetCount: number): StatusUpdate =>
+const update = (resetCount: number): StatusUpdate =>
   ({ resetCount, status: { state: 'leader' } }) as StatusUpdate;
 
-function stage() {
+function createFixture() {
   const memory = allocateSharedStatus(3);
   return { memory, reader: new SharedStatusReader(memory), writer: new SharedStatusWriter(memory) };
 }
 
-test('the newest outlook is seen, with every ballot there may be', () => {
-  const { reader, writer } = stage();
+test('reads the latest leader info, including the largest possible ballot', () => {
+  const { reader, writer } = createFixture();
   expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, refusesCommands: false });
   const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 1, proposer: 65_535 };
   writer.writeLeaderInfo({
@@ -29,8 +30,8 @@ test('the newest outlook is seen, with every ballot there may be', () => {
   expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, refusesCommands: false });
 });
 
-test('an outlook that is being written is not taken for a whole one', () => {
-  const { memory, reader, writer } = stage();
+test('ignores leader info that is only partly written', () => {
+  const { memory, reader, writer } = createFixture();
   writer.writeLeaderInfo({
     ballot: { configuration: 1, round: 1, proposer: 1 },
     refusesCommands: false,
@@ -44,16 +45,16 @@ test('an outlook that is being written is not taken for a whole one', () => {
   expect(reader.readLeaderInfo().ballot?.round).toBe(9);
 });
 
-test('nobody waits for the other: the writer tries again, the reader has the last one', () => {
-  const { memory, reader, writer } = stage();
+test('never blocks on the lock: a write fails and a read returns the last status', () => {
+  const { memory, reader, writer } = createFixture();
   expect(reader.readStatus()).toBeUndefined();
-  writer.tryWriteStatus(notice(1));
-  expect(reader.readStatus()).toEqual(notice(1));
+  writer.tryWriteStatus(update(1));
+  expect(reader.readStatus()).toEqual(update(1));
   const words = new Int32Array(memory);
   words[lockWord] = 1;
-  expect(writer.tryWriteStatus(notice(2))).toBe(false);
-  expect(reader.readStatus()).toEqual(notice(1));
+  expect(writer.tryWriteStatus(update(2))).toBe(false);
+  expect(reader.readStatus()).toEqual(update(1));
   words[lockWord] = 0;
-  expect(writer.tryWriteStatus(notice(2))).toBe(true);
-  expect(reader.readStatus()).toEqual(notice(2));
+  expect(writer.tryWriteStatus(update(2))).toBe(true);
+  expect(reader.readStatus()).toEqual(update(2));
 });

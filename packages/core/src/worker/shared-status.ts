@@ -1,50 +1,53 @@
+/**
+ * The engine's latest status and leader, in shared memory. Unlike messages, these do not pile up
+ * while the application thread is blocked.
+ */
 import { deserialize, serialize } from 'node:v8';
 import { requires } from '@rsl/contracts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
 import type { EngineMetrics, EngineStatus } from '../boundary.ts';
+import { Histogram } from '../metrics/histogram.ts';
 
-/** Where commands go now. */
 export interface LeaderInfo {
-  /** The ballot of the leader, here or elsewhere, that commands are taken for. */
+  /** The ballot of the current leader, local or remote, if there is one. */
   readonly ballot: Ballot | undefined;
-  /** It leads, and has no room for more commands (S5). */
+  /** This replica is the leader and is too low on log space to accept commands. */
   readonly refusesCommands: boolean;
 }
 
 export interface StatusUpdate {
   readonly status: EngineStatus;
   readonly metrics: EngineMetrics;
-  /** How often what is measured was begun anew. */
+  /** How many metrics resets the engine has applied. */
   readonly resetCount: number;
 }
 
+const none = new Histogram().distribution();
+export const emptyMetrics = { appendUs: none, decideUs: none, turnDelayUs: none, turnUs: none };
+
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };
 const controlBytes = 32;
-const flag = { isLed: 1, refusesCommands: 2 } as const;
+const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
-/** For a member: 16 addresses, names and texts of up to 1,024 characters of two bytes. */
+/** Allows 16 addresses per member, with names and values of 1,024 two-byte characters each. */
 const memberBytesMax = 64 * KiB;
-const membersShownMax = 256;
-const readsMax = 1_000;
+const membersCap = 256;
+const attemptsMax = 1_000;
 
-/** Room for the status of a group with so many members, 256 at most. */
+/** Allocates space for the status of a group of `membersMax` members, capped at 256. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
-  const bytes = 64 * KiB + Math.min(membersMax, membersShownMax) * memberBytesMax;
+  const bytes = 64 * KiB + Math.min(membersMax, membersCap) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);
 }
 
-const nothing: LeaderInfo = { ballot: undefined, refusesCommands: false };
+const noLeader: LeaderInfo = { ballot: undefined, refusesCommands: false };
 
-const sameOutlook = (a: LeaderInfo, b: LeaderInfo): boolean =>
+const sameLeaderInfo = (a: LeaderInfo, b: LeaderInfo): boolean =>
   a.refusesCommands === b.refusesCommands &&
   (a.ballot === undefined || b.ballot === undefined
     ? a.ballot === b.ballot
     : sameBallot(a.ballot, b.ballot));
 
-/**
- * What the engine's thread shows and the other one looks at whenever it likes, also after a long
- * time in which it could take no message: only the newest of each is ever there.
- */
 class SharedStatus {
   protected readonly control: Int32Array;
   protected readonly bytes: Buffer;
@@ -62,33 +65,33 @@ class SharedStatus {
     Atomics.store(this.control, word[name], value);
   }
 
-  /** Never waits: the other side may have ended while it had it. */
+  /** Never blocks, because the other thread may have died while holding the lock. */
   protected tryLock(): boolean {
     return Atomics.compareExchange(this.control, word.lock, 0, 1) === 0;
   }
 }
 
 export class SharedStatusWriter extends SharedStatus {
-  #shown: LeaderInfo = nothing;
+  #lastWritten: LeaderInfo = noLeader;
 
-  /** The version is odd while the words do not belong together. */
-  writeLeaderInfo(outlook: LeaderInfo): void {
-    if (sameOutlook(outlook, this.#shown)) return;
-    this.#shown = outlook;
-    const { ballot, refusesCommands } = outlook;
+  /** Uses a seqlock: the version is odd while a write is in progress. */
+  writeLeaderInfo(info: LeaderInfo): void {
+    if (sameLeaderInfo(info, this.#lastWritten)) return;
+    this.#lastWritten = info;
+    const { ballot, refusesCommands } = info;
     this.store('version', this.load('version') + 1);
-    const isLed = ballot === undefined ? 0 : flag.isLed;
-    this.store('flags', isLed | (refusesCommands ? flag.refusesCommands : 0));
+    const hasLeader = ballot === undefined ? 0 : flag.hasLeader;
+    this.store('flags', hasLeader | (refusesCommands ? flag.refusesCommands : 0));
     this.store('configuration', ballot?.configuration ?? 0);
     this.store('round', ballot?.round ?? 0);
     this.store('proposer', ballot?.proposer ?? 0);
     this.store('version', this.load('version') + 1);
   }
 
-  /** False: it is being looked at; try again. */
-  tryWriteStatus(notice: StatusUpdate): boolean {
-    const bytes = serialize(notice);
-    requires(() => bytes.length <= this.bytes.length, 'board-1 a notice fits on the board');
+  /** Returns false if the reader holds the lock; try again later. */
+  tryWriteStatus(update: StatusUpdate): boolean {
+    const bytes = serialize(update);
+    requires(() => bytes.length <= this.bytes.length, 'shared-status-1 a status fits its buffer');
     if (!this.tryLock()) return false;
     this.bytes.set(bytes);
     this.store('length', bytes.length);
@@ -98,12 +101,12 @@ export class SharedStatusWriter extends SharedStatus {
 }
 
 export class SharedStatusReader extends SharedStatus {
-  #outlook = nothing;
+  #leaderInfo = noLeader;
   #version = 0;
-  #notice: StatusUpdate | undefined;
+  #lastUpdate: StatusUpdate | undefined;
 
   readLeaderInfo(): LeaderInfo {
-    for (let reads = 0; reads < readsMax; reads += 1) {
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
       const version = this.load('version');
       if (version === this.#version) break;
       const flags = this.load('flags');
@@ -112,28 +115,28 @@ export class SharedStatusReader extends SharedStatus {
       const ballot = { configuration, round, proposer: this.load('proposer') };
       if (version % 2 !== 0 || version !== this.load('version')) continue;
       this.#version = version;
-      this.#outlook = {
-        ballot: (flags & flag.isLed) === 0 ? undefined : ballot,
+      this.#leaderInfo = {
+        ballot: (flags & flag.hasLeader) === 0 ? undefined : ballot,
         refusesCommands: (flags & flag.refusesCommands) !== 0,
       };
     }
-    return this.#outlook;
+    return this.#leaderInfo;
   }
 
-  /** What there was before anybody could look. */
-  setInitialStatus(notice: StatusUpdate): void {
-    this.#notice ??= notice;
+  /** Sets a fallback, for when the lock is held during the first `readStatus`. */
+  setInitialStatus(update: StatusUpdate): void {
+    this.#lastUpdate ??= update;
   }
 
-  /** The newest, or the one before while that is written; undefined before the first. */
+  /** Returns the latest status, or the previously read one while a write is in progress. */
   readStatus(): StatusUpdate | undefined {
-    for (let reads = 0; reads < readsMax && !this.tryLock(); reads += 1) {
-      if (reads === readsMax - 1) return this.#notice;
+    for (let attempt = 0; attempt < attemptsMax && !this.tryLock(); attempt += 1) {
+      if (attempt === attemptsMax - 1) return this.#lastUpdate;
     }
     const length = this.load('length');
     const bytes = Buffer.from(this.bytes.subarray(0, length));
     this.store('lock', 0);
-    if (length > 0) this.#notice = deserialize(bytes) as StatusUpdate;
-    return this.#notice;
+    if (length > 0) this.#lastUpdate = deserialize(bytes) as StatusUpdate;
+    return this.#lastUpdate;
   }
 }

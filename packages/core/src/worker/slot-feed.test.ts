@@ -1,3 +1,4 @@
+/** Tests that SlotFeed delivers every slot in order, from the log if the ring overflows. */
 import { expect, test } from 'vitest';
 import { sealValue } from '../codec/checksum.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -7,14 +8,14 @@ import { readSlot, type SlotRecord } from './ring-records.ts';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
 
-/** Four of them fill the ring. */
+/** Four of these values fill the ring. */
 const valueOf = (slot: Slot): Value => sealValue(new Uint8Array(900).fill(slot % 256));
 
-function stage() {
+function createFixture() {
   const memory = allocateRing(4_096);
   const reader = new RingReader(memory);
   const stored = new Map<Slot, Value>();
-  const durable: (() => void)[] = [];
+  const durableCallbacks: (() => void)[] = [];
   const reads: Slot[] = [];
   const failures: unknown[] = [];
   const feed = new SlotFeed({
@@ -22,41 +23,41 @@ function stage() {
     log: {
       read: async (from, to, bytesMax) => {
         reads.push(from);
-        const found: StoredValue[] = [];
-        for (let slot = from; slot <= to && 900 * found.length < bytesMax; slot += 1) {
+        const values: StoredValue[] = [];
+        for (let slot = from; slot <= to && 900 * values.length < bytesMax; slot += 1) {
           const value = stored.get(slot);
           if (value === undefined) break;
-          found.push({ slot, ballot: undefined, value });
+          values.push({ slot, ballot: undefined, value });
         }
-        return found;
+        return values;
       },
     },
     readBytesMax: 2_000,
-    whenDurable: (run) => durable.push(run),
+    whenDurable: (run) => durableCallbacks.push(run),
     onFailure: (error) => failures.push(error),
   });
-  const release = (slot: Slot): void => feed.dispatch(slot, valueOf(slot));
-  const take = (): SlotRecord | undefined => {
+  const dispatch = (slot: Slot): void => feed.dispatch(slot, valueOf(slot));
+  const readNext = (): SlotRecord | undefined => {
     let record: SlotRecord | undefined;
     reader.read((_, bytes) => (record = readSlot(bytes)));
     return record;
   };
-  /** Everything that was released gets into the log, and is read from there. */
+  /** Makes all dispatched slots durable and lets pending log reads complete. */
   const settle = async (): Promise<void> => {
     for (let slot = 1; slot <= feed.dispatchedThrough; slot += 1)
       if (!stored.has(slot)) stored.set(slot, valueOf(slot));
-    for (const run of durable.splice(0)) run();
+    for (const run of durableCallbacks.splice(0)) run();
     for (let turns = 0; turns < 5; turns += 1) await Promise.resolve();
   };
-  return { feed, durable, failures, reads, release, settle, stored, take };
+  return { feed, durableCallbacks, failures, reads, dispatch, settle, stored, readNext };
 }
 
-test('slots go through the ring as they are released, and the log is not read', () => {
-  const { feed, reads, release, take } = stage();
+test('sends dispatched slots through the ring without reading the log', () => {
+  const { feed, reads, dispatch, readNext } = createFixture();
   feed.start(0, 0);
-  release(1);
-  release(2);
-  expect([take(), take(), take()]).toMatchObject([
+  dispatch(1);
+  dispatch(2);
+  expect([readNext(), readNext(), readNext()]).toMatchObject([
     { slot: 1, live: true, value: valueOf(1) },
     { slot: 2, live: true },
     undefined,
@@ -64,122 +65,121 @@ test('slots go through the ring as they are released, and the log is not read', 
   expect(reads).toEqual([]);
 });
 
-test('behind a full ring nothing is kept, and everything comes in order from the log', async () => {
-  // A state machine that stands still must not make its engine keep a group’s whole load.
-  const { feed, reads, release, settle, take } = stage();
+test('buffers nothing while the ring is full, then catches up from the log', async () => {
+  // A stalled state machine must not make the engine's memory grow.
+  const { feed, reads, dispatch, settle, readNext } = createFixture();
   feed.start(0, 0);
-  for (let slot = 1; slot <= 20; slot += 1) release(slot);
+  for (let slot = 1; slot <= 20; slot += 1) dispatch(slot);
   expect(feed.sentThrough).toBeLessThan(5);
   expect(reads).toEqual([]);
   const slots: Slot[] = [];
   for (let turns = 0; turns < 50; turns += 1) {
-    for (let record = take(); record !== undefined; record = take()) {
+    for (let record = readNext(); record !== undefined; record = readNext()) {
       expect(record.value).toEqual(valueOf(record.slot));
       slots.push(record.slot);
     }
     feed.pump();
     await settle();
-    // Released while the log is read.
-    if (turns === 3) release(21);
+    // Dispatched during a log read.
+    if (turns === 3) dispatch(21);
   }
   expect(slots).toEqual(Array.from({ length: 21 }, (_, i) => i + 1));
-  release(22);
-  expect(take()).toMatchObject({ slot: 22 });
+  dispatch(22);
+  expect(readNext()).toMatchObject({ slot: 22 });
 });
 
-test('the log is read only once what was released is durable', () => {
-  // Before, it may still show the value of an older vote: others would execute another one.
-  const { durable, feed, reads, release, take } = stage();
+test('reads the log only after the dispatched slots are durable', () => {
+  // Until then, the log may hold an older vote whose value differs from the decided one.
+  const { durableCallbacks, feed, reads, dispatch, readNext } = createFixture();
   feed.start(0, 0);
-  for (let slot = 1; slot <= 6; slot += 1) release(slot);
-  while (take() !== undefined);
+  for (let slot = 1; slot <= 6; slot += 1) dispatch(slot);
+  while (readNext() !== undefined);
   feed.pump();
   feed.pump();
   expect(reads).toEqual([]);
-  expect(durable).toHaveLength(1);
-  durable[0]?.();
+  expect(durableCallbacks).toHaveLength(1);
+  durableCallbacks[0]?.();
   expect(reads).toEqual([feed.sentThrough + 1]);
 });
 
-test('what was read and does not fit is read again at the next call, not at once', async () => {
-  // Half of the memory is free, but not in one piece. Reading again and again until there is room
-  // would keep the engine's thread from everything else.
-  const { feed, reads, release, settle, stored, take } = stage();
+test('waits for the next pump before rereading a slot that did not fit', async () => {
+  // Half of the ring is free, but not contiguously. Retrying at once would starve the engine.
+  const { feed, reads, dispatch, settle, stored, readNext } = createFixture();
   feed.start(0, 0);
-  release(1);
-  release(2);
-  take();
-  release(3);
+  dispatch(1);
+  dispatch(2);
+  readNext();
+  dispatch(3);
   const large = sealValue(new Uint8Array(1_860));
   feed.dispatch(4, large);
   stored.set(4, large);
   feed.pump();
   for (let turns = 0; turns < 20; turns += 1) await settle();
   expect(reads).toEqual([4]);
-  take();
-  take();
+  readNext();
+  readNext();
   feed.pump();
   await settle();
-  expect(take()).toMatchObject({ slot: 4, value: large });
+  expect(readNext()).toMatchObject({ slot: 4, value: large });
 });
 
-test('what the log knew at the start is replayed, and is not live', async () => {
-  const { feed, release, settle, stored, take } = stage();
+test('replays slots decided before startup as not live', async () => {
+  const { feed, dispatch, settle, stored, readNext } = createFixture();
   for (const slot of [1, 2]) stored.set(slot, valueOf(slot));
   feed.start(0, 2);
   await settle();
-  release(3);
-  expect([take(), take(), take()].map((r) => [r?.slot, r?.live])).toEqual([
+  dispatch(3);
+  expect([readNext(), readNext(), readNext()].map((r) => [r?.slot, r?.live])).toEqual([
     [1, false],
     [2, false],
     [3, true],
   ]);
 });
 
-test('a decided slot that the log does not have ends the replica', async () => {
-  const { durable, failures, feed } = stage();
+test('fails if a decided slot is missing from the log', async () => {
+  const { durableCallbacks, failures, feed } = createFixture();
   feed.start(0, 1);
-  for (const run of durable) run();
+  for (const run of durableCallbacks) run();
   for (let turns = 0; turns < 5; turns += 1) await Promise.resolve();
   expect(failures).toMatchObject([{ code: 'RSL_LOG_CORRUPT' }]);
 });
 
-test('when the application has a later state from elsewhere, it goes on behind that', async () => {
-  const { feed, failures, release, settle, take } = stage();
+test('resumes after a snapshot that the application has loaded', async () => {
+  const { feed, failures, dispatch, settle, readNext } = createFixture();
   feed.start(0, 0);
-  for (let slot = 1; slot <= 9; slot += 1) release(slot);
-  while (take() !== undefined);
+  for (let slot = 1; slot <= 9; slot += 1) dispatch(slot);
+  while (readNext() !== undefined);
   feed.pump();
   feed.skipThrough(20);
-  release(21);
-  // The read that was due is of slots before it; the next one is not.
+  dispatch(21);
+  // The first read is obsolete and is abandoned; the second fetches slot 21.
   await settle();
   await settle();
-  expect(take()).toMatchObject({ slot: 21, live: true, value: valueOf(21) });
+  expect(readNext()).toMatchObject({ slot: 21, live: true, value: valueOf(21) });
   expect([feed.sentThrough, feed.dispatchedThrough]).toEqual([21, 21]);
   expect(failures).toEqual([]);
 });
 
-test('a read of what the log forgets after such a jump is no failure', async () => {
-  const { feed, failures, durable, release, take } = stage();
+test('does not fail if a pending read covers slots that a snapshot replaced', async () => {
+  const { feed, failures, durableCallbacks, dispatch, readNext } = createFixture();
   feed.start(0, 0);
-  for (let slot = 1; slot <= 9; slot += 1) release(slot);
-  while (take() !== undefined);
+  for (let slot = 1; slot <= 9; slot += 1) dispatch(slot);
+  while (readNext() !== undefined);
   feed.pump();
-  expect(durable).toHaveLength(1);
+  expect(durableCallbacks).toHaveLength(1);
   feed.skipThrough(20);
-  // The log has none of them.
-  durable.shift()?.();
+  // The log has none of those slots.
+  durableCallbacks.shift()?.();
   for (let turns = 0; turns < 5; turns += 1) await Promise.resolve();
-  release(21);
-  expect(take()).toMatchObject({ slot: 21 });
-  expect(durable).toEqual([]);
+  dispatch(21);
+  expect(readNext()).toMatchObject({ slot: 21 });
+  expect(durableCallbacks).toEqual([]);
   expect(failures).toEqual([]);
 });
 
-test('an application with a later state than the log knows of gets what follows', () => {
-  const { feed, release, take } = stage();
+test('resumes after the executed slot if the application is ahead of the log', () => {
+  const { feed, dispatch, readNext } = createFixture();
   feed.start(7, 5);
-  release(8);
-  expect(take()).toMatchObject({ slot: 8, live: true });
+  dispatch(8);
+  expect(readNext()).toMatchObject({ slot: 8, live: true });
 });

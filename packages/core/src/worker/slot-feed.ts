@@ -1,5 +1,10 @@
+/**
+ * Sends decided slots, in order, to an application that may be slow or stalled. When the ring is
+ * full, the feed buffers nothing: it tracks only the last slot sent and the last dispatched, and
+ * reads the gap from the log once the ring has space.
+ */
 import { ensures, requires } from '@rsl/contracts';
-import { missingSlotError } from '../engine/recovery.ts';
+import { missingSlotError } from '../errors/missing-slot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -10,29 +15,23 @@ import { slotRecordKind } from './messages.ts';
 export interface SlotFeedOptions {
   readonly ring: RingWriter;
   readonly log: Pick<LogStore, 'read'>;
-  /** Values read from the log at once. */
+  /** The size of one log read. */
   readonly readBytesMax: number;
-  /** Calls `run` when all that was released before is in the log. */
+  /** Calls `run` once every slot dispatched so far is durable in the log. */
   readonly whenDurable: (run: () => void) => void;
   readonly onFailure: (error: unknown) => void;
 }
 
-/**
- * Decided slots, in order, for an application that may be slower than they come, or stand still.
- * While there is room in the ring they go through it. When there is none, the values are not kept:
- * it is remembered only through which slot was sent and through which was released, and what lies
- * between is read from the log, where released values are, whenever there is room again.
- */
 export class SlotFeed {
   readonly #options: SlotFeedOptions;
   #sentThrough: Slot = 0;
   #dispatchedThrough: Slot = 0;
-  /** Slots above were released by this start of the replica. */
+  /** Slots up to this one were decided before startup, and are sent as not live. */
   #replayThrough: Slot = 0;
-  #reading = false;
-  #jumps = 0;
-  #ended = false;
-  /** Reads of the log that a full ring has caused. */
+  #isReading = false;
+  #skipCount = 0;
+  #isStopped = false;
+  /** The number of log reads made to replay slots or to catch up after a full ring. */
   logReadCount = 0;
 
   constructor(options: SlotFeedOptions) {
@@ -47,7 +46,7 @@ export class SlotFeed {
     return this.#dispatchedThrough;
   }
 
-  /** The application has everything through `sent`; the log knows `decided` to be decided. */
+  /** The application has executed through `sent`, and the log is decided through `decided`. */
   start(sent: Slot, decided: Slot): void {
     this.#sentThrough = sent;
     this.#dispatchedThrough = Math.max(sent, decided);
@@ -58,80 +57,76 @@ export class SlotFeed {
   dispatch(slot: Slot, value: Value): void {
     requires(
       () => slot === this.#dispatchedThrough + 1,
-      'feed-1 slots are released in their order, each once (P7)',
+      'feed-1 slots are dispatched in order, each once (P7)',
     );
-    const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#reading;
+    const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;
     this.#dispatchedThrough = slot;
     if (isNext) this.#send(slot, value);
   }
 
-  /** The application has the state after `slot` from elsewhere; what comes before is not sent. */
+  /** Skips the slots covered by a snapshot that the application has loaded. */
   skipThrough(slot: Slot): void {
-    requires(() => slot >= this.#dispatchedThrough, 'feed-3 a feed goes forward only (P7)');
+    requires(() => slot >= this.#dispatchedThrough, 'feed-3 the feed only skips forward (P7)');
     this.#sentThrough = slot;
     this.#dispatchedThrough = slot;
-    this.#jumps += 1;
+    this.#skipCount += 1;
   }
 
-  /** Sends what waits, as far as there is room. */
+  /** Starts a log read if slots are unsent and the ring is at least half empty. */
   pump(): void {
-    if (this.#ended || this.#reading || !this.#options.ring.flush()) return;
-    if (this.#sentThrough >= this.#dispatchedThrough || !this.#hasRoom) return;
-    this.#reading = true;
+    if (this.#isStopped || this.#isReading || !this.#options.ring.flush()) return;
+    if (this.#sentThrough >= this.#dispatchedThrough || !this.#isHalfEmpty) return;
+    this.#isReading = true;
     this.logReadCount += 1;
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
-    // A slot may be released before its value is durable here: the log would show an older vote.
-    const jumps = this.#jumps;
-    this.#options.whenDurable(() => this.#read(from, through, jumps));
+    // A slot can be dispatched before it is durable here, when the log still has an older vote.
+    const skipCount = this.#skipCount;
+    this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }
 
   stop(): void {
-    this.#ended = true;
+    this.#isStopped = true;
   }
 
-  get #hasRoom(): boolean {
+  get #isHalfEmpty(): boolean {
     const { ring } = this.#options;
     return ring.usedBytes <= ring.capacity / 2;
   }
 
-  #read(from: Slot, through: Slot, jumps: number): void {
-    if (this.#hasJumped(jumps)) return;
+  #read(from: Slot, through: Slot, skipCount: number): void {
+    if (this.#abandonIfSkipped(skipCount)) return;
     this.#options.log.read(from, through, this.#options.readBytesMax).then(
       (stored) => {
-        if (this.#hasJumped(jumps)) return;
-        if (stored.length === 0) return this.#failed(missingSlotError(from));
-        this.#reading = false;
-        // If one did not fit after all, it is not read again before the next call.
+        if (this.#abandonIfSkipped(skipCount)) return;
+        if (stored.length === 0) return this.#fail(missingSlotError(from));
+        this.#isReading = false;
+        // If a slot does not fit, leave the retry to the next `pump` instead of spinning.
         if (stored.every(({ slot, value }) => this.#send(slot, value))) this.pump();
       },
       (error: unknown) => {
-        if (!this.#hasJumped(jumps)) this.#failed(error);
+        if (!this.#abandonIfSkipped(skipCount)) this.#fail(error);
       },
     );
   }
 
-  /** True if it has jumped since a read was due: what that brings is not wanted, or is gone. */
-  #hasJumped(before: number): boolean {
-    if (before === this.#jumps) return false;
-    this.#reading = false;
+  /** Abandons a read that `skipThrough` has made obsolete, and returns true if it did. */
+  #abandonIfSkipped(skipCount: number): boolean {
+    if (skipCount === this.#skipCount) return false;
+    this.#isReading = false;
     this.pump();
     return true;
   }
 
   #send(slot: Slot, value: Value): boolean {
-    const live = slot > this.#replayThrough;
-    if (
-      this.#ended ||
-      !this.#options.ring.tryWrite(slotRecordKind, writeSlot({ slot, live, value }))
-    )
-      return false;
-    ensures(() => slot === this.#sentThrough + 1, 'feed-2 no slot is left out or sent twice (P7)');
+    const record = writeSlot({ slot, live: slot > this.#replayThrough, value });
+    if (this.#isStopped || !this.#options.ring.tryWrite(slotRecordKind, record)) return false;
+    ensures(() => slot === this.#sentThrough + 1, 'feed-2 no slot is omitted or sent twice (P7)');
     this.#sentThrough = slot;
     return true;
   }
 
-  #failed(error: unknown): void {
-    if (!this.#ended) this.#options.onFailure(error);
+  #fail(error: unknown): void {
+    if (!this.#isStopped) this.#options.onFailure(error);
   }
 }

@@ -1,3 +1,4 @@
+/** Tests that staged segments stay bound to their ballot, and the credit accounting. */
 import { expect, test } from 'vitest';
 import { encodeSegment } from '../codec/segment.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -5,22 +6,21 @@ import { StagedSegments, StagingCredit } from './staged-segments.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
 
-/** So many commands of one byte each. */
+/** Encodes `count` one-byte commands. */
 const segment = (firstSequence: number, count = 1): Uint8Array =>
   encodeSegment(
     { origin: 1, epoch: 7, firstSequence },
     Array.from({ length: count }, () => Uint8Array.of(1)),
   );
 
-function stage(bytesMax = 1_000) {
+function createFixture(bytesMax = 1_000) {
   const memory = new SharedArrayBuffer(4);
   return { staged: new StagedSegments(7, memory), credit: new StagingCredit(memory, bytesMax) };
 }
 
-test('commands taken for one leader are never given to another', () => {
-  // Its application counts them as sent to the first, and sends them again by itself: given to the
-  // second as well they would execute twice.
-  const { staged } = stage();
+test('never hands commands staged for one leader to another', () => {
+  // The application resends them itself, so they would execute twice.
+  const { staged } = createFixture();
   staged.add(ballot(1), segment(1));
   staged.add(ballot(2), segment(2));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
@@ -29,16 +29,16 @@ test('commands taken for one leader are never given to another', () => {
   expect(staged.dropped).toBe(2);
 });
 
-test('a batch sealed in a higher ballot ends what was taken for lower ones', () => {
-  const { staged } = stage();
+test('requeueBelow drops the segments of lower ballots', () => {
+  const { staged } = createFixture();
   staged.add(ballot(1), segment(1));
   staged.add(ballot(2), segment(2));
   staged.requeueBelow(ballot(2));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
 });
 
-test('as much is taken at once as fits, and at least one', () => {
-  const { staged } = stage();
+test('takes as many segments as fit, and at least one', () => {
+  const { staged } = createFixture();
   for (const first of [1, 6, 11]) staged.add(ballot(1), segment(first, 5));
   expect(staged.takeSegments(ballot(1), 1, 1)).toHaveLength(1);
   expect(staged.takeSegments(ballot(1), 9, 1_000)).toHaveLength(1);
@@ -46,23 +46,23 @@ test('as much is taken at once as fits, and at least one', () => {
   expect(staged.takeSegments(ballot(1), 9, 1_000)).toEqual([]);
 });
 
-test('what is taken or dropped gives room again', () => {
-  const { credit, staged } = stage(100);
-  const give = (round: number, bytes: Uint8Array): void => {
+test('returns credit for segments that are taken or dropped', () => {
+  const { credit, staged } = createFixture(100);
+  const stageSegment = (round: number, bytes: Uint8Array): void => {
     credit.consume(bytes.length);
     staged.add(ballot(round), bytes);
   };
   const { length } = segment(1);
-  give(1, segment(1));
-  give(2, segment(2));
+  stageSegment(1, segment(1));
+  stageSegment(2, segment(2));
   expect(credit.availableBytes).toBe(100 - 2 * length);
   staged.takeSegments(ballot(2), 10, 1_000);
   expect(credit.availableBytes).toBe(100);
   expect(staged.bytes).toBe(0);
 });
 
-test('the first segment does not speak for those of another ballot behind it', () => {
-  const { staged } = stage();
+test('filters every segment when ballots are mixed, even if the first matches', () => {
+  const { staged } = createFixture();
   for (const round of [2, 3, 2]) staged.add(ballot(round), segment(round));
   staged.requeueBelow(ballot(1));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2), segment(2)]);

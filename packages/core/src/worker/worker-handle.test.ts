@@ -1,3 +1,4 @@
+/** Tests how WorkerHandle reports startup failures, crashes and clean exits. */
 import { expect, test } from 'vitest';
 import { silentLogger } from '../ports/logger.ts';
 import { WorkerHandle } from './worker-handle.ts';
@@ -5,52 +6,54 @@ import { serializeError } from './serialized-error.ts';
 import type { RemoteEngine } from './remote-engine.ts';
 import type { WorkerRequest } from './messages.ts';
 
-function stage() {
-  const orders: WorkerRequest['kind'][] = [];
+function createFixture() {
+  const requests: WorkerRequest['kind'][] = [];
   const lines: string[] = [];
-  const ends: unknown[] = [];
+  const stopErrors: unknown[] = [];
   const logger = { ...silentLogger, error: (_: object, line: string) => void lines.push(line) };
-  const link: WorkerHandle = new WorkerHandle(
-    { post: ({ kind }) => void orders.push(kind), terminate: () => link.onExit() },
+  const handle: WorkerHandle = new WorkerHandle(
+    { post: ({ kind }) => void requests.push(kind), terminate: () => handle.onExit() },
     logger,
   );
   const engine = {
     hasEnded: false,
-    end: (error: unknown) => ends.push(error),
+    end: (error: unknown) => stopErrors.push(error),
   } as unknown as RemoteEngine;
-  return { ends, engine, lines, link, orders };
+  return { stopErrors, engine, lines, handle, requests };
 }
 
-test('a thread that ends by itself ends the replica, once and with a reason', () => {
-  const { ends, engine, lines, link } = stage();
-  link.attachEngine(engine);
-  link.onError(new Error('out of memory'));
-  link.onExit();
-  expect(ends).toMatchObject([{ code: 'RSL_ENGINE_FAILED', cause: { message: 'out of memory' } }]);
-  expect(lines).toEqual(['the replica stops']);
+test('stops the replica once, with the cause, when the thread crashes', () => {
+  const { stopErrors, engine, lines, handle } = createFixture();
+  handle.attachEngine(engine);
+  handle.onError(new Error('out of memory'));
+  handle.onExit();
+  expect(stopErrors).toMatchObject([
+    { code: 'RSL_ENGINE_FAILED', cause: { message: 'out of memory' } },
+  ]);
+  expect(lines).toEqual(['replica failed']);
 });
 
-test('also one that only goes, and one that goes before its engine is there', () => {
-  const { ends, engine, link } = stage();
-  link.onExit();
-  link.attachEngine(engine);
-  expect(ends).toMatchObject([{ code: 'RSL_ENGINE_FAILED' }]);
+test('stops the replica if the thread exits without an error before it is attached', () => {
+  const { stopErrors, engine, handle } = createFixture();
+  handle.onExit();
+  handle.attachEngine(engine);
+  expect(stopErrors).toMatchObject([{ code: 'RSL_ENGINE_FAILED' }]);
 });
 
-test('one that is told to close goes without a word', async () => {
-  const { ends, engine, lines, link, orders } = stage();
-  link.attachEngine(engine);
-  const closed = link.close();
-  link.onMessage({ kind: 'closed' });
+test('reports no error after a requested close', async () => {
+  const { stopErrors, engine, lines, handle, requests } = createFixture();
+  handle.attachEngine(engine);
+  const closed = handle.close();
+  handle.onMessage({ kind: 'closed' });
   await closed;
-  expect([ends, lines, orders]).toEqual([[], [], ['close']]);
-  await link.close();
-  expect(orders).toEqual(['close']);
+  expect([stopErrors, lines, requests]).toEqual([[], [], ['close']]);
+  await handle.close();
+  expect(requests).toEqual(['close']);
 });
 
-test('what keeps it from starting is what its starter hears', async () => {
-  const { link } = stage();
-  link.onMessage({ kind: 'stopped', error: serializeError(new Error('no such disk')) });
-  await expect(link.opened).rejects.toThrow('no such disk');
-  await expect(link.running).rejects.toThrow('no such disk');
+test('rejects opened and running with the startup error', async () => {
+  const { handle } = createFixture();
+  handle.onMessage({ kind: 'stopped', error: serializeError(new Error('no such disk')) });
+  await expect(handle.opened).rejects.toThrow('no such disk');
+  await expect(handle.running).rejects.toThrow('no such disk');
 });

@@ -1,7 +1,7 @@
-import type { RslError } from '../errors/errors.ts';
+/** Tracks the lifecycle of an engine thread, from launch to exit. */
+import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Logger } from '../ports/logger.ts';
-import { EngineFailedError } from './engine-failed-error.ts';
 import { deserializeError } from './serialized-error.ts';
 import type { RemoteEngine } from './remote-engine.ts';
 import { writeLogEvent } from './remote-logger.ts';
@@ -9,99 +9,97 @@ import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
 export type OpenedResponse = Extract<WorkerResponse, { kind: 'opened' }>;
 
-/** What carries words to an engine elsewhere. */
+/** The channel to an engine thread. */
 export interface WorkerConnection {
-  post(order: WorkerRequest): void;
-  /** Log and transport are closed: nothing of it need stay. */
+  post(request: WorkerRequest): void;
+  /** Called after the engine has closed its log and transport. */
   terminate(): void;
 }
 
-/** An engine elsewhere, from its start to its end. */
 export class WorkerHandle {
-  readonly #carrier: WorkerConnection;
+  readonly #connection: WorkerConnection;
   readonly #logger: Logger;
-  /** Its ports are open. */
+  /** Resolves when the engine has opened its ports. */
   readonly opened: Promise<OpenedResponse>;
-  /** It takes part in its group. */
+  /** Resolves when replay has finished and the engine has started. */
   readonly running: Promise<void>;
-  readonly #gone: Promise<void>;
-  #onOpened!: (report: OpenedResponse) => void;
-  #onRuns!: () => void;
+  readonly #exited: Promise<void>;
+  #onOpened!: (response: OpenedResponse) => void;
+  #onRunning!: () => void;
   #onFailed!: (error: RslError) => void;
-  #onGone!: () => void;
+  #onExited!: () => void;
   #engine: RemoteEngine | undefined;
   #failure: RslError | undefined;
   #isClosing = false;
-  #isGone = false;
+  #hasExited = false;
 
-  constructor(carrier: WorkerConnection, logger: Logger) {
-    this.#carrier = carrier;
+  constructor(connection: WorkerConnection, logger: Logger) {
+    this.#connection = connection;
     this.#logger = logger;
     const failed = new Promise<never>((_, reject) => (this.#onFailed = reject));
     const opened = new Promise<OpenedResponse>((resolve) => (this.#onOpened = resolve));
-    const runs = new Promise<void>((resolve) => (this.#onRuns = resolve));
-    this.#gone = new Promise((resolve) => (this.#onGone = resolve));
+    const running = new Promise<void>((resolve) => (this.#onRunning = resolve));
+    this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.opened = Promise.race([opened, failed]);
-    this.running = Promise.race([runs, failed]);
-    // Whoever starts it awaits one of them at a time.
-    for (const each of [failed, this.opened, this.running]) each.catch(() => undefined);
+    this.running = Promise.race([running, failed]);
+    // Startup awaits these one at a time, so prevent unhandled rejections from the others.
+    for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
   }
 
-  /** From now on the engine hears what is said. */
+  /** Forwards all further messages to `engine`. */
   attachEngine(engine: RemoteEngine): void {
     this.#engine = engine;
     if (this.#failure !== undefined) engine.end(this.#failure);
   }
 
-  send(order: WorkerRequest): void {
-    if (!this.#isGone) this.#carrier.post(order);
+  send(request: WorkerRequest): void {
+    if (!this.#hasExited) this.#connection.post(request);
   }
 
-  /** Resolves once log and transport are closed and nothing of it is left. */
+  /** Resolves once the log and transport are closed and the thread has exited. */
   async close(): Promise<void> {
     this.#isClosing = true;
     this.send({ kind: 'close' });
-    await this.#gone;
+    await this.#exited;
   }
 
-  // ---- what the carrier brings
+  // ---- events from the thread
 
-  onMessage(report: WorkerResponse): void {
-    if (report.kind === 'opened') return this.#onOpened(report);
-    if (report.kind === 'running') {
-      this.#engine?.onMessage(report);
-      return this.#onRuns();
+  onMessage(response: WorkerResponse): void {
+    if (response.kind === 'opened') return this.#onOpened(response);
+    if (response.kind === 'running') {
+      this.#engine?.onMessage(response);
+      return this.#onRunning();
     }
-    if (report.kind === 'closed') return this.#carrier.terminate();
-    if (report.kind === 'stopped' && report.error !== undefined)
-      this.#onFailed(asRslError(deserializeError(report.error)));
-    if (this.#engine !== undefined) return this.#engine.onMessage(report);
-    if (report.kind !== 'events') return;
-    for (const happening of report.events)
-      if (happening.kind === 'log') writeLogEvent(this.#logger, happening);
+    if (response.kind === 'closed') return this.#connection.terminate();
+    if (response.kind === 'stopped' && response.error !== undefined)
+      this.#onFailed(asRslError(deserializeError(response.error)));
+    if (this.#engine !== undefined) return this.#engine.onMessage(response);
+    if (response.kind !== 'events') return;
+    for (const event of response.events)
+      if (event.kind === 'log') writeLogEvent(this.#logger, event);
     this.send({ kind: 'events-ack' });
   }
 
-  /** It cannot be started. */
+  /** Rejects `opened` and `running`. */
   failStartup(error: RslError): void {
     this.#onFailed(error);
   }
 
-  /** It ended by itself, and says no more. */
+  /** Stops the replica because the thread has died. */
   onError(cause: unknown): void {
     if (this.#isClosing || this.#failure !== undefined) return;
     this.#failure = new EngineFailedError(cause);
     this.#onFailed(this.#failure);
     if (this.#engine === undefined || this.#engine.hasEnded) return;
     const { code } = this.#failure;
-    this.#logger.error({ code, err: this.#failure }, 'the replica stops');
+    this.#logger.error({ code, err: this.#failure }, 'replica failed');
     this.#engine.end(this.#failure);
   }
 
-  /** Nothing of it is left. */
   onExit(): void {
-    this.#isGone = true;
-    this.onError(new Error('its thread has ended'));
-    this.#onGone();
+    this.#hasExited = true;
+    this.onError(new Error('it exited unexpectedly'));
+    this.#onExited();
   }
 }

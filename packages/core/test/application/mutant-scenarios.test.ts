@@ -1,3 +1,4 @@
+/** Targeted tests for the mutants in command handling that other tests do not catch. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api.ts';
 import { sealBatch } from '../../src/codec/batch.ts';
@@ -12,43 +13,43 @@ import { ballot } from '../paxos/fixture.ts';
 
 const command = Uint8Array.of(7);
 
-function caller() {
-  const told: string[] = [];
-  const sink: ResultListener = {
-    result: (i) => told.push(`${i} result`),
-    error: (i, { code, outcome }) => told.push(`${i} ${code} ${outcome}`),
+function createListener() {
+  const outcomes: string[] = [];
+  const listener: ResultListener = {
+    result: (i) => outcomes.push(`${i} result`),
+    error: (i, { code, outcome }) => outcomes.push(`${i} ${code} ${outcome}`),
   };
-  return { told, sink };
+  return { outcomes, listener };
 }
 
-function stage(machine: StateMachine = new DigestMachine()) {
+function createFixture(machine: StateMachine = new DigestMachine()) {
   const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
-  return { proposals, execution: new StateMachineRunner(machine, 1, proposals), ...caller() };
+  return { proposals, runner: new StateMachineRunner(machine, 1, proposals), ...createListener() };
 }
 
-test('a command of another replica gives nobody here a result (P9)', () => {
-  // Both have drawn the same number for their starts: sequences of one are not those of the other.
-  const { execution, proposals, sink, told } = stage();
-  proposals.add([command], sink, Infinity);
+test('a command from another replica does not resolve a local proposal (P9)', () => {
+  // Both replicas happen to have the same epoch, so only the origin distinguishes their commands.
+  const { runner, proposals, listener, outcomes } = createFixture();
+  proposals.add([command], listener, Infinity);
   proposals.takeSegment(ballot(1, 2), 1, 100);
-  const theirs = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
-  execution.execute(1, sealBatch(0, ballot(1, 2), [theirs]), true);
-  expect(told).toEqual([]);
+  const remoteSegment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
+  runner.execute(1, sealBatch(0, ballot(1, 2), [remoteSegment]), true);
+  expect(outcomes).toEqual([]);
 });
 
-test('a state machine that gives too few results has failed (P7)', () => {
-  // Results are told apart by their order: from the missing one on each would be another’s.
-  const { execution } = stage(Object.assign(new DigestMachine(), { execute: () => {} }));
+test('a state machine that returns too few results fails (P7)', () => {
+  // Results are matched by position, so every result after a missing one would be misattributed.
+  const { runner } = createFixture(Object.assign(new DigestMachine(), { execute: () => {} }));
   const segment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
-  const execute = (): void => execution.execute(1, sealBatch(0, ballot(1, 2), [segment]), true);
+  const execute = (): void => runner.execute(1, sealBatch(0, ballot(1, 2), [segment]), true);
   expect(execute).toThrowError(
     expect.objectContaining({ code: 'RSL_STATE_MACHINE_FAILED' }) as Error,
   );
 });
 
-test('what has its result is not sent again with its neighbours (P9)', () => {
-  const { proposals, sink } = stage();
-  proposals.add([command, command, command], sink, Infinity);
+test('a resolved command is not resent with the commands around it (P9)', () => {
+  const { proposals, listener } = createFixture();
+  proposals.add([command, command, command], listener, Infinity);
   proposals.takeSegment(ballot(1, 2), 3, 100);
   proposals.resolve(2, command);
   proposals.requeueBelow(ballot(2, 3));
@@ -58,21 +59,21 @@ test('what has its result is not sent again with its neighbours (P9)', () => {
   expect(sequences).toEqual([1, 3]);
 });
 
-test('a caller who gives up on a command that has left is not told that it will not happen', () => {
-  const { proposals, sink, told } = stage();
-  proposals.add([command, command], sink, Infinity);
+test('cancelling a command reports an unknown outcome if it was already sent', () => {
+  const { proposals, listener, outcomes } = createFixture();
+  proposals.add([command, command], listener, Infinity);
   proposals.takeSegment(ballot(1, 2), 1, 100);
-  for (const sequence of [1, 2]) proposals.cancel(sequence, 'enough');
-  expect(told).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_ABORTED not-executed']);
+  for (const sequence of [1, 2]) proposals.cancel(sequence, 'cancelled');
+  expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_ABORTED not-executed']);
 });
 
-test('what was forwarded to the leader of another ballot is not taken in (P9)', () => {
-  // Whoever sent it may have sent it again, in this ballot.
-  const intake = new ForwardQueue(limits);
-  intake.setBallot(ballot(2, 1));
+test('the leader drops commands that were forwarded in another ballot (P9)', () => {
+  // The sender may have resent them in the current ballot.
+  const queue = new ForwardQueue(limits);
+  queue.setBallot(ballot(2, 1));
   const segment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
-  intake.onForward(2, { kind: 'forward', ballot: ballot(1, 1), number: 1, segments: segment });
-  expect(intake.isEmpty).toBe(true);
-  intake.onForward(2, { kind: 'forward', ballot: ballot(2, 1), number: 1, segments: segment });
-  expect(intake.isEmpty).toBe(false);
+  queue.onForward(2, { kind: 'forward', ballot: ballot(1, 1), number: 1, segments: segment });
+  expect(queue.isEmpty).toBe(true);
+  queue.onForward(2, { kind: 'forward', ballot: ballot(2, 1), number: 1, segments: segment });
+  expect(queue.isEmpty).toBe(false);
 });

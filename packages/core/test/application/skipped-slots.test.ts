@@ -1,3 +1,4 @@
+/** Tests how StateMachineRunner handles the slots listed in the `skip` option. */
 import { expect, test } from 'vitest';
 import { sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
@@ -10,74 +11,73 @@ import { ballot } from '../paxos/fixture.ts';
 
 const command = (text: string): Uint8Array => Buffer.from(text);
 
-function stage(skip: readonly number[]) {
+function createFixture(skip: readonly number[]) {
   const executed: string[] = [];
-  const told: string[] = [];
+  const outcomes: string[] = [];
   const machine = new DigestMachine(({ slot, commands }) =>
     executed.push([slot, ...commands].join(' ')),
   );
   const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
-  const execution = new StateMachineRunner(machine, 1, proposals, new Set(skip));
-  const sink = {
-    result: (i: number) => told.push(`${i} result`),
+  const runner = new StateMachineRunner(machine, 1, proposals, new Set(skip));
+  const listener = {
+    result: (i: number) => outcomes.push(`${i} result`),
     error: (i: number, { code, outcome }: { code: string; outcome: string }) =>
-      told.push(`${i} ${code} ${outcome}`),
+      outcomes.push(`${i} ${code} ${outcome}`),
   };
-  return { executed, execution, proposals, sink, told };
+  return { executed, runner, proposals, listener, outcomes };
 }
 
-const theirs = (text: string): Uint8Array =>
+const remoteSegment = (text: string): Uint8Array =>
   encodeSegment({ origin: 2, epoch: 3, firstSequence: 1 }, [command(text)]);
 
-test('a slot that is to be skipped is not executed, and everything else is', () => {
-  const { executed, execution } = stage([2]);
+test('executes every slot except the skipped one', () => {
+  const { executed, runner } = createFixture([2]);
   for (const [i, text] of ['a', 'poison', 'b'].entries()) {
-    execution.execute(i + 1, sealBatch(10 * i, ballot(1, 2), [theirs(text)]), true);
+    runner.execute(i + 1, sealBatch(10 * i, ballot(1, 2), [remoteSegment(text)]), true);
   }
   expect(executed).toEqual(['1 a', '3 b']);
-  expect([execution.executedThrough, execution.skippedBatches, execution.commandsExecuted]).toEqual(
-    [3, 1, 2],
-  );
+  const { executedThrough, skippedBatches, commandsExecuted } = runner;
+  expect([executedThrough, skippedBatches, commandsExecuted]).toEqual([3, 1, 2]);
 });
 
-test('time and ballots of a skipped slot count, as where it was not told to be skipped', () => {
-  // Or a batch behind it would be void here and executed there.
-  const { executed, execution } = stage([1]);
-  execution.execute(1, sealBatch(50, ballot(3, 2), [theirs('poison')]), true);
-  execution.execute(2, sealBatch(10, ballot(2, 1), [theirs('void')]), true);
-  execution.execute(3, sealBatch(20, ballot(3, 2), [theirs('b')]), true);
+test('a skipped slot still advances group time and the highest batch ballot', () => {
+  // Otherwise, skipping a slot would change which of the later batches are void.
+  const { executed, runner } = createFixture([1]);
+  runner.execute(1, sealBatch(50, ballot(3, 2), [remoteSegment('poison')]), true);
+  runner.execute(2, sealBatch(10, ballot(2, 1), [remoteSegment('void')]), true);
+  runner.execute(3, sealBatch(20, ballot(3, 2), [remoteSegment('b')]), true);
   expect(executed).toEqual(['3 b']);
-  expect([execution.timeMs, execution.voidBatches]).toEqual([50, 1]);
+  expect([runner.timeMs, runner.voidBatches]).toEqual([50, 1]);
 });
 
-test('who waits for a command of a skipped slot is told that it was not executed', () => {
-  const { execution, proposals, sink, told } = stage([1]);
-  proposals.add([command('a'), command('b')], sink, Infinity);
-  const mine = proposals.takeSegment(ballot(1, 1), 1, 100) as Uint8Array;
-  execution.execute(1, sealBatch(0, ballot(1, 1), [theirs('x'), mine]), true);
-  expect(told).toEqual(['0 RSL_SLOT_SKIPPED not-executed']);
+test('rejects a pending command in a skipped slot as not executed', () => {
+  const { runner, proposals, listener, outcomes } = createFixture([1]);
+  proposals.add([command('a'), command('b')], listener, Infinity);
+  const localSegment = proposals.takeSegment(ballot(1, 1), 1, 100) as Uint8Array;
+  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSegment('x'), localSegment]), true);
+  expect(outcomes).toEqual(['0 RSL_SLOT_SKIPPED not-executed']);
   expect([proposals.pendingCount, proposals.queuedCount]).toEqual([1, 1]);
 });
 
-test('who repeats a command of a skipped slot is not told that it was executed', () => {
-  // Its session goes on, and takes it for executed: the bad one must not come back by a retry.
-  const { executed, execution, proposals, sink, told } = stage([2]);
+test('reports an unknown outcome for a resent session command from a skipped slot', () => {
+  // The session counts the command as executed, so that a retry cannot bring it back.
+  const { executed, runner, proposals, listener, outcomes } = createFixture([2]);
   const open = encodeControl({ kind: 'open', ttlMs: 60_000 });
-  const opening = { origin: 2, epoch: 3, firstSequence: 1, isControl: true };
-  execution.execute(1, sealBatch(0, ballot(1, 2), [encodeSegment(opening, [open])]), false);
+  const openHeader = { origin: 2, epoch: 3, firstSequence: 1, isControl: true };
+  runner.execute(1, sealBatch(0, ballot(1, 2), [encodeSegment(openHeader, [open])]), false);
   const session = { slot: 1, offset: 0, firstSequence: 1, acknowledged: 0 };
   const header = { origin: 2, epoch: 3, firstSequence: 2, session };
-  execution.execute(2, sealBatch(0, ballot(1, 2), [encodeSegment(header, [command('a')])]), false);
-  proposals.add([command('a')], sink, Infinity, session, 1);
-  const again = proposals.takeSegment(ballot(1, 2), 1, 100) as Uint8Array;
-  execution.execute(3, sealBatch(0, ballot(1, 2), [again]), true);
+  runner.execute(2, sealBatch(0, ballot(1, 2), [encodeSegment(header, [command('a')])]), false);
+  proposals.add([command('a')], listener, Infinity, session, 1);
+  const resent = proposals.takeSegment(ballot(1, 2), 1, 100) as Uint8Array;
+  runner.execute(3, sealBatch(0, ballot(1, 2), [resent]), true);
   expect(executed.filter((text) => text.includes('a'))).toEqual([]);
-  expect(told).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown']);
+  expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown']);
 });
 
-test('a slot that the state reflects already is not counted as skipped', () => {
-  const { execution } = stage([1]);
-  execution.begin(0, 1);
-  execution.execute(1, sealBatch(0, ballot(1, 1), [theirs('a')]), false);
-  expect(execution.skippedBatches).toBe(0);
+test('does not count a slot as skipped if the state machine has already applied it', () => {
+  const { runner } = createFixture([1]);
+  runner.begin(0, 1);
+  runner.execute(1, sealBatch(0, ballot(1, 1), [remoteSegment('a')]), false);
+  expect(runner.skippedBatches).toBe(0);
 });

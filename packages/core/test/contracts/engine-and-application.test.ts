@@ -1,3 +1,4 @@
+/** Violates the contracts of the engine, the proposal queue and the application side. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api.ts';
 import { StorageError } from '../../src/errors/errors.ts';
@@ -17,15 +18,17 @@ import { noOp } from '../../src/paxos/value.ts';
 import type { LogStore } from '../../src/ports/log-store.ts';
 import { SessionTable } from '../../src/sessions/session-table.ts';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
-import { ballot, group } from '../paxos/fixture.ts';
+import { ballot, group, member } from '../paxos/fixture.ts';
 import { testViolation } from './test-violation.ts';
 
-type Done = Parameters<LogStore['append']>[1];
+type AppendCallback = Parameters<LogStore['append']>[1];
 
-/** Appends of a group commit, on a log that completes them when the test says. */
-function commits(count: number): readonly Done[] {
-  const done: Done[] = [];
-  const log = { append: (_, each) => done.push(each) } as Partial<LogStore> as LogStore;
+/** Starts `count` group commits and returns the completion callbacks of their appends. */
+function startAppends(count: number): readonly AppendCallback[] {
+  const callbacks: AppendCallback[] = [];
+  const log = {
+    append: (_, callback) => callbacks.push(callback),
+  } as Partial<LogStore> as LogStore;
   const commit = new GroupCommit(
     log,
     () => undefined,
@@ -35,145 +38,149 @@ function commits(count: number): readonly Done[] {
     commit.add([], []);
     commit.flush();
   }
-  return done;
+  return callbacks;
 }
 
-testViolation('commit-1 appends complete in their order (P2)', () => {
-  const [, second] = commits(2);
+testViolation('commit-1 appends complete in order (P2)', () => {
+  const [, second] = startAppends(2);
   second?.();
 });
 
-testViolation('commit-2 after a failure every later one fails (P2, S4)', () => {
-  const [first, second] = commits(2);
-  first?.(new StorageError('RSL_STORAGE_FAILED', 'the disk is gone'));
+testViolation('commit-2 no append succeeds after one has failed (P2, S4)', () => {
+  const [first, second] = startAppends(2);
+  first?.(new StorageError('RSL_STORAGE_FAILED', 'injected disk failure'));
   second?.();
 });
 
-const proposals = (): ProposalQueue =>
+const createQueue = (): ProposalQueue =>
   new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
-const nobody: ResultListener = { result: () => undefined, error: () => undefined };
+const ignoreResults: ResultListener = { result: () => undefined, error: () => undefined };
 
-testViolation('proposals-1 a segment is consecutive sequences, at least one', () => {
-  const waiting = proposals();
-  waiting.add([new Uint8Array(8)], nobody, 100);
-  waiting.takeSegment(ballot(1, 1), 0, 1_000);
+testViolation('proposals-1 a segment has at least one command', () => {
+  const queue = createQueue();
+  queue.add([new Uint8Array(8)], ignoreResults, 100);
+  queue.takeSegment(ballot(1, 1), 0, 1_000);
 });
 
-testViolation('proposals-2 only what was sent is executed', () => {
-  const waiting = proposals();
-  const sequence = waiting.add([new Uint8Array(8)], nobody, 100);
-  waiting.resolve(sequence, new Uint8Array(0));
+testViolation('proposals-2 only a sent command has a result', () => {
+  const queue = createQueue();
+  const sequence = queue.add([new Uint8Array(8)], ignoreResults, 100);
+  queue.resolve(sequence, new Uint8Array(0));
 });
 
-testViolation('executed-1 every slot, in order, once (P7)', () => {
+testViolation('executed-1 slots execute in order (P7)', () => {
   const machine = new DigestMachine(() => undefined);
-  new StateMachineRunner(machine, 1, proposals()).execute(2, noOp, true);
+  new StateMachineRunner(machine, 1, createQueue()).execute(2, noOp, true);
 });
 
-testViolation('executed-6 nothing is executed without a state (S6)', () => {
-  const execution = new StateMachineRunner(new DigestMachine(), 1, proposals());
-  execution.awaitSnapshot(5);
-  execution.execute(1, noOp, true);
+testViolation('executed-6 no slot executes while a snapshot is awaited (S6)', () => {
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
+  runner.awaitSnapshot(5);
+  runner.execute(1, noOp, true);
 });
 
-const installed = (timeMs: number, round: number) => ({
+const snapshotState = (timeMs: number, round: number) => ({
   timeMs,
   highestBatchBallot: ballot(round, 1),
   sessions: new SessionTable(),
 });
 
-testViolation('executed-4 a state is installed forward only (P7)', () => {
-  const execution = new StateMachineRunner(new DigestMachine(), 1, proposals());
-  execution.install(5, installed(10, 1));
-  execution.install(5, installed(10, 1));
+testViolation('executed-4 snapshots only move forward (P7)', () => {
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
+  runner.install(5, snapshotState(10, 1));
+  runner.install(5, snapshotState(10, 1));
 });
 
-testViolation(
-  'executed-5 group time and ballots never go back, by an installed state either (P10)',
-  () => {
-    const execution = new StateMachineRunner(new DigestMachine(), 1, proposals());
-    execution.install(5, installed(10, 1));
-    execution.install(6, installed(9, 1));
-  },
-);
+testViolation('executed-5 a snapshot never lowers group time or the ballot (P10)', () => {
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
+  runner.install(5, snapshotState(10, 1));
+  runner.install(6, snapshotState(9, 1));
+});
 
-testViolation('image-1 what is saved is the state after one slot (P9)', () => {
-  const execution = new StateMachineRunner(new DigestMachine(), 1, proposals());
-  execution.begin(0, 7);
-  new LocalReplicatedState(execution, new DigestMachine()).save();
+testViolation('image-1 an image is the state after exactly one slot (P9)', () => {
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
+  runner.begin(0, 7);
+  new LocalReplicatedState(runner, new DigestMachine()).save();
 });
 
 test.runIf(CONTRACTS)('image-2 one image is loaded at a time', async () => {
-  const execution = new StateMachineRunner(new DigestMachine(), 1, proposals());
-  const state = new LocalReplicatedState(execution, new DigestMachine());
-  const never: AsyncIterable<Uint8Array> = {
+  const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
+  const state = new LocalReplicatedState(runner, new DigestMachine());
+  const endlessImage: AsyncIterable<Uint8Array> = {
     [Symbol.asyncIterator]: () => ({ next: () => new Promise<never>(() => {}) }),
   };
-  void state.load(1, never);
-  await expect(state.load(1, never)).rejects.toThrow('image-2 one image is loaded at a time');
+  void state.load(1, endlessImage);
+  await expect(state.load(1, endlessImage)).rejects.toThrow(
+    'image-2 one image is loaded at a time',
+  );
 });
 
-const keptSlot = (slot: number) => ({ slot, timeMs: 0, value: undefined, positions: undefined });
-
-testViolation('kept-1 every executed slot, in order (P7)', () => {
-  new ExecutedSlots(defaultLimits).add(keptSlot(2));
+const executedSlot = (slot: number) => ({
+  slot,
+  timeMs: 0,
+  value: undefined,
+  positions: undefined,
 });
 
-test.runIf(CONTRACTS)('stream-1 each slot once, in order', async () => {
-  const others = { at: () => keptSlot(7) } as Partial<ExecutedSlots> as ExecutedSlots;
+testViolation('retained-1 slots are added in order (P7)', () => {
+  new ExecutedSlots(defaultLimits).add(executedSlot(2));
+});
+
+test.runIf(CONTRACTS)('stream-1 slots are streamed once, in order', async () => {
+  const wrongSlots = { at: () => executedSlot(7) } as Partial<ExecutedSlots> as ExecutedSlots;
   const options = { clock: systemClock, decode: String, from: 1, signal: undefined };
-  const stream = streamExecutedSlots(others, options);
+  const stream = streamExecutedSlots(wrongSlots, options);
   await expect(stream.next()).rejects.toMatchObject({
     contract: expect.stringMatching('stream-1'),
   });
 });
 
-testViolation('leading-1 one leadership ends before the next', () => {
-  const leading = new LeadershipTracker(() => undefined);
-  leading.begin(ballot(1, 1));
-  leading.begin(ballot(2, 1));
+testViolation('leadership-1 leaderships do not overlap', () => {
+  const tracker = new LeadershipTracker(() => undefined);
+  tracker.begin(ballot(1, 1));
+  tracker.begin(ballot(2, 1));
 });
 
-testViolation('leading-2 every leadership has a higher ballot, and so a higher fence (P2)', () => {
-  const leading = new LeadershipTracker(() => undefined);
-  leading.begin(ballot(2, 1));
-  leading.end();
-  leading.begin(ballot(2, 1));
+testViolation('leadership-2 each leadership has a higher ballot and fencing token (P2)', () => {
+  const tracker = new LeadershipTracker(() => undefined);
+  tracker.begin(ballot(2, 1));
+  tracker.end();
+  tracker.begin(ballot(2, 1));
 });
 
-testViolation('leading-3 who recovers leads, in that very ballot (Q1)', () => {
-  const leading = new LeadershipTracker(() => undefined);
-  leading.begin(ballot(2, 1));
-  leading.recover(ballot(1, 1));
+testViolation('leadership-3 only the current leadership recovers (Q1)', () => {
+  const tracker = new LeadershipTracker(() => undefined);
+  tracker.begin(ballot(2, 1));
+  tracker.recover(ballot(1, 1));
 });
 
-testViolation('room-1 commands end before values do (S5)', () => {
-  // A reserve below nothing turns the two marks around.
+testViolation('disk-1 commands are refused first (S5)', () => {
+  // A negative reserve inverts the order of the two thresholds.
   new DiskSpaceMonitor(-100).update(-60);
 });
 
 testViolation(
-  'sleep-1 nobody sleeps who has something to do, or would not hear its leader die (L1, L6)',
+  'quiescence-1 a replica quiesces only if idle and connected to its leader or quorum (L1, L6)',
   () => {
-    // What looks quiet once is not the next time.
-    let looks = 0;
+    // The fake `isIdle` turns false between the decision to quiesce and the contract's check.
+    let idleChecks = 0;
     const leader = { id: 1, ballot: ballot(1, 1) };
     const view = { role: 'phase2', ballot: leader.ballot, leader, membership: group(1) };
-    const sleep = new Quiescence(
+    const quiescence = new Quiescence(
       {
-        self: 1,
-        nowMs: () => 1_000 * looks,
+        self: member(1),
+        clock: { ...systemClock, nowMs: () => 1_000 * idleChecks },
         protocol: () => ({ view, isIdle: true }) as unknown as Protocol,
         connectedPeers: () => [],
         send: () => undefined,
-        isIdle: () => (looks += 1) < 4,
-        flush: () => undefined,
+        isIdle: () => (idleChecks += 1) < 4,
+        flushStoreVersions: () => undefined,
         onQuiesce: () => undefined,
         onWake: () => undefined,
       },
       { electionTimeoutMsMin: 300, quiesceAfterMs: 500 },
     );
-    looks = 1;
-    sleep.onTurnEnd();
+    idleChecks = 1;
+    quiescence.onTurnEnd();
   },
 );

@@ -1,4 +1,4 @@
-/** Roles that are put together by hand, so that a test can ask of them what nobody may. */
+/** Builds Paxos roles on their own, so that tests can call them in violation of their contracts. */
 import { Acceptor } from '../../src/paxos/acceptor.ts';
 import { Executor } from '../../src/paxos/executor.ts';
 import { Learner } from '../../src/paxos/learner.ts';
@@ -16,7 +16,7 @@ export interface AcceptorFixture {
   readonly out: Outbox;
 }
 
-/** Acceptor 2, which has promised ballot 3.3. */
+/** The acceptor of replica 2, which has promised ballot 3.3. */
 export function createAcceptorFixture(
   learner = new Learner(new Executor(membership, 0), new Map(), cacheBytesMax),
 ): AcceptorFixture {
@@ -40,7 +40,7 @@ export interface ProposerFixture {
   readonly out: Outbox;
 }
 
-/** Proposer 1, which has done nothing yet. */
+/** The proposer of replica 1, before its first campaign. */
 export function createProposerFixture(quorum = new Quorum(membership)): ProposerFixture {
   const settings = settingsOf(1);
   const { learner } = createAcceptorFixture();
@@ -59,15 +59,15 @@ export function createProposerFixture(quorum = new Quorum(membership)): Proposer
   return { proposer, learner, out: new Outbox() };
 }
 
-/** Proposer 1, which leads in ballot 1.1 from slot 1 on. */
+/** The proposer of replica 1, leading in ballot 1.1 with base 1. */
 export function createLeaderFixture(quorum = new Quorum(membership)): ProposerFixture {
-  const stage = createProposerFixture(quorum);
-  stage.proposer.startPhase1(1, 0, stage.out);
-  for (const from of [1, 2]) stage.proposer.on1b(from, phase1b(ballot(1, 1)), 0, stage.out);
-  return stage;
+  const fixture = createProposerFixture(quorum);
+  fixture.proposer.startPhase1(1, 0, fixture.out);
+  for (const from of [1, 2]) fixture.proposer.on1b(from, phase1b(ballot(1, 1)), 0, fixture.out);
+  return fixture;
 }
 
-/** Says of any watermark that a quorum has passed it. */
+/** A faulty quorum that reports every watermark as reached. */
 export function createAlwaysReachedQuorum(): Quorum {
   const quorum = new Quorum(membership);
   return Object.assign(quorum, { highestReached: () => Number.MAX_SAFE_INTEGER });

@@ -1,3 +1,7 @@
+/**
+ * Shows that each Paxos invariant can fail: state invariants on mismatched components of valid
+ * replicas, and step invariants on pairs of states that no valid step connects.
+ */
 import { type Clause, type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import {
@@ -12,110 +16,115 @@ import { Outbox } from '../../src/paxos/outbox.ts';
 import { emptyRestoredState, type RestoredState } from '../../src/paxos/protocol.ts';
 import { MultiPaxos } from '../../src/paxos/multi-paxos.ts';
 import { ballot, batch, group, phase2a, settingsOf, stop } from '../paxos/fixture.ts';
-import { createLeader as leaderOf } from '../paxos/replica-fixture.ts';
+import { createLeader } from '../paxos/replica-fixture.ts';
 
-// Each invariant is shown to fail: on parts of two sound replicas that do not fit each other, and
-// on two moments that no step connects.
-
-const replica = (restored: Partial<RestoredState> = {}) =>
+const createReplica = (restored: Partial<RestoredState> = {}) =>
   new MultiPaxos(group(3), { ...emptyRestoredState, ...restored }, settingsOf(1), 0);
 
-/** It has voted in slot 1. */
-function voting(): MultiPaxos {
-  const r = replica();
-  r.step({ kind: 'message', from: 2, message: phase2a(ballot(4, 2), 1, 'x') }, 0);
-  return r;
+function replicaWithVote(): MultiPaxos {
+  const paxos = createReplica();
+  paxos.step({ kind: 'message', from: 2, message: phase2a(ballot(4, 2), 1, 'x') }, 0);
+  return paxos;
 }
 
-/** It leads in ballot 1.1, and has proposed nothing. */
-const leader = (): MultiPaxos => leaderOf().r;
+/** A leader in ballot 1.1 that has proposed nothing. */
+const leader = (): MultiPaxos => createLeader().paxos;
 
-/** Slot 1 is decided and at hand, and was not released. */
-function holding(): MultiPaxos {
-  const r = replica();
-  r.learner.decide(1, batch('x'));
-  return r;
+/** A replica that knows the decided value of slot 1 but has not dispatched it. */
+function replicaWithUndispatchedSlot(): MultiPaxos {
+  const paxos = createReplica();
+  paxos.learner.decide(1, batch('x'));
+  return paxos;
 }
 
-/** It has released a stop in slot 1, and an installed snapshot beyond. */
-function beyondItsStop(): MultiPaxos {
-  const r = replica();
-  r.executor.dispatch(1, stop, new Outbox());
-  r.executor.onInstalled(2);
-  return r;
+/** A replica that dispatched a stop in slot 1 and then installed a snapshot of slot 2. */
+function replicaPastStop(): MultiPaxos {
+  const paxos = createReplica();
+  paxos.executor.dispatch(1, stop, new Outbox());
+  paxos.executor.onInstalled(2);
+  return paxos;
 }
 
-/** The parts of a replica, some of them another one's. */
-function mixed(of: MultiPaxos, parts: Partial<PaxosComponents>): PaxosComponents {
-  const { acceptor, executor, leaseGrantor, learner, membership, proposer, view } = of;
-  return { acceptor, executor, leaseGrantor, learner, membership, proposer, view, ...parts };
+/** The components of `paxos`, with some of them replaced. */
+function withComponents(
+  paxos: MultiPaxos,
+  replacements: Partial<PaxosComponents>,
+): PaxosComponents {
+  const { acceptor, executor, leaseGrantor, learner, membership, proposer, view } = paxos;
+  return { acceptor, executor, leaseGrantor, learner, membership, proposer, view, ...replacements };
 }
 
-/** A leader's proposer that says something else of itself. */
-function proposerSaying(change: Partial<PaxosComponents['proposer']>): PaxosComponents {
-  const { ballot: of, base, barrier, isCandidate, isLeading, proposedThrough } = leader().proposer;
-  const said = { ballot: of, base, barrier, isCandidate, isLeading, proposedThrough, ...change };
-  return mixed(leader(), { proposer: said as PaxosComponents['proposer'] });
+/** A leader's components, with some fields of its proposer overridden. */
+function leaderWithProposer(overrides: Partial<PaxosComponents['proposer']>): PaxosComponents {
+  const { ballot, base, barrier, isCandidate, isLeading, proposedThrough } = leader().proposer;
+  const fake = { ballot, base, barrier, isCandidate, isLeading, proposedThrough, ...overrides };
+  return withComponents(leader(), { proposer: fake as PaxosComponents['proposer'] });
 }
 
-/** It has voted in a ballot above the promise that it speaks of. */
-function promisingLess(): PaxosComponents {
-  const { firstSlot, votes } = voting().acceptor;
-  const said = { promised: ballot(3, 1), firstSlot, votes };
-  return mixed(voting(), { acceptor: said as PaxosComponents['acceptor'] });
+/** Components whose acceptor has a vote above its promise. */
+function withVoteAbovePromise(): PaxosComponents {
+  const { firstSlot, votes } = replicaWithVote().acceptor;
+  const fake = { promised: ballot(3, 1), firstSlot, votes };
+  return withComponents(replicaWithVote(), { acceptor: fake as PaxosComponents['acceptor'] });
 }
 
-const ahead = () => replica({ firstSlot: 5, decidedThrough: 7 });
+const replicaAtSlot7 = () => createReplica({ firstSlot: 5, decidedThrough: 7 });
 
 const brokenStates = {
-  'I1 no vote exceeds the promise': promisingLess,
-  'I2 log pointers are in order': () => mixed(replica(), { acceptor: ahead().acceptor }),
-  'I3 votes are kept only for slots that are not released': () =>
-    mixed(voting(), { executor: ahead().executor }),
-  'I4 what is decided and at hand waits only for an earlier slot': holding,
+  'I1 no vote exceeds the promise': withVoteAbovePromise,
+  'I2 log pointers are in order': () =>
+    withComponents(createReplica(), { acceptor: replicaAtSlot7().acceptor }),
+  'I3 votes are retained only for undispatched slots': () =>
+    withComponents(replicaWithVote(), { executor: replicaAtSlot7().executor }),
+  'I4 a known decided value waits only for an earlier slot': replicaWithUndispatchedSlot,
   'I5 votes belong to this configuration': () =>
-    mixed(voting(), { membership: { ...group(3), number: 2 } }),
-  'I6 whoever leads or stands has promised its own ballot, or a higher one': () =>
-    mixed(leader(), { acceptor: replica().acceptor }),
-  'I7 only a store that the configuration names leads or stands': () =>
-    mixed(leader(), { view: { ...leader().view, isVoter: false } }),
-  'I8 a leader proposes nothing below its base': () => proposerSaying({ base: 3, barrier: 2 }),
-  'I9 the barrier of a leader lies between its base and its last proposal': () =>
-    proposerSaying({ barrier: 1 }),
-  'I10 nothing is released past a stop': beyondItsStop,
+    withComponents(replicaWithVote(), { membership: { ...group(3), number: 2 } }),
+  'I6 a leader or candidate has promised at least its own ballot': () =>
+    withComponents(leader(), { acceptor: createReplica().acceptor }),
+  'I7 only a voter leads or campaigns': () =>
+    withComponents(leader(), { view: { ...leader().view, isVoter: false } }),
+  'I8 a leader proposes nothing below its base': () => leaderWithProposer({ base: 3, barrier: 2 }),
+  'I9 a leader’s barrier is between its base and its last proposal': () =>
+    leaderWithProposer({ barrier: 1 }),
+  'I10 nothing is dispatched after a stop': replicaPastStop,
 } satisfies Record<keyof typeof stateInvariants, () => PaxosComponents>;
 
-/** The one that a failure would print. */
-function firstBroken<T>(clauses: Clauses<T>, of: T): string | undefined {
-  return Object.entries<Clause<T>>(clauses).find(([, clause]) => !clauseHolds(clause, of))?.[0];
+/** The name of the first clause that does not hold, which is the one that a failure reports. */
+function firstBroken<T>(clauses: Clauses<T>, subject: T): string | undefined {
+  return Object.entries<Clause<T>>(clauses).find(
+    ([, clause]) => !clauseHolds(clause, subject),
+  )?.[0];
 }
 
 test.each(Object.entries<() => PaxosComponents>(brokenStates))('%s', (name, broken) => {
   expect(firstBroken<PaxosComponents>(stateInvariants, broken())).toBe(name);
 });
 
-const low = ballot(1, 1);
-const votes = (text: string) => new Map([[1, { ballot: low, value: batch(text) }]]);
+const firstBallot = ballot(1, 1);
+const votes = (text: string) => new Map([[1, { ballot: firstBallot, value: batch(text) }]]);
 
-/** A moment of a leader, and what came before it. */
-const passage = (before: Partial<PaxosState>, after: Partial<PaxosState> = {}): StateTransition => {
-  const now = capturePaxosState(leader());
-  return { before: { ...now, ...before }, after: { ...now, ...after } };
+/** A transition between two copies of a leader's state, each with its own overrides. */
+const transition = (
+  before: Partial<PaxosState>,
+  after: Partial<PaxosState> = {},
+): StateTransition => {
+  const state = capturePaxosState(leader());
+  return { before: { ...state, ...before }, after: { ...state, ...after } };
 };
 
 const brokenSteps = {
-  'I11 the promise never goes back': passage({ promised: ballot(9, 1) }),
-  'I12 firstSlot never goes back': passage({ firstSlot: 9 }),
-  'I13 the released prefix never shrinks': passage({ dispatchedThrough: 9 }),
-  'I14 the executed prefix never shrinks': passage({ executedThrough: 9 }),
-  'I15 base and barrier are fixed while a ballot leads': passage({ base: 9 }),
-  'I16 a leader never takes a proposal back': passage({ proposedThrough: 9 }),
-  'I17 a vote gives way only to one of a higher ballot, or to a decision': passage(
+  'I11 the promise never decreases': transition({ promised: ballot(9, 1) }),
+  'I12 firstSlot never decreases': transition({ firstSlot: 9 }),
+  'I13 the dispatched prefix never shrinks': transition({ dispatchedThrough: 9 }),
+  'I14 the executed prefix never shrinks': transition({ executedThrough: 9 }),
+  'I15 a leader’s base and barrier are fixed within a ballot': transition({ base: 9 }),
+  'I16 a leader never retracts a proposal': transition({ proposedThrough: 9 }),
+  'I17 a vote is replaced only by a higher ballot or a decision': transition(
     { votes: votes('x') },
     { votes: votes('y') },
   ),
-  'I18 what was granted goes only to higher ballots, and is remembered ever longer': passage({
-    lease: { ballot: low, untilMs: 0, persistedLeaseMs: 250 },
+  'I18 the ballot and recorded duration of granted leases never decrease': transition({
+    lease: { ballot: firstBallot, untilMs: 0, persistedLeaseMs: 250 },
   }),
 } satisfies Record<keyof typeof stepInvariants, StateTransition>;
 

@@ -1,3 +1,4 @@
+/** Violates the contracts of the proposer, phase 1, reads and leases. */
 import { Executor } from '../../src/paxos/executor.ts';
 import { Lease } from '../../src/paxos/reads/lease.ts';
 import { LeaderReads } from '../../src/paxos/reads/leader-reads.ts';
@@ -16,17 +17,17 @@ import {
 } from './fixture.ts';
 
 const value = batch('x');
-const acknowledged = (through: number) =>
+const create2b = (through: number) =>
   ({ kind: '2b', ballot: ballot(1, 1), through, payload: 0n }) as const;
 
-testViolation('propose-1 not over a decision (P8)', () => {
+testViolation('propose-1 not yet dispatched (P8)', () => {
   const { proposer, learner, out } = createLeaderFixture();
   learner.decide(1, value);
   learner.dispatchDecided(new Map(), out);
   proposer.propose(value, 0, out);
 });
 
-testViolation('propose-2 nor another value where one is known to be decided (P8)', () => {
+testViolation('propose-2 the value does not conflict with a known decision (P8)', () => {
   const { proposer, learner, out } = createLeaderFixture();
   learner.decide(1, batch('theirs'));
   proposer.propose(value, 0, out);
@@ -44,30 +45,33 @@ testViolation('propose-4 not past a stop (R9)', () => {
   proposer.propose(value, 0, out);
 });
 
-testViolation('count-2 the leader’s own vote counts once its own log has said so (P5)', () => {
-  const { proposer, out } = createLeaderFixture();
-  proposer.propose(value, 0, out);
-  proposer.on2b(1, acknowledged(2), 0, out);
-});
+testViolation(
+  'count-2 the leader’s own watermark covers only proposed or dispatched slots (P5)',
+  () => {
+    const { proposer, out } = createLeaderFixture();
+    proposer.propose(value, 0, out);
+    proposer.on2b(1, create2b(2), 0, out);
+  },
+);
 
-testViolation('count-1 a quorum of distinct voters has every decided slot in its log (P5)', () => {
+testViolation('count-1 every decided slot is durable on a quorum of distinct voters (P5)', () => {
   const { proposer, out } = createLeaderFixture(createAlwaysReachedQuorum());
   proposer.propose(value, 0, out);
   proposer.countVotes();
 });
 
-testViolation('beat-1 only a leader beats (P6)', () => {
+testViolation('heartbeat-1 only a leader sends heartbeats (P6)', () => {
   const { proposer, out } = createProposerFixture();
   proposer.sendHeartbeat(0, out);
 });
 
-testViolation('stand-7 a 1a leaves once its own promise is durable (P2)', () => {
+testViolation('campaign-7 the promise is durable first (P2)', () => {
   const { proposer, out } = createProposerFixture();
   proposer.startPhase1(9, 0, out);
   proposer.resend1a(out);
 });
 
-testViolation('promise-1 a 1b counts in its own ballot (P4)', () => {
+testViolation('promise-1 the ballot matches (P4)', () => {
   new Phase1(ballot(4, 1), new Quorum(group(3)), 1).on1b(2, phase1b(ballot(5, 1)));
 });
 
@@ -75,12 +79,12 @@ testViolation('progress-2 slots are sent in order (P6)', () => {
   new FollowerProgress(2, 1, 100, 0).markSent(2, 0);
 });
 
-testViolation('read-1 nobody answers a round that was not asked (Q1)', () => {
+testViolation('read-1 a reply is for a round that was sent (Q1)', () => {
   new LeaderReads(1, new Quorum(group(3)), 0).onHeartbeatReply(2, 1);
 });
 
 testViolation(
-  'read-3 a quorum has answered this round or a later one, each member once (Q1)',
+  'read-3 a quorum of distinct voters has replied to this round or a later one (Q1)',
   () => {
     const reads = new LeaderReads(1, createAlwaysReachedQuorum(), 0);
     reads.enqueue({ from: 2, number: 1 });
@@ -89,22 +93,22 @@ testViolation(
   },
 );
 
-testViolation('read-4 nobody reads before the barrier of the leader (Q1)', () => {
+testViolation('read-4 a read’s target is not below the leader’s barrier (Q1)', () => {
   const reads = {
     isIdle: false,
     startRound: () => false,
     takeConfirmedRound: () => ({ requests: [], target: 4 }),
   };
-  const hasty = { barrier: 5, reads } as unknown as Proposer;
-  const reading = new ReadIndex(settingsOf(1), hasty, new Executor(group(3), 0));
-  reading.advance(undefined, 0, new Outbox());
+  const fakeProposer = { barrier: 5, reads } as unknown as Proposer;
+  const readIndex = new ReadIndex(settingsOf(1), fakeProposer, new Executor(group(3), 0));
+  readIndex.advance(undefined, 0, new Outbox());
 });
 
-testViolation('lease-1 nobody grants what was not asked for (Q2)', () => {
+testViolation('lease-1 a grant is for a round that was sent (Q2)', () => {
   new LeaderReads(1, new Quorum(group(3)), 0, { durationMs: 250, drift: 0.001 }).onGrant(2, 1);
 });
 
-testViolation('lease-2 a late grant takes no newer one back (Q2)', () => {
+testViolation('lease-2 a late grant does not override a newer one (Q2)', () => {
   const lease = new Lease(1, new Quorum(group(3)), { durationMs: 250, drift: 0.001 });
   lease.onGrant(2, 1_000);
   lease.onGrant(2, Number.NaN);

@@ -1,15 +1,15 @@
-/** Tests that a contract can fail: each has the contract's sentence as its title. */
+/** Defines tests that show that a contract can fail. */
 import type { ContractViolation } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 
-/** Whoever does this breaks exactly that contract. */
+/** Tests that `action` violates exactly the contract `sentence`, which is also the test's title. */
 export function testViolation(sentence: string, action: () => void): void {
   test.runIf(CONTRACTS)(sentence, () => {
-    expect(brokenBy(action)).toBe(sentence);
+    expect(contractViolatedBy(action)).toBe(sentence);
   });
 }
 
-function brokenBy(action: () => void): string | undefined {
+function contractViolatedBy(action: () => void): string | undefined {
   try {
     action();
     return undefined;

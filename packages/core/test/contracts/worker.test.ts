@@ -1,3 +1,4 @@
+/** Violates the contracts of the code that connects the engine thread to the application. */
 import {
   SharedStatusWriter,
   allocateSharedStatus,
@@ -13,35 +14,35 @@ import { zeroBallot } from '../../src/paxos/ballot.ts';
 import { noOp } from '../../src/paxos/value.ts';
 import { testViolation } from './test-violation.ts';
 
-const nobody = (): void => undefined;
+const noop = (): void => undefined;
 
-testViolation('ring-1 nothing is written over before it was read', () => {
+testViolation('ring-1 unread records are never overwritten', () => {
   const memory = allocateRing(4_096);
-  // Its reader says that it has read what was never written.
+  // Move the read position past the write position.
   new Int32Array(memory)[0] = 8;
-  new RingWriter(memory, nobody).tryWrite(1, []);
+  new RingWriter(memory, noop).tryWrite(1, []);
 });
 
-testViolation('ring-2 kinds are 1 … 255', () => {
-  new RingWriter(allocateRing(4_096), nobody).tryWrite(256, []);
+testViolation('ring-2 record kinds are 1 to 255', () => {
+  new RingWriter(allocateRing(4_096), noop).tryWrite(256, []);
 });
 
-testViolation('board-1 a notice fits on the board', () => {
-  const notice = { status: { reason: 'x'.repeat(200_000) } } as unknown as StatusUpdate;
-  new SharedStatusWriter(allocateSharedStatus(1)).tryWriteStatus(notice);
+testViolation('shared-status-1 a status fits its buffer', () => {
+  const update = { status: { reason: 'x'.repeat(200_000) } } as unknown as StatusUpdate;
+  new SharedStatusWriter(allocateSharedStatus(1)).tryWriteStatus(update);
 });
 
-testViolation('staged-1 commands go to the leader that they were taken for, or to nobody', () => {
+testViolation('staged-1 commands go only to the leader that they were staged for', () => {
   const staged = new StagedSegments(7, new SharedArrayBuffer(4));
   staged.add({ configuration: 1, round: 1, proposer: 1 }, new Uint8Array(8));
-  let looks = 0;
-  // The leader changes while they are taken.
+  let roundReads = 0;
+  // The leader's ballot changes while the segments are being taken.
   staged.takeSegments(
     {
       configuration: 1,
       get round() {
-        looks += 1;
-        return looks > 1 ? 2 : 1;
+        roundReads += 1;
+        return roundReads > 1 ? 2 : 1;
       },
       proposer: 1,
     },
@@ -50,50 +51,52 @@ testViolation('staged-1 commands go to the leader that they were taken for, or t
   );
 });
 
-/** A feed whose log has one value in every slot that it is asked for, under another number. */
-function feed(run: (durable: () => void) => void = (durable) => durable()): SlotFeed {
+/** Creates a feed whose faulty log returns slot n + 1 when slot n is requested. */
+function createFeed(
+  whenDurable: (callback: () => void) => void = (callback) => callback(),
+): SlotFeed {
   return new SlotFeed({
-    ring: new RingWriter(allocateRing(4_096), nobody),
+    ring: new RingWriter(allocateRing(4_096), noop),
     log: {
       read: (from) => {
         const stored = [{ slot: from + 1, ballot: undefined, value: noOp }];
-        return { then: (read: (all: typeof stored) => void) => read(stored) } as never;
+        return { then: (read: (records: typeof stored) => void) => read(stored) } as never;
       },
     },
     readBytesMax: 1_000,
-    whenDurable: run,
-    onFailure: nobody,
+    whenDurable,
+    onFailure: noop,
   });
 }
 
-testViolation('feed-1 slots are released in their order, each once (P7)', () => {
-  const fed = feed();
-  fed.start(0, 0);
-  fed.dispatch(2, noOp);
+testViolation('feed-1 slots are dispatched in order, each once (P7)', () => {
+  const feed = createFeed();
+  feed.start(0, 0);
+  feed.dispatch(2, noOp);
 });
 
-testViolation('feed-2 no slot is left out or sent twice (P7)', () => {
-  feed().start(0, 3);
+testViolation('feed-2 no slot is omitted or sent twice (P7)', () => {
+  createFeed().start(0, 3);
 });
 
-/** An engine that is told how far its application has come. */
-function told(...executedThrough: readonly number[]): void {
+/** Reports each `executedThrough` to a `RemoteApplication` whose feed has sent slots up to 5. */
+function reportProgress(...executedThrough: readonly number[]): void {
   const memory = allocateRing(4_096);
-  const ring = new RingWriter(memory, nobody);
-  const fed = feed();
-  fed.start(5, 5);
+  const ring = new RingWriter(memory, noop);
+  const feed = createFeed();
+  feed.start(5, 5);
   const application = new RemoteApplication({
     epoch: 7,
     commands: new RingReader(memory),
     staged: new SharedArrayBuffer(4),
-    feed: () => fed,
-    onEvent: nobody,
-    onReadsReady: nobody,
+    feed: () => feed,
+    onEvent: noop,
+    onReadsReady: noop,
     hasLayers: false,
-    onLayerRequest: nobody,
-    onSnapshotInstalled: nobody,
-    onTurnEnd: nobody,
-    onStopped: nobody,
+    onLayerRequest: noop,
+    onSnapshotInstalled: noop,
+    onTurnEnd: noop,
+    onStopped: noop,
   });
   for (const through of executedThrough) {
     const sessions = { nextExpiryInMs: undefined };
@@ -103,8 +106,8 @@ function told(...executedThrough: readonly number[]): void {
   application.drainRing();
 }
 
-testViolation('remote-1 what is executed stays executed (P7)', () => told(5, 4));
+testViolation('remote-1 executedThrough never decreases (P7)', () => reportProgress(5, 4));
 
-testViolation('remote-2 only what was sent is executed, or what a layer has loaded (P7)', () =>
-  told(6),
+testViolation('remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)', () =>
+  reportProgress(6),
 );

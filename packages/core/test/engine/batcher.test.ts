@@ -1,3 +1,4 @@
+/** Tests Batcher: forwarding across leader changes, empty batches, leader time and timers. */
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
@@ -14,73 +15,74 @@ import { encodeControl } from '../../src/sessions/control.ts';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { ballot } from '../paxos/fixture.ts';
 
-const sink = { result() {}, error() {} };
+const listener = { result() {}, error() {} };
 
-function stage(stateMachine: StateMachine = new DigestMachine()) {
+function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const limits = defaultLimits;
   const proposals = new ProposalQueue({ self: 1, epoch: 1, limits });
   const execution = new StateMachineRunner(stateMachine, 1, proposals);
   const sent: { to: number; message: EngineMessage }[] = [];
   const clock = { nowMs: () => 0, wallMs: () => wallMs, everyMs: () => () => {}, defer: () => {} };
   const send = (to: number, message: EngineMessage): void => void sent.push({ to, message });
-  const commands = new Batcher({ limits, clock, execution, proposals, send });
+  const batcher = new Batcher({ limits, clock, execution, proposals, send });
   const proposed: Value[] = [];
   let freeSlots = 0;
   let wallMs = 0;
-  let last: Partial<ReplicaView> = {};
+  let currentView: Partial<ReplicaView> = {};
   const protocol = {
     get view() {
-      return { proposedThrough: 0, executedThrough: 0, ...last, freeSlots };
+      return { proposedThrough: 0, executedThrough: 0, ...currentView, freeSlots };
     },
   };
   const pump = (view: Partial<ReplicaView>): void => {
-    last = view;
-    commands.pump(protocol as Protocol, (value) => {
+    currentView = view;
+    batcher.pump(protocol as Protocol, (value) => {
       freeSlots -= 1;
       proposed.push(value);
     });
   };
   return {
-    commands,
+    batcher,
     execution,
-    setWall: (ms: number) => void (wallMs = ms),
+    setWallMs: (ms: number) => void (wallMs = ms),
     proposals,
     proposed,
     sent,
-    /** The host looks at its timers; so many slots could be proposed. */
-    tick: (nowMs: number, slots: number, canTake = true) => {
+    /** Ticks with `slots` free slots in the pipeline. */
+    tick: (nowMs: number, slots: number, acceptsCommands = true) => {
       freeSlots = slots;
-      commands.onTick(protocol as Protocol, canTake, nowMs);
+      batcher.onTick(protocol as Protocol, acceptsCommands, nowMs);
     },
-    follow: (of: Ballot) => pump({ role: 'follower', leader: { id: of.proposer, ballot: of } }),
-    lead: (of: Ballot, slots: number) => {
+    follow: (leaderBallot: Ballot) =>
+      pump({ role: 'follower', leader: { id: leaderBallot.proposer, ballot: leaderBallot } }),
+    lead: (leaderBallot: Ballot, slots: number) => {
       freeSlots = slots;
-      pump({ role: 'phase2', ballot: of, leader: { id: 1, ballot: of } });
+      pump({ role: 'phase2', ballot: leaderBallot, leader: { id: 1, ballot: leaderBallot } });
     },
   };
 }
 
-const kinds = (sent: readonly { to: number; message: EngineMessage }[]): string[] =>
+const describeSent = (sent: readonly { to: number; message: EngineMessage }[]): string[] =>
   sent.map(({ to, message }) => `${message.kind} ${to}`);
 
-test('what an earlier leader was given goes to no other while it may still execute', () => {
-  // The new leader may find a vote for it and finish it: given again, it would execute twice.
-  const { execution, follow, proposals, sent } = stage();
-  proposals.add([Uint8Array.of(1)], sink, Infinity);
+test('does not resend a command to a new leader while the first attempt may execute', () => {
+  // The new leader may adopt a vote for the command, which would then execute twice.
+  const { execution, follow, proposals, sent } = createFixture();
+  proposals.add([Uint8Array.of(1)], listener, Infinity);
   follow(ballot(1, 2));
-  expect(kinds(sent)).toEqual(['forward 2']);
+  expect(describeSent(sent)).toEqual(['forward 2']);
   follow(ballot(2, 3));
-  expect(kinds(sent)).toEqual(['forward 2']);
+  expect(describeSent(sent)).toEqual(['forward 2']);
 
-  // A batch of the later ballot makes void whatever comes behind it from an earlier one.
+  // Once a batch of the higher ballot has executed, later batches of lower ballots are void.
   execution.execute(1, sealBatch(0, ballot(2, 3), []), true);
   follow(ballot(2, 3));
-  expect(kinds(sent)).toEqual(['forward 2', 'forward 3']);
+  expect(describeSent(sent)).toEqual(['forward 2', 'forward 3']);
 });
 
-test('whoever leads anew proposes a batch at once, also an empty one, and only one', () => {
-  // Commands that wait elsewhere can be sent again only behind a batch of this ballot.
-  const { lead, proposed } = stage();
+test('a new leader immediately proposes exactly one batch, even if it is empty', () => {
+  // Other replicas can resend their pending commands only after a batch of this ballot.
+  const { lead, proposed } = createFixture();
   lead(ballot(3, 1), 4);
   lead(ballot(3, 1), 4);
   const reader = new BatchReader();
@@ -91,7 +93,7 @@ test('whoever leads anew proposes a batch at once, also an empty one, and only o
   expect(ballots).toEqual([[ballot(3, 1), 0]]);
 });
 
-// ---- led time
+// ---- leader time
 
 const readerOf = (value: Value | undefined): BatchReader => {
   const reader = new BatchReader();
@@ -100,48 +102,48 @@ const readerOf = (value: Value | undefined): BatchReader => {
   return reader;
 };
 
-/** Leads in ballot 1, in which a session of a second was opened. */
-function ledStage() {
-  const all = stage();
-  all.tick(1_000, 0);
-  all.lead(ballot(1, 1), 1);
-  const words = [encodeControl({ kind: 'open', ttlMs: 1_000 })];
+/** Creates a leader in round 1, with one open session that has a TTL of one second. */
+function createLeaderFixture() {
+  const fixture = createFixture();
+  fixture.tick(1_000, 0);
+  fixture.lead(ballot(1, 1), 1);
+  const controls = [encodeControl({ kind: 'open', ttlMs: 1_000 })];
   const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
-  const opening = sealBatch(0, ballot(1, 1), [encodeSegment(header, words)]);
-  all.execution.execute(1, opening, true);
-  expect(all.execution.sessions.count).toBe(1);
-  const ledMsOfNext = (): number => {
-    all.proposals.add([Uint8Array.of(1)], sink, Infinity);
-    all.lead(ballot(1, 1), 1);
-    return readerOf(all.proposed.at(-1)).leaderTimeMs;
+  const openBatch = sealBatch(0, ballot(1, 1), [encodeSegment(header, controls)]);
+  fixture.execution.execute(1, openBatch, true);
+  expect(fixture.execution.sessions.count).toBe(1);
+  const nextLeaderTimeMs = (): number => {
+    fixture.proposals.add([Uint8Array.of(1)], listener, Infinity);
+    fixture.lead(ballot(1, 1), 1);
+    return readerOf(fixture.proposed.at(-1)).leaderTimeMs;
   };
-  return { ...all, ledMsOfNext };
+  return { ...fixture, nextLeaderTimeMs };
 }
 
-test('a batch says for how long its leader could propose since the one before', () => {
-  const { ledMsOfNext, tick } = ledStage();
+test('a batch carries the leader time since the previous batch', () => {
+  const { nextLeaderTimeMs, tick } = createLeaderFixture();
   tick(1_010, 1);
   tick(1_020.5, 1);
-  expect(ledMsOfNext()).toBe(20);
+  expect(nextLeaderTimeMs()).toBe(20);
   tick(1_030.5, 1);
-  // The half millisecond that was left over is not lost.
-  expect(ledMsOfNext()).toBe(10);
+  // The leftover half millisecond carries over to the next batch.
+  expect(nextLeaderTimeMs()).toBe(10);
   tick(1_031, 1);
-  expect(ledMsOfNext()).toBe(1);
+  expect(nextLeaderTimeMs()).toBe(1);
 });
 
-test('time in which nothing can be proposed, and stalls, are not led', () => {
-  const { ledMsOfNext, tick } = ledStage();
+test('leader time pauses while the leader cannot propose, and counts 500 ms of a stall', () => {
+  const { nextLeaderTimeMs, tick } = createLeaderFixture();
   tick(1_100, 0);
   tick(1_200, 1, false);
-  expect(ledMsOfNext()).toBe(0);
+  expect(nextLeaderTimeMs()).toBe(0);
   tick(1_210, 1);
   tick(99_000, 1);
-  expect(ledMsOfNext()).toBe(510);
+  expect(nextLeaderTimeMs()).toBe(510);
 });
 
-test('the first batch of a ballot brings no led time, whatever was before', () => {
-  const { follow, lead, proposed, tick } = ledStage();
+test('the first batch of a ballot carries no leader time', () => {
+  const { follow, lead, proposed, tick } = createLeaderFixture();
   tick(1_300, 1);
   lead(ballot(2, 1), 1);
   expect(readerOf(proposed.at(-1)).leaderTimeMs).toBe(0);
@@ -151,8 +153,8 @@ test('the first batch of a ballot brings no led time, whatever was before', () =
   expect(readerOf(proposed.at(-1)).leaderTimeMs).toBe(0);
 });
 
-test('the time at which a session ends is brought by a batch without commands', () => {
-  const { execution, lead, proposed, tick } = ledStage();
+test('proposes an empty batch when a session is due to expire', () => {
+  const { execution, lead, proposed, tick } = createLeaderFixture();
   const before = proposed.length;
   const { nextExpiryInMs = 0 } = execution.sessions;
   for (let nowMs = 1_010; nowMs < 1_000 + nextExpiryInMs; nowMs += 10) tick(nowMs, 1);
@@ -165,35 +167,35 @@ test('the time at which a session ends is brought by a batch without commands', 
   expect(readerOf(proposed.at(-1))).toMatchObject({ count: 0, leaderTimeMs: nextExpiryInMs });
 });
 
-test('what is due next is known in advance, so that nobody needs to look until then', () => {
-  const { commands, execution, tick } = ledStage();
+test('dueInMs counts down to the next session expiry', () => {
+  const { batcher, execution, tick } = createLeaderFixture();
   const { nextExpiryInMs = 0 } = execution.sessions;
-  expect(commands.dueInMs).toBe(nextExpiryInMs);
+  expect(batcher.dueInMs).toBe(nextExpiryInMs);
   tick(1_400.5, 1);
-  expect(commands.dueInMs).toBe(nextExpiryInMs - 400);
-  expect(stage().commands.dueInMs).toBeUndefined();
+  expect(batcher.dueInMs).toBe(nextExpiryInMs - 400);
+  expect(createFixture().batcher.dueInMs).toBeUndefined();
 });
 
-test('what a state machine waits for is due by the wall clock, unless that time has passed', () => {
-  const wake = { atMs: undefined as number | undefined };
-  const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => wake.atMs });
-  const { commands, execution, setWall } = stage(machine);
-  setWall(5_000);
-  expect(commands.dueInMs).toBeUndefined();
-  wake.atMs = 7_000;
-  expect(commands.dueInMs).toBe(2_000);
-  setWall(8_000);
-  expect(commands.dueInMs).toBe(-1_000);
+test('dueInMs follows wakeAtMs on the wall clock until group time reaches it', () => {
+  const timer = { atMs: undefined as number | undefined };
+  const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => timer.atMs });
+  const { batcher, execution, setWallMs } = createFixture(machine);
+  setWallMs(5_000);
+  expect(batcher.dueInMs).toBeUndefined();
+  timer.atMs = 7_000;
+  expect(batcher.dueInMs).toBe(2_000);
+  setWallMs(8_000);
+  expect(batcher.dueInMs).toBe(-1_000);
   execution.execute(1, sealBatch(7_000, ballot(1, 1), []), true);
-  expect(commands.dueInMs).toBeUndefined();
+  expect(batcher.dueInMs).toBeUndefined();
 });
 
-test('as long as a command is on its way somebody is busy', () => {
-  const { commands, follow, proposals } = stage();
-  expect(commands.isIdle).toBe(true);
-  proposals.add([Uint8Array.of(1)], sink, Infinity);
+test('is not idle while a forwarded command is unacknowledged', () => {
+  const { batcher, follow, proposals } = createFixture();
+  expect(batcher.isIdle).toBe(true);
+  proposals.add([Uint8Array.of(1)], listener, Infinity);
   follow(ballot(1, 2));
-  expect(commands.isIdle).toBe(false);
-  commands.onMessage(2, { kind: 'forward-ack', ballot: ballot(1, 2), epoch: 1, received: 1 });
-  expect(commands.isIdle).toBe(true);
+  expect(batcher.isIdle).toBe(false);
+  batcher.onMessage(2, { kind: 'forward-ack', ballot: ballot(1, 2), epoch: 1, received: 1 });
+  expect(batcher.isIdle).toBe(true);
 });

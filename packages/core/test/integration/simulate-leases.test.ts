@@ -1,3 +1,4 @@
+/** Checks by simulation that leases are safe if the clock drift bound holds, and only then. */
 import {
   CheckFailedError,
   type ClockConfig,
@@ -6,8 +7,8 @@ import {
 } from '@rsl/core/simulator';
 import { expect, test } from 'vitest';
 
-/** Leaders are cut off often, and many read: then a lease that lasts too long shows. */
-function simulation(seed: number, clocks: ClockConfig): Simulation {
+/** Frequent reads and leader partitions expose a lease that lasts too long. */
+function createSimulation(seed: number, clocks: ClockConfig): Simulation {
   return new Simulation({
     seed,
     clocks,
@@ -22,7 +23,7 @@ function simulation(seed: number, clocks: ClockConfig): Simulation {
       electionTimeoutMsMin: 200,
       candidateTimeoutMsMin: 100,
     },
-    faults: { ...none(seed), isolate: 2, oneWayPartition: 2, leaderChurn: 1, clockRate: 2 },
+    faults: { ...noFaults(seed), isolate: 2, oneWayPartition: 2, leaderChurn: 1, clockRate: 2 },
     workload: async (turn) => {
       if (turn.random.chance(70)) await turn.read('linearizable', 300);
       else await turn.propose(Buffer.from('x'), { timeoutMs: 1_000 });
@@ -30,23 +31,23 @@ function simulation(seed: number, clocks: ClockConfig): Simulation {
   });
 }
 
-function none(seed: number): FaultProfile {
+function noFaults(seed: number): FaultProfile {
   const { faultProfile } = new Simulation({ seed, faults: 'none' });
   return faultProfile;
 }
 
 const initialRates = [0.75, 1.25];
-const clocksOf = (drift: number): ClockConfig => ({
+const clocksWithDrift = (drift: number): ClockConfig => ({
   lease: { durationMs: 199, drift },
   initialRates,
   changedRates: initialRates,
 });
 
-/** The first seed with a stale read, and what was found. */
-async function stale(drift: number, seeds: number): Promise<string | undefined> {
+/** Describes the first failed check in seeds 1 to `seeds`, if there is one. */
+async function findFailure(drift: number, seeds: number): Promise<string | undefined> {
   for (let seed = 1; seed <= seeds; seed += 1) {
     try {
-      await simulation(seed, clocksOf(drift)).run();
+      await createSimulation(seed, clocksWithDrift(drift)).run();
     } catch (error) {
       if (error instanceof CheckFailedError) return `seed ${seed}: ${error.message}`;
       throw error;
@@ -55,11 +56,11 @@ async function stale(drift: number, seeds: number): Promise<string | undefined> 
   return undefined;
 }
 
-test('a bound on clocks that is a lie is found out by a stale read', async () => {
-  // So the checker sees what a lease does wrong if anything is wrong with it.
-  expect(await stale(0.00001, 60)).toMatch(/stale read at \d/);
+test('an understated drift bound causes a stale read', async () => {
+  // This shows that the checker can detect an unsafe lease, so the next test is meaningful.
+  expect(await findFailure(0.00001, 60)).toMatch(/stale read at \d/);
 });
 
-test('the same clocks with a bound that is true give none', async () => {
-  expect(await stale(0.25, 20)).toBeUndefined();
+test('the same clocks cause no stale read if the drift bound is correct', async () => {
+  expect(await findFailure(0.25, 20)).toBeUndefined();
 });

@@ -1,3 +1,4 @@
+/** Tests `isolation: 'thread'` with real worker threads. */
 import { Worker } from 'node:worker_threads';
 import {
   type Logger,
@@ -23,11 +24,11 @@ afterEach(async () => {
   for (const replica of started.splice(0)) await replica.close();
 });
 
-const counter = (execute: (n: number) => void = () => undefined) => {
+const createCounter = (onExecute: (n: number) => void = () => undefined) => {
   let total = 0;
   return typed({
     execute: (n: number) => {
-      execute(n);
+      onExecute(n);
       total += n;
       return total;
     },
@@ -40,22 +41,22 @@ const counter = (execute: (n: number) => void = () => undefined) => {
 
 async function start(
   fault: TransportFault,
-  more: Partial<ReplicaOptions<number, number>> = {},
+  overrides: Partial<ReplicaOptions<number, number>> = {},
 ): Promise<Replica<number, number>> {
   const replica = await startReplica<number, number>({
-    group: 'lonely',
+    group: 'single',
     self: 1,
     isolation: 'thread',
-    stateMachine: counter(),
+    stateMachine: createCounter(),
     log: singleNodeLog(),
     transport: singleNodeTransport(fault),
-    ...more,
+    ...overrides,
   });
   started.push(replica);
   return replica;
 }
 
-test('commands, reads and sessions work as they do without a thread', async () => {
+test('serves commands, reads, sessions, status and metrics', async () => {
   const replica = await start('none');
   expect(await replica.bootstrap(members)).toBe('bootstrapped');
   expect(await replica.propose(2)).toBe(2);
@@ -63,14 +64,14 @@ test('commands, reads and sessions work as they do without a thread', async () =
   expect(await session.propose(3)).toBe(5);
   await session.close();
   expect(await replica.barrier('linearizable')).toBe(replica.status().executedThrough);
-  await until('the status tells of it', () => replica.status().state === 'leader');
+  await until('the status shows a leader', () => replica.status().state === 'leader');
   expect(replica.status()).toMatchObject({ members: [{ id: 1, connected: true }], leader: 1 });
-  await until('it has measured', () => replica.metrics().decideUs.count > 0);
+  await until('engine metrics arrive', () => replica.metrics().decideUs.count > 0);
   expect(replica.metrics({ reset: true }).executeUs.count).toBeGreaterThan(0);
   expect(replica.metrics().decideUs.count).toBe(0);
 });
 
-test('values larger than all the memory between the threads get through', async () => {
+test('executes commands that are larger than the shared rings', async () => {
   const limits = { slotRingBytesMax: 65_536, stagedBytesMax: 65_536 };
   let bytes = 0;
   const stateMachine = typed({
@@ -87,44 +88,46 @@ test('values larger than all the memory between the threads get through', async 
   expect(results).toEqual([600_000, 1_200_000]);
 });
 
-test('a state machine that blocks keeps neither its engine nor the callers after it', async () => {
+test('a blocked state machine does not stall the engine or lose later commands', async () => {
   const block = (ms: number): void => {
     const untilMs = performance.now() + ms;
     while (performance.now() < untilMs);
   };
-  const stateMachine = counter((n) => block(n === 1 ? 1_500 : 0));
+  const stateMachine = createCounter((n) => block(n === 1 ? 1_500 : 0));
   const replica = await start('none', { stateMachine });
   await replica.bootstrap(members);
   await replica.propose(0);
   const { turnDelayUs } = replica.metrics({ reset: true });
   expect(turnDelayUs.count).toBeGreaterThan(0);
   expect(await Promise.all([replica.propose(1), replica.propose(2)])).toEqual([1, 3]);
-  // Its ticks went on all the time.
-  await until('it has been measured again', () => replica.metrics().turnDelayUs.count > 50);
+  // The engine kept ticking while the state machine was blocked.
+  await until('the ticks are reported', () => replica.metrics().turnDelayUs.count > 50);
   expect(replica.status().counters.leading).toBe(1);
 });
 
 test.each<[TransportFault, string]>([
-  ['exit', 'its thread has ended'],
-  ['throw', 'the network has exploded'],
-])('when its thread ends (%s) the replica stops, and says why', async (fault, why) => {
+  ['exit', 'it exited unexpectedly'],
+  ['throw', 'injected transport failure'],
+])('the replica stops and reports why if the engine thread dies: %s', async (fault, message) => {
   const logged: object[] = [];
   const logger: Logger = { ...silentLogger, error: (fields) => void logged.push(fields) };
   const replica = await start(fault, { logger });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
-  const lost = replica.propose(1);
-  await expect(lost).rejects.toMatchObject({ code: /RSL_(CLOSED|OUTCOME_UNKNOWN)/ });
+  const call = replica.propose(1);
+  await expect(call).rejects.toMatchObject({
+    code: expect.stringMatching(/RSL_(CLOSED|OUTCOME_UNKNOWN)/) as string,
+  });
   expect(await stopped).toMatchObject({ error: { code: 'RSL_ENGINE_FAILED' } });
   expect(replica.status()).toMatchObject({
     state: 'stopped',
     reason: { code: 'RSL_ENGINE_FAILED' },
   });
-  expect(replica.status().reason?.message).toContain(why);
+  expect(replica.status().reason?.message).toContain(message);
   expect(logged).toMatchObject([{ code: 'RSL_ENGINE_FAILED' }]);
 });
 
-test('a thread that ends while its starter is busy is heard of all the same', async () => {
-  // That it runs and that it has ended come together then.
+test('detects that the engine thread exited while the calling thread was blocked', async () => {
+  // The `running` message and the exit event then arrive together.
   const block = (): void => {
     for (const untilMs = performance.now() + 2_000; performance.now() < untilMs; );
   };
@@ -132,13 +135,13 @@ test('a thread that ends while its starter is busy is heard of all the same', as
     setImmediate(block);
     return 0;
   };
-  const replica = await start('exit', { stateMachine: { ...counter(), open } });
+  const replica = await start('exit', { stateMachine: { ...createCounter(), open } });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
   expect(await stopped).toMatchObject({ error: { code: 'RSL_ENGINE_FAILED' } });
 });
 
-test('a state machine that fails ends its engine too', async () => {
-  const stateMachine = counter(() => {
+test('a state machine failure stops the replica and its engine', async () => {
+  const stateMachine = createCounter(() => {
     throw new Error('broken');
   });
   const replica = await start('none', { stateMachine });
@@ -148,7 +151,7 @@ test('a state machine that fails ends its engine too', async () => {
   expect(await stopped).toMatchObject({ error: { code: 'RSL_STATE_MACHINE_FAILED' } });
 });
 
-test('a group whose engine has a thread of its own is not asked to sleep', async () => {
+test('rejects quiesceAfterMs', async () => {
   const starting = start('none', { timings: { quiesceAfterMs: 5_000 } });
   await expect(starting).rejects.toMatchObject({
     code: 'RSL_INVALID_OPTION',
@@ -156,45 +159,47 @@ test('a group whose engine has a thread of its own is not asked to sleep', async
   });
 });
 
-test('ports that cannot be opened elsewhere, or at all, are refused with a reason', async () => {
-  await expect(start('open')).rejects.toMatchObject({ message: 'no such network' });
+test('rejects ports that fail to open or cannot be opened on another thread', async () => {
+  await expect(start('open')).rejects.toMatchObject({ message: 'injected open failure' });
   await expect(start('none', { log: memoryLog() })).rejects.toMatchObject({
     code: 'RSL_INVALID_OPTION',
     option: 'log',
   });
-  const options = { shout: () => undefined };
+  const options = { notCloneable: () => undefined };
   const transport = { ...singleNodeTransport(), remote: { module: 'x', name: 'y', options } };
   await expect(start('none', { transport })).rejects.toMatchObject({
     code: 'RSL_INVALID_OPTION',
     option: 'isolation',
   });
-  const unknown = {
+  const missingExport = {
     ...singleNodeTransport(),
     remote: { module: 'node:os', name: 'y', options: 1 },
   };
-  await expect(start('none', { transport: unknown })).rejects.toThrow('exports no function y');
+  await expect(start('none', { transport: missingExport })).rejects.toThrow(
+    'exports no function y',
+  );
 });
 
-test('when the thread of its callers ends, the engine ends with it', async () => {
-  // An engine that led on would take commands that nobody here executes.
-  const words = new Int32Array(new SharedArrayBuffer(4));
+test('the engine thread exits when the calling thread is terminated', async () => {
+  // Otherwise the engine could remain leader with no application to execute its commands.
+  const tickCount = new Int32Array(new SharedArrayBuffer(4));
   const file = new URL('../worker/caller-thread.ts', import.meta.url);
-  const worker = new Worker(file, { workerData: words.buffer });
-  await until('its engine ticks', () => Atomics.load(words, 0) > 2);
+  const worker = new Worker(file, { workerData: tickCount.buffer });
+  await until('the engine thread is running', () => Atomics.load(tickCount, 0) > 2);
   await worker.terminate();
-  const ticks = Atomics.load(words, 0);
+  const ticks = Atomics.load(tickCount, 0);
   await new Promise((resolve) => setTimeout(resolve, 300));
-  expect(Atomics.load(words, 0)).toBe(ticks);
+  expect(Atomics.load(tickCount, 0)).toBe(ticks);
 });
 
-test('what an engine’s thread says before it ends is heard, however late', async () => {
-  const unknown = {
+test('reports the error that the engine thread sent just before it exited', async () => {
+  const missingExport = {
     ...singleNodeTransport(),
     remote: { module: 'node:os', name: 'y', options: 1 },
   };
-  const starting = start('none', { transport: unknown });
-  const refused = expect(starting).rejects.toThrow('exports no function y');
-  // By then it has said why, and has ended.
+  const starting = start('none', { transport: missingExport });
+  const rejection = expect(starting).rejects.toThrow('exports no function y');
+  // Block until the engine thread has sent the error and exited.
   for (const untilMs = performance.now() + 2_000; performance.now() < untilMs; );
-  await refused;
+  await rejection;
 });

@@ -1,4 +1,4 @@
-/** Small words for tests of the protocol: `batch('x')`, `ballot(2, 1)`, `group(3)`. */
+/** Builds values, memberships and messages for protocol tests, and picks apart effects. */
 import { crc32 } from 'node:zlib';
 import { defaultLimits, defaultTimings, type Limits, type Timings } from '../../src/limits.ts';
 import { type Ballot, zeroBallot } from '../../src/paxos/ballot.ts';
@@ -20,14 +20,14 @@ import type { Slot } from '../../src/paxos/slot.ts';
 import { batchByte, valueKindOf, stopByte, type Value } from '../../src/paxos/value.ts';
 import { SeededRandom } from '../../src/testing/seeded-random.ts';
 
-const valueOf = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
+const toValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
 export const batch = (text: string): Value =>
-  valueOf(Uint8Array.of(batchByte, ...new TextEncoder().encode(text)));
+  toValue(Uint8Array.of(batchByte, ...new TextEncoder().encode(text)));
 
-export const stop: Value = valueOf(Uint8Array.of(stopByte));
+export const stop: Value = toValue(Uint8Array.of(stopByte));
 
-/** A batch's text; `(stop)` and `(no-op)` for the other two. */
+/** Returns a batch's text, or `(stop)` or `(no-op)` for those kinds of value. */
 export function textOf(value: Value): string {
   const kind = valueKindOf(value);
   return kind === 'batch' ? new TextDecoder().decode(value.bytes.subarray(1)) : `(${kind})`;
@@ -48,14 +48,14 @@ export const member = (id: ReplicaId, role: Member['role'] = 'voter'): Member =>
   addresses: {},
 });
 
-/** Voters 1 … count, in configuration 1 from slot 1 on. */
-export const group = (count: number, change: Partial<Membership> = {}): Membership => ({
+/** A membership of voters 1 … `count`, in configuration 1 starting at slot 1. */
+export const group = (count: number, overrides: Partial<Membership> = {}): Membership => ({
   group: 'a1b2c3d4e5f60718',
   number: 1,
   firstSlot: 1,
   members: Array.from({ length: count }, (_, i) => member(i + 1)),
   previous: [],
-  ...change,
+  ...overrides,
 });
 
 export interface SettingsOverrides {
@@ -78,75 +78,75 @@ export const settingsOf = (
 
 export const noCookie = new Uint8Array(0);
 
-export const phase1a = (of: Ballot, fromSlot: Slot = 1): Phase1a => ({
+export const phase1a = (ballot: Ballot, fromSlot: Slot = 1): Phase1a => ({
   kind: '1a',
-  ballot: of,
+  ballot,
   fromSlot,
   releasedLease: zeroBallot,
   cookie: noCookie,
 });
 
-export const phase1b = (of: Ballot, change: Partial<Phase1b> = {}): Phase1b => ({
+export const phase1b = (ballot: Ballot, overrides: Partial<Phase1b> = {}): Phase1b => ({
   kind: '1b',
-  ballot: of,
+  ballot,
   fromSlot: 1,
   nextSlot: undefined,
   firstSlot: 1,
   decidedThrough: 0,
   reports: [],
-  ...change,
+  ...overrides,
 });
 
 export const phase2a = (
-  of: Ballot,
+  ballot: Ballot,
   slot: Slot,
   text: string | Value,
-  change: Partial<Phase2a> = {},
+  overrides: Partial<Phase2a> = {},
 ): Phase2a => ({
   kind: '2a',
-  ballot: of,
+  ballot,
   base: 1,
   slot,
   value: typeof text === 'string' ? batch(text) : text,
   decidedThrough: 0,
   cookie: noCookie,
-  ...change,
+  ...overrides,
 });
 
-export const phase2b = (of: Ballot, through: Slot): Message => ({
+export const phase2b = (ballot: Ballot, through: Slot): Message => ({
   kind: '2b',
-  ballot: of,
+  ballot,
   through,
   payload: 0n,
 });
 
-export const heartbeat = (of: Ballot, change: Partial<Heartbeat> = {}): Heartbeat => ({
+export const heartbeat = (ballot: Ballot, overrides: Partial<Heartbeat> = {}): Heartbeat => ({
   kind: 'heartbeat',
-  ballot: of,
+  ballot,
   base: 1,
   decidedThrough: 0,
   round: 0,
   leaseMs: 0,
-  ...change,
+  ...overrides,
 });
 
 export const learnReply = (
   fromSlot: Slot,
   texts: readonly string[],
-  change: Partial<LearnReply> = {},
+  overrides: Partial<LearnReply> = {},
 ): LearnReply => ({
   kind: 'learn-reply',
   fromSlot,
   values: texts.map(batch),
   firstSlot: 1,
   decidedThrough: fromSlot + texts.length - 1,
-  ...change,
+  ...overrides,
 });
 
-export const voted = (slot: Slot, of: Ballot, text: string): SlotReport => ({
+export const voted = (slot: Slot, ballot: Ballot, text: string): SlotReport => ({
   slot,
   state: 'voted',
-  ballot: of,
+  ballot,
   value: batch(text),
 });
 export const decided = (slot: Slot, text: string): SlotReport => ({
@@ -154,9 +154,9 @@ export const decided = (slot: Slot, text: string): SlotReport => ({
   state: 'decided',
   value: batch(text),
 });
-export const lost = (slot: Slot, of: Ballot): SlotReport => ({ slot, state: 'lost', ballot: of });
+export const lost = (slot: Slot, ballot: Ballot): SlotReport => ({ slot, state: 'lost', ballot });
 
-// ---- what came out of a step
+// ---- inspecting the effects of a step
 
 type SendEffect = Extract<Effect, { kind: 'send' }>;
 type PersistEffect = Extract<Effect, { kind: 'persist' }>;
@@ -167,14 +167,14 @@ export const persistsOf = (effects: readonly Effect[]): readonly PersistEffect[]
 export const recordsOf = (effects: readonly Effect[]): readonly LogRecord[] =>
   persistsOf(effects).flatMap((e) => e.records);
 
-/** Messages that leave at once. */
+/** The messages that are sent immediately. */
 export const sentMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
   effects
     .filter((e): e is SendEffect => e.kind === 'send')
     .filter((e) => to === undefined || e.to === to)
     .map((e) => e.message);
 
-/** Messages that wait for the log. */
+/** The messages that are sent once the log write is durable. */
 export const durableMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
   persistsOf(effects)
     .flatMap((e) => e.then)
@@ -190,7 +190,6 @@ export const alarmsOf = (effects: readonly Effect[]): readonly string[] =>
 export const kindsOf = (messages: readonly Message[]): readonly string[] =>
   messages.map((m) => m.kind);
 
-/** Messages of one kind, with their type. */
 export const filterByKind = <K extends Message['kind']>(
   messages: readonly Message[],
   kind: K,

@@ -1,3 +1,4 @@
+/** One replica in a `PaxosHarness`, with an in-memory log and a recording state machine. */
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
@@ -11,44 +12,43 @@ import { unreachable } from '../../src/unreachable.ts';
 import { batch, settingsOf, stop, textOf, type SettingsOverrides } from './fixture.ts';
 import { restoreFromRecords, valuesOf } from './restored-state.ts';
 
-type Persist = Extract<Effect, { kind: 'persist' }>;
-type Serve = Extract<Effect, { kind: 'serve' }>;
+type PersistEffect = Extract<Effect, { kind: 'persist' }>;
+type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
 export interface HarnessReplicaOptions {
   readonly id: ReplicaId;
   readonly membership: Membership;
-  readonly tuning: SettingsOverrides;
-  readonly renewed: boolean;
+  readonly overrides: SettingsOverrides;
+  readonly isRenewed: boolean;
   readonly nowMs: number;
 }
 
-/** One replica, its log, and a state machine that remembers what it was given. */
 export class HarnessReplica {
-  /** What its log has, whatever happens. */
+  /** Durable records, which survive a crash. */
   readonly disk: LogRecord[] = [];
-  /** Given to the log, and not yet durable. */
-  writes: Persist[] = [];
-  /** What the state machine was given, in order, since the group began. */
+  /** Writes that are not yet durable, oldest first. */
+  writes: PersistEffect[] = [];
+  /** The text of every value dispatched to the state machine, in slot order. */
   executed: string[] = [];
-  /** Effects for the host: leading, recovered, following, alarm, behind, stopped, reject. */
+  /** Effects that only notify the engine, such as `leading`, `reject` and `alarm`. */
   events: Effect[] = [];
-  /** Reads that may be served from the state as it is. */
+  /** The reads for which `read-ready` was emitted. */
   readyReads: number[] = [];
   readonly outgoing: { readonly to: ReplicaId; readonly message: Message }[] = [];
   alive = true;
-  /** False: the state machine takes what it is given and does not get to it. */
+  /** If false, the test must deliver `executed` itself, which simulates a slow state machine. */
   autoExecute = true;
   firstSlot: Slot = 1;
-  replica: MultiPaxos;
+  paxos: MultiPaxos;
   readonly #options: HarnessReplicaOptions;
 
   constructor(options: HarnessReplicaOptions) {
     this.#options = options;
-    this.replica = this.#begin(options.nowMs);
+    this.paxos = this.#recover(options.nowMs);
   }
 
   get view(): ReplicaView {
-    return this.replica.view;
+    return this.paxos.view;
   }
 
   createProposal(text: string): Input {
@@ -57,9 +57,9 @@ export class HarnessReplica {
 
   step(input: Input, nowMs: number): readonly Effect[] {
     if (!this.alive) throw new Error(`replica ${this.#options.id} is down`);
-    const effects = this.replica.step(input, nowMs);
+    const effects = this.paxos.step(input, nowMs);
     const before = this.executed.length;
-    for (const effect of effects) this.#take(effect);
+    for (const effect of effects) this.#perform(effect);
     if (this.autoExecute && this.executed.length > before) {
       const through = this.view.dispatchedThrough;
       return [...effects, ...this.step({ kind: 'executed', through }, nowMs)];
@@ -67,7 +67,7 @@ export class HarnessReplica {
     return effects;
   }
 
-  /** The oldest write is in the log: what waited for it leaves, what is for itself arrives. */
+  /** Makes the oldest write durable and sends its messages. Self-addressed ones arrive at once. */
   syncOne(nowMs: number): void {
     const write = this.writes.shift();
     if (write === undefined) return;
@@ -86,22 +86,22 @@ export class HarnessReplica {
 
   restart(nowMs: number): void {
     this.alive = true;
-    this.replica = this.#begin(nowMs);
+    this.paxos = this.#recover(nowMs);
   }
 
-  #begin(nowMs: number): MultiPaxos {
-    const { id, membership, tuning, renewed } = this.#options;
-    const settings = settingsOf(id, tuning);
-    const store = renewed ? 'ffffffffffffffff' : settings.store;
+  #recover(nowMs: number): MultiPaxos {
+    const { id, membership, overrides, isRenewed } = this.#options;
+    const settings = settingsOf(id, overrides);
+    const store = isRenewed ? 'ffffffffffffffff' : settings.store;
     const restored: RestoredState = restoreFromRecords(this.disk, this.firstSlot);
     const values = valuesOf(this.disk);
-    // The state machine gets again what its log proves to be decided.
-    const known = Array.from({ length: restored.decidedThrough }, (_, i) => values.get(i + 1));
-    this.executed = known.map((value) => (value === undefined ? '(gone)' : textOf(value)));
+    // Replay the slots that the log records as decided.
+    const replayed = Array.from({ length: restored.decidedThrough }, (_, i) => values.get(i + 1));
+    this.executed = replayed.map((value) => (value === undefined ? '(gone)' : textOf(value)));
     return new MultiPaxos(membership, restored, { ...settings, store }, nowMs);
   }
 
-  #take(effect: Effect): void {
+  #perform(effect: Effect): void {
     switch (effect.kind) {
       case 'persist':
         this.writes.push(effect);
@@ -139,13 +139,13 @@ export class HarnessReplica {
       case 'layer-send':
       case 'layer-send-durable':
       case 'layer-request':
-        throw new Error('there is no layer here');
+        throw new Error(`unexpected ${effect.kind} effect: the harness has no layers`);
       default:
         unreachable(effect);
     }
   }
 
-  #serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: Serve): void {
+  #serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: ServeEffect): void {
     const log = valuesOf([...this.disk, ...this.writes.flatMap((w) => w.records)]);
     const values: Value[] = [];
     let bytes = 0;

@@ -1,3 +1,7 @@
+/**
+ * Runs `MultiPaxos` replicas without I/O. Messages stay in flight and writes stay pending until the
+ * test delivers or syncs them, so each test spells out one exact interleaving.
+ */
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { Membership, ReplicaId } from '../../src/paxos/membership.ts';
@@ -19,35 +23,31 @@ export interface RouteFilter {
 export interface PaxosHarnessOptions extends SettingsOverrides {
   readonly replicas?: number;
   readonly membership?: Membership;
-  /** Members that the test plays itself: it writes their messages and reads their mail. */
+  /** Members that have no replica: the test injects their messages and inspects the replies. */
   readonly scripted?: readonly ReplicaId[];
-  /** Replicas whose store the configuration does not name (S2). */
+  /** Replicas whose store ID differs from the one in the configuration, as after a disk wipe. */
   readonly renewed?: readonly ReplicaId[];
 }
 
-/**
- * Pure replicas on a table: every message lies in one bag and every write waits in its replica
- * until the test says what happens next. Nothing moves by itself, so a test is the interleaving
- * that it tells.
- */
 export class PaxosHarness {
   readonly replicas: ReadonlyMap<ReplicaId, HarnessReplica>;
   /** Sent and not yet delivered, oldest first. */
   readonly inFlight: InFlightMessage[] = [];
   nowMs = 10_000;
-  readonly #apart = new Set<ReplicaId>();
-  /** Their logs take writes and finish none. */
+  readonly #isolated = new Set<ReplicaId>();
+  /** Replicas whose writes `settle` does not sync, as if their disks had stalled. */
   readonly stalled = new Set<ReplicaId>();
 
   constructor(options: PaxosHarnessOptions = {}) {
     const membership = options.membership ?? group(options.replicas ?? 3);
-    const played = options.scripted ?? [];
-    const ids = membership.members.map((m) => m.id).filter((id) => !played.includes(id));
-    const make = (id: ReplicaId): HarnessReplica => {
-      const renewed = options.renewed?.includes(id) ?? false;
-      return new HarnessReplica({ id, membership, tuning: options, renewed, nowMs: this.nowMs });
+    const scripted = options.scripted ?? [];
+    const ids = membership.members.map((m) => m.id).filter((id) => !scripted.includes(id));
+    const createReplica = (id: ReplicaId): HarnessReplica => {
+      const isRenewed = options.renewed?.includes(id) ?? false;
+      const { nowMs } = this;
+      return new HarnessReplica({ id, membership, overrides: options, isRenewed, nowMs });
     };
-    this.replicas = new Map(ids.map((id) => [id, make(id)]));
+    this.replicas = new Map(ids.map((id) => [id, createReplica(id)]));
   }
 
   replica(id: ReplicaId): HarnessReplica {
@@ -58,7 +58,7 @@ export class PaxosHarness {
 
   step(id: ReplicaId, input: Input): readonly Effect[] {
     const effects = this.replica(id).step(input, this.nowMs);
-    this.#post(id);
+    this.#collectOutgoing(id);
     return effects;
   }
 
@@ -70,42 +70,43 @@ export class PaxosHarness {
     this.step(id, this.replica(id).createProposal(text));
   }
 
-  /** A message that the test wrote itself, or kept from earlier. */
+  /** Delivers a message that the test built or saved earlier. */
   inject(from: ReplicaId, to: ReplicaId, message: Message): readonly Effect[] {
     return this.step(to, { kind: 'message', from, message });
   }
 
-  /** The oldest write is durable, or all of them are; its messages leave. */
+  /** Makes the oldest `writes` writes durable (all by default) and sends their messages. */
   sync(id: ReplicaId, writes = Infinity): void {
     const replica = this.replica(id);
     for (let i = 0; i < writes && replica.writes.length > 0; i += 1) {
       replica.syncOne(this.nowMs);
-      this.#post(id);
+      this.#collectOutgoing(id);
     }
   }
 
-  /** Delivers the oldest message of this kind; it must be there. */
-  deliver(kind: MessageKind, between: RouteFilter = {}): void {
-    const letter = this.takeMessage(kind, between);
-    this.inject(letter.from, letter.to, letter.message);
+  /** Delivers the oldest matching message. Throws if there is none. */
+  deliver(kind: MessageKind, route: RouteFilter = {}): void {
+    const envelope = this.takeMessage(kind, route);
+    this.inject(envelope.from, envelope.to, envelope.message);
   }
 
-  /** The oldest message of this kind, out of the bag. */
-  takeMessage(kind: MessageKind, between: RouteFilter = {}): InFlightMessage {
-    const i = this.inFlight.findIndex((letter) => matches(letter, kind, between));
-    const [letter] = i < 0 ? [] : this.inFlight.splice(i, 1);
-    if (letter === undefined) throw new Error(`no ${kind} ${JSON.stringify(between)} in the bag`);
-    return letter;
+  /** Removes and returns the oldest matching message. Throws if there is none. */
+  takeMessage(kind: MessageKind, route: RouteFilter = {}): InFlightMessage {
+    const i = this.inFlight.findIndex((envelope) => matches(envelope, kind, route));
+    const [envelope] = i < 0 ? [] : this.inFlight.splice(i, 1);
+    if (envelope === undefined)
+      throw new Error(`no ${kind} in flight for ${JSON.stringify(route)}`);
+    return envelope;
   }
 
-  findMessages(kind: MessageKind, between: RouteFilter = {}): readonly InFlightMessage[] {
-    return this.inFlight.filter((letter) => matches(letter, kind, between));
+  findMessages(kind: MessageKind, route: RouteFilter = {}): readonly InFlightMessage[] {
+    return this.inFlight.filter((envelope) => matches(envelope, kind, route));
   }
 
-  /** A played member answers the newest heartbeat that it was sent. */
+  /** Replies to the latest heartbeat on behalf of the scripted member `from`. */
   replyToHeartbeat(from: ReplicaId, to: ReplicaId): void {
     const newest = this.findMessages('heartbeat', { from: to, to: from }).at(-1)?.message;
-    if (newest?.kind !== 'heartbeat') throw new Error(`no heartbeat for ${from} in the bag`);
+    if (newest?.kind !== 'heartbeat') throw new Error(`no heartbeat in flight to ${from}`);
     const { ballot, round } = newest;
     this.inject(from, to, {
       kind: 'heartbeat-reply',
@@ -116,33 +117,33 @@ export class PaxosHarness {
     });
   }
 
-  /** Loses what matches; says how many that were. */
-  drop(kind?: MessageKind, between: RouteFilter = {}): number {
-    const lost = this.inFlight.filter((letter) => matches(letter, kind, between));
-    for (const letter of lost) this.inFlight.splice(this.inFlight.indexOf(letter), 1);
-    return lost.length;
+  /** Drops the matching messages and returns how many there were. */
+  drop(kind?: MessageKind, route: RouteFilter = {}): number {
+    const dropped = this.inFlight.filter((envelope) => matches(envelope, kind, route));
+    for (const envelope of dropped) this.inFlight.splice(this.inFlight.indexOf(envelope), 1);
+    return dropped.length;
   }
 
-  /** Everything becomes durable, every message arrives, until nothing is left. */
+  /** Syncs writes and delivers messages until no message is in flight. */
   settle(): void {
     for (let steps = 0; ; steps += 1) {
-      if (steps > 10_000) throw new Error('does not settle');
+      if (steps > 10_000) throw new Error('messages are still in flight after 10,000 deliveries');
       for (const id of this.replicas.keys()) if (!this.stalled.has(id)) this.sync(id);
-      const letter = this.inFlight.shift();
-      if (letter === undefined) return;
-      const replica = this.replicas.get(letter.to);
-      if (replica?.alive === true) this.inject(letter.from, letter.to, letter.message);
+      const envelope = this.inFlight.shift();
+      if (envelope === undefined) return;
+      const replica = this.replicas.get(envelope.to);
+      if (replica?.alive === true) this.inject(envelope.from, envelope.to, envelope.message);
     }
   }
 
-  /** Stands, and everything that follows. */
+  /** Campaigns and settles. Throws if the replica does not become the leader. */
   elect(id: ReplicaId): void {
     this.campaign(id);
     this.settle();
-    if (this.replica(id).view.role !== 'phase2') throw new Error(`${id} was not elected`);
+    if (this.replica(id).view.role !== 'phase2') throw new Error(`replica ${id} was not elected`);
   }
 
-  /** Time passes: everybody looks at the clock every 10 ms, and all messages arrive. */
+  /** Advances time in steps of 10 ms, ticking every replica and settling after each step. */
   wait(ms: number): void {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
       this.nowMs += 10;
@@ -155,18 +156,18 @@ export class PaxosHarness {
     if (this.replica(id).alive) this.step(id, { kind: 'tick' });
   }
 
-  /** From now on nothing reaches it, and nothing of it arrives. */
+  /** Drops all messages to and from the replica until `rejoin`. */
   isolate(id: ReplicaId): void {
-    this.#apart.add(id);
+    this.#isolated.add(id);
     this.drop(undefined, { from: id });
     this.drop(undefined, { to: id });
   }
 
   rejoin(id: ReplicaId): void {
-    this.#apart.delete(id);
+    this.#isolated.delete(id);
   }
 
-  /** Everything that was not durable is gone, and what it had sent stays in the bag. */
+  /** Discards the replica's pending writes. Messages that it already sent stay in flight. */
   crash(id: ReplicaId): void {
     this.replica(id).crash();
   }
@@ -175,19 +176,21 @@ export class PaxosHarness {
     this.replica(id).restart(this.nowMs);
   }
 
-  #post(from: ReplicaId): void {
+  #collectOutgoing(from: ReplicaId): void {
     for (const { to, message } of this.replica(from).outgoing.splice(0)) {
-      if (this.#apart.has(from) || this.#apart.has(to)) continue;
+      if (this.#isolated.has(from) || this.#isolated.has(to)) continue;
       this.inFlight.push({ from, to, message });
     }
   }
 }
 
 function matches(
-  letter: InFlightMessage,
+  envelope: InFlightMessage,
   kind: MessageKind | undefined,
   { from, to }: RouteFilter,
 ): boolean {
-  const fits = kind === undefined || letter.message.kind === kind;
-  return fits && (from ?? letter.from) === letter.from && (to ?? letter.to) === letter.to;
+  const isSameKind = kind === undefined || envelope.message.kind === kind;
+  return (
+    isSameKind && (from ?? envelope.from) === envelope.from && (to ?? envelope.to) === envelope.to
+  );
 }

@@ -1,339 +1,344 @@
+/** Tests leader leases: reads without a heartbeat round, and the obligations of grantors. */
 import { expect, test } from 'vitest';
 import { PaxosHarness } from './harness.ts';
 import { ballot, heartbeat, phase1a, phase1b, phase2a, phase2b, voted } from './fixture.ts';
 
 const lease = { durationMs: 250, drift: 0.001 };
-/** What a leader may rely on, from when its heartbeat left. */
+/** How long a leader may rely on the lease after sending its heartbeat. */
 const usableMs = (250 * 0.999) / 1.001 - 10;
 
-const read = (b: PaxosHarness, id: number, number: number) =>
-  b.step(id, { kind: 'read', read: number });
-const ready = (b: PaxosHarness, id: number) => b.replica(id).readyReads;
+const read = (harness: PaxosHarness, id: number, readId: number) =>
+  harness.step(id, { kind: 'read', read: readId });
+const readyReadsOf = (harness: PaxosHarness, id: number) => harness.replica(id).readyReads;
 
-/** 1 leads, and a quorum has granted its first heartbeat. */
-function leased(options: { replicas?: number; timings?: object } = {}): PaxosHarness {
-  const b = new PaxosHarness({ lease, ...options });
-  b.elect(1);
-  b.settle();
-  return b;
+/** Makes replica 1 the leader, with a lease granted by a quorum. */
+function setUpLeaseholder(options: { replicas?: number; timings?: object } = {}): PaxosHarness {
+  const harness = new PaxosHarness({ lease, ...options });
+  harness.elect(1);
+  harness.settle();
+  return harness;
 }
 
-test('with a lease a read is served at once, without a round', () => {
-  const b = leased();
-  b.propose(1, 'x');
-  b.settle();
-  read(b, 1, 7);
-  expect(ready(b, 1)).toEqual([7]);
-  expect(b.findMessages('heartbeat')).toEqual([]);
+test('a leader with a lease serves a read immediately, without a heartbeat round', () => {
+  const harness = setUpLeaseholder();
+  harness.propose(1, 'x');
+  harness.settle();
+  read(harness, 1, 7);
+  expect(readyReadsOf(harness, 1)).toEqual([7]);
+  expect(harness.findMessages('heartbeat')).toEqual([]);
 });
 
 test('a follower’s read is answered from the lease too', () => {
-  const b = leased();
-  b.propose(1, 'x');
-  b.settle();
-  read(b, 3, 7);
-  b.deliver('read-request', { from: 3 });
-  expect(b.findMessages('heartbeat')).toEqual([]);
-  b.deliver('read-reply', { to: 3 });
-  b.wait(60);
-  expect(ready(b, 3)).toEqual([7]);
+  const harness = setUpLeaseholder();
+  harness.propose(1, 'x');
+  harness.settle();
+  read(harness, 3, 7);
+  harness.deliver('read-request', { from: 3 });
+  expect(harness.findMessages('heartbeat')).toEqual([]);
+  harness.deliver('read-reply', { to: 3 });
+  harness.wait(60);
+  expect(readyReadsOf(harness, 3)).toEqual([7]);
 });
 
-test('the lease ends, counted from when its heartbeat left, not from when it was answered', () => {
-  const b = new PaxosHarness({ lease });
-  b.elect(1);
-  b.settle();
-  b.nowMs += 51;
-  const sentAtMs = b.nowMs;
-  b.tick(1);
-  b.drop('heartbeat', { to: 3 });
-  b.nowMs += 150;
-  b.deliver('heartbeat', { to: 2 });
-  b.sync(2);
-  b.deliver('lease-grant', { from: 2 });
-  b.drop();
-  b.nowMs = sentAtMs + usableMs - 1;
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([1]);
-  b.nowMs = sentAtMs + usableMs + 1;
-  read(b, 1, 2);
-  expect(ready(b, 1)).toEqual([1]);
-  expect(b.findMessages('heartbeat')).not.toEqual([]);
+test('a lease is measured from when the heartbeat was sent, not from the grant', () => {
+  const harness = new PaxosHarness({ lease });
+  harness.elect(1);
+  harness.settle();
+  harness.nowMs += 51;
+  const sentAtMs = harness.nowMs;
+  harness.tick(1);
+  harness.drop('heartbeat', { to: 3 });
+  harness.nowMs += 150;
+  harness.deliver('heartbeat', { to: 2 });
+  harness.sync(2);
+  harness.deliver('lease-grant', { from: 2 });
+  harness.drop();
+  harness.nowMs = sentAtMs + usableMs - 1;
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
+  harness.nowMs = sentAtMs + usableMs + 1;
+  read(harness, 1, 2);
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
+  expect(harness.findMessages('heartbeat')).not.toEqual([]);
 });
 
-test('it is the time of the read that counts, not that of the last tick', () => {
-  const b = leased();
-  b.tick(1);
-  b.drop();
-  b.nowMs += 251;
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
+test('checks the lease against the time of the read, not of the last tick', () => {
+  const harness = setUpLeaseholder();
+  harness.tick(1);
+  harness.drop();
+  harness.nowMs += 251;
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
 });
 
-test('one grant of five is no quorum', () => {
-  const b = new PaxosHarness({ lease, replicas: 5 });
-  b.elect(1);
-  b.settle();
-  b.nowMs += 300;
-  b.tick(1);
-  b.deliver('heartbeat', { to: 2 });
-  b.sync(2);
-  b.deliver('lease-grant', { from: 2 });
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
+test('one grant is not a quorum in a group of five', () => {
+  const harness = new PaxosHarness({ lease, replicas: 5 });
+  harness.elect(1);
+  harness.settle();
+  harness.nowMs += 300;
+  harness.tick(1);
+  harness.deliver('heartbeat', { to: 2 });
+  harness.sync(2);
+  harness.deliver('lease-grant', { from: 2 });
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
 });
 
-test('whoever granted it gives no 1b, does not stand, and is silent to pre-vote', () => {
-  const b = leased();
-  const before = b.replica(2).view.promised;
-  b.inject(3, 2, phase1a(ballot(9, 3)));
-  b.inject(3, 2, { kind: 'pre-vote', ballot: ballot(8, 3) });
-  b.campaign(2);
-  b.sync(2);
-  expect(b.inFlight).toEqual([]);
-  expect(b.replica(2).view.promised).toEqual(before);
-  b.nowMs += 250;
-  b.inject(3, 2, phase1a(ballot(9, 3)));
-  b.sync(2);
-  expect(b.findMessages('1b', { from: 2, to: 3 })).toHaveLength(1);
+test('a grantor does not promise, campaign or grant pre-votes until the lease expires', () => {
+  const harness = setUpLeaseholder();
+  const promisedBefore = harness.replica(2).view.promised;
+  harness.inject(3, 2, phase1a(ballot(9, 3)));
+  harness.inject(3, 2, { kind: 'pre-vote', ballot: ballot(8, 3) });
+  harness.campaign(2);
+  harness.sync(2);
+  expect(harness.inFlight).toEqual([]);
+  expect(harness.replica(2).view.promised).toEqual(promisedBefore);
+  harness.nowMs += 250;
+  harness.inject(3, 2, phase1a(ballot(9, 3)));
+  harness.sync(2);
+  expect(harness.findMessages('1b', { from: 2, to: 3 })).toHaveLength(1);
 });
 
-test('whoever has promised more grants nothing', () => {
-  const b = leased();
-  b.inject(3, 2, phase2a(ballot(9, 3), 1, 'y'));
-  b.sync(2);
-  b.drop();
-  b.inject(1, 2, heartbeat(ballot(1, 1), { leaseMs: 250, round: 9 }));
-  b.sync(2);
-  expect([b.findMessages('lease-grant'), b.findMessages('nack', { to: 1 })]).toMatchObject([
-    [],
-    [{}],
-  ]);
+test('a replica that has promised a higher ballot grants no lease', () => {
+  const harness = setUpLeaseholder();
+  harness.inject(3, 2, phase2a(ballot(9, 3), 1, 'y'));
+  harness.sync(2);
+  harness.drop();
+  harness.inject(1, 2, heartbeat(ballot(1, 1), { leaseMs: 250, round: 9 }));
+  harness.sync(2);
+  expect([
+    harness.findMessages('lease-grant'),
+    harness.findMessages('nack', { to: 1 }),
+  ]).toMatchObject([[], [{}]]);
 });
 
-test('it votes in a higher ballot: that somebody leads there shows that a quorum was free', () => {
-  const b = leased();
-  b.inject(3, 2, phase2a(ballot(9, 3), 1, 'y'));
-  b.sync(2);
-  expect(b.findMessages('2b', { from: 2, to: 3 })).toHaveLength(1);
+test('a grantor votes in a higher ballot, whose 2a proves that a quorum could promise', () => {
+  const harness = setUpLeaseholder();
+  harness.inject(3, 2, phase2a(ballot(9, 3), 1, 'y'));
+  harness.sync(2);
+  expect(harness.findMessages('2b', { from: 2, to: 3 })).toHaveLength(1);
 });
 
-test('a leader that stands again is promised by those that granted it a lease', () => {
-  const b = leased();
-  b.campaign(1);
-  b.settle();
-  expect(b.replica(1).view).toMatchObject({ role: 'phase2', ballot: ballot(2, 1) });
+test('grantors promise a higher ballot to the leaseholder', () => {
+  const harness = setUpLeaseholder();
+  harness.campaign(1);
+  harness.settle();
+  expect(harness.replica(1).view).toMatchObject({ role: 'phase2', ballot: ballot(2, 1) });
 });
 
-test('a new ballot of the same leader begins without a lease', () => {
-  // What was granted to the ballot before proves nothing for this one.
-  const b = leased();
-  b.campaign(1);
-  b.sync(1);
-  b.deliver('1a', { to: 2 });
-  b.sync(2);
-  b.deliver('1b', { from: 2 });
-  expect(b.replica(1).view.role).toBe('phase2');
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
+test('a new ballot of the same leader starts without a lease', () => {
+  const harness = setUpLeaseholder();
+  harness.campaign(1);
+  harness.sync(1);
+  harness.deliver('1a', { to: 2 });
+  harness.sync(2);
+  harness.deliver('1b', { from: 2 });
+  expect(harness.replica(1).view.role).toBe('phase2');
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
 });
 
-test('a grantor that starts again waits as long as it may have granted', () => {
-  // It has forgotten to whom; its log remembers for how long.
-  const b = leased();
-  b.crash(2);
-  b.restart(2);
-  b.campaign(2);
-  b.inject(3, 2, phase1a(ballot(9, 3)));
-  b.inject(1, 2, phase1a(ballot(9, 1)));
-  b.inject(3, 2, { kind: 'pre-vote', ballot: ballot(8, 3) });
-  b.sync(2);
-  expect(b.inFlight).toEqual([]);
-  b.nowMs += 250;
-  b.inject(3, 2, phase1a(ballot(9, 3)));
-  b.sync(2);
-  expect(b.findMessages('1b', { from: 2, to: 3 })).toHaveLength(1);
+test('a restarted grantor waits out the longest lease that it may have granted', () => {
+  // The log records the duration of the lease, but not its holder.
+  const harness = setUpLeaseholder();
+  harness.crash(2);
+  harness.restart(2);
+  harness.campaign(2);
+  harness.inject(3, 2, phase1a(ballot(9, 3)));
+  harness.inject(1, 2, phase1a(ballot(9, 1)));
+  harness.inject(3, 2, { kind: 'pre-vote', ballot: ballot(8, 3) });
+  harness.sync(2);
+  expect(harness.inFlight).toEqual([]);
+  harness.nowMs += 250;
+  harness.inject(3, 2, phase1a(ballot(9, 3)));
+  harness.sync(2);
+  expect(harness.findMessages('1b', { from: 2, to: 3 })).toHaveLength(1);
 });
 
-test('a grant does not leave before the log remembers how long it is', () => {
-  const b = new PaxosHarness({ lease });
-  b.stalled.add(2);
-  b.elect(1);
-  b.settle();
-  expect(b.replica(2).disk).toEqual([]);
-  b.wait(60);
-  expect(b.findMessages('lease-grant')).toEqual([]);
-  b.sync(2);
-  expect(b.replica(2).disk).toContainEqual({ kind: 'lease', leaseMs: 250 });
-  expect(b.findMessages('lease-grant', { from: 2, to: 1 })).not.toEqual([]);
+test('does not send a grant until the lease duration is durable', () => {
+  const harness = new PaxosHarness({ lease });
+  harness.stalled.add(2);
+  harness.elect(1);
+  harness.settle();
+  expect(harness.replica(2).disk).toEqual([]);
+  harness.wait(60);
+  expect(harness.findMessages('lease-grant')).toEqual([]);
+  harness.sync(2);
+  expect(harness.replica(2).disk).toContainEqual({ kind: 'lease', leaseMs: 250 });
+  expect(harness.findMessages('lease-grant', { from: 2, to: 1 })).not.toEqual([]);
 });
 
-test('a leader that has not recovered serves nothing by its lease', () => {
-  // "x" may have been acknowledged by the leader before; this one has not executed it yet.
-  const b = new PaxosHarness({ lease, scripted: [2, 3] });
-  b.campaign(1);
-  b.sync(1);
-  const of = ballot(1, 1);
-  b.inject(2, 1, phase1b(of, { reports: [voted(1, ballot(0, 2), 'x')] }));
-  b.inject(2, 1, { kind: 'lease-grant', ballot: of, round: 1 });
-  read(b, 1, 5);
-  b.inject(3, 1, { kind: 'read-request', number: 9 });
-  expect([ready(b, 1), b.findMessages('read-reply')]).toEqual([[], []]);
-  b.inject(2, 1, phase2b(of, 1));
-  b.sync(1);
-  expect(b.replica(1).executed).toEqual(['x']);
-  expect(ready(b, 1)).toEqual([5]);
-  expect(b.findMessages('read-reply', { to: 3 })).toMatchObject([
+test('a leader serves no lease reads until it has recovered', () => {
+  // The previous leader may have acknowledged "x", which the new leader has not executed yet.
+  const harness = new PaxosHarness({ lease, scripted: [2, 3] });
+  harness.campaign(1);
+  harness.sync(1);
+  const leaderBallot = ballot(1, 1);
+  harness.inject(2, 1, phase1b(leaderBallot, { reports: [voted(1, ballot(0, 2), 'x')] }));
+  harness.inject(2, 1, { kind: 'lease-grant', ballot: leaderBallot, round: 1 });
+  read(harness, 1, 5);
+  harness.inject(3, 1, { kind: 'read-request', number: 9 });
+  expect([readyReadsOf(harness, 1), harness.findMessages('read-reply')]).toEqual([[], []]);
+  harness.inject(2, 1, phase2b(leaderBallot, 1));
+  harness.sync(1);
+  expect(harness.replica(1).executed).toEqual(['x']);
+  expect(readyReadsOf(harness, 1)).toEqual([5]);
+  expect(harness.findMessages('read-reply', { to: 3 })).toMatchObject([
     { message: { number: 9, slot: 1 } },
   ]);
 });
 
-test('a read by lease waits until the state machine has executed what was decided', () => {
-  const b = leased();
-  b.replica(1).autoExecute = false;
-  b.propose(1, 'x');
-  b.settle();
-  b.step(1, { kind: 'executed', through: 0 });
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
-  b.step(1, { kind: 'executed', through: 1 });
-  expect(ready(b, 1)).toEqual([1]);
+test('a lease read waits until the state machine has executed all decided slots', () => {
+  const harness = setUpLeaseholder();
+  harness.replica(1).autoExecute = false;
+  harness.propose(1, 'x');
+  harness.settle();
+  harness.step(1, { kind: 'executed', through: 0 });
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  harness.step(1, { kind: 'executed', through: 1 });
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
 });
 
-test('reads that wait for a round are answered when the lease comes', () => {
-  const b = new PaxosHarness({ lease, scripted: [2, 3] });
-  b.campaign(1);
-  b.sync(1);
-  const of = ballot(1, 1);
-  b.inject(2, 1, phase1b(of));
-  read(b, 1, 1);
-  b.inject(3, 1, { kind: 'read-request', number: 9 });
-  expect(ready(b, 1)).toEqual([]);
-  b.inject(2, 1, { kind: 'lease-grant', ballot: of, round: 2 });
-  expect(ready(b, 1)).toEqual([1]);
-  expect(b.findMessages('read-reply', { to: 3 })).toHaveLength(1);
+test('serves reads that are waiting for a round as soon as the lease is granted', () => {
+  const harness = new PaxosHarness({ lease, scripted: [2, 3] });
+  harness.campaign(1);
+  harness.sync(1);
+  const leaderBallot = ballot(1, 1);
+  harness.inject(2, 1, phase1b(leaderBallot));
+  read(harness, 1, 1);
+  harness.inject(3, 1, { kind: 'read-request', number: 9 });
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  harness.inject(2, 1, { kind: 'lease-grant', ballot: leaderBallot, round: 2 });
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
+  expect(harness.findMessages('read-reply', { to: 3 })).toHaveLength(1);
 });
 
-test('grants of another ballot, of a round not yet begun, or of itself count for nothing', () => {
-  const b = new PaxosHarness({ lease, scripted: [2, 3] });
-  b.campaign(1);
-  b.sync(1);
-  const of = ballot(1, 1);
-  b.inject(2, 1, phase1b(of));
-  b.inject(2, 1, { kind: 'lease-grant', ballot: ballot(0, 1), round: 1 });
-  b.inject(2, 1, { kind: 'lease-grant', ballot: of, round: 2 });
-  b.inject(1, 1, { kind: 'lease-grant', ballot: of, round: 1 });
-  b.inject(9, 1, { kind: 'lease-grant', ballot: of, round: 1 });
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
+test('ignores grants for another ballot or a future round, or from itself or a non-member', () => {
+  const harness = new PaxosHarness({ lease, scripted: [2, 3] });
+  harness.campaign(1);
+  harness.sync(1);
+  const leaderBallot = ballot(1, 1);
+  harness.inject(2, 1, phase1b(leaderBallot));
+  harness.inject(2, 1, { kind: 'lease-grant', ballot: ballot(0, 1), round: 1 });
+  harness.inject(2, 1, { kind: 'lease-grant', ballot: leaderBallot, round: 2 });
+  harness.inject(1, 1, { kind: 'lease-grant', ballot: leaderBallot, round: 1 });
+  harness.inject(9, 1, { kind: 'lease-grant', ballot: leaderBallot, round: 1 });
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
 });
 
-test('whoever proposes a stop gives its lease up, and asks for none', () => {
-  // Others may lead after the stop, and owe this ballot nothing (R10).
-  const b = leased();
-  b.propose(1, 'stop');
-  b.drop();
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
-  expect(b.takeMessage('heartbeat', { to: 2 }).message).toMatchObject({ leaseMs: 0 });
+test('a leader that proposes a stop relinquishes its lease and stops requesting one', () => {
+  // The next configuration may elect another leader, and its members are not bound by this lease.
+  const harness = setUpLeaseholder();
+  harness.propose(1, 'stop');
+  harness.drop();
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  expect(harness.takeMessage('heartbeat', { to: 2 }).message).toMatchObject({ leaseMs: 0 });
 });
 
-test('whoever was suspended gives its lease up, for good in its ballot', () => {
-  const b = leased();
-  b.step(1, { kind: 'suspended' });
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
-  b.wait(100);
-  expect(ready(b, 1)).toEqual([1]);
-  read(b, 1, 2);
-  expect(ready(b, 1)).toEqual([1]);
-  b.settle();
-  b.elect(1);
-  b.settle();
-  read(b, 1, 3);
-  expect(ready(b, 1)).toEqual([1, 2, 3]);
+test('a suspended leader relinquishes its lease for the rest of its ballot', () => {
+  const harness = setUpLeaseholder();
+  harness.step(1, { kind: 'suspended' });
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  harness.wait(100);
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
+  read(harness, 1, 2);
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
+  harness.settle();
+  harness.elect(1);
+  harness.settle();
+  read(harness, 1, 3);
+  expect(readyReadsOf(harness, 1)).toEqual([1, 2, 3]);
 });
 
-/** Time passes until 1 has offered its place; everything arrives but the offer. */
-function offered(b: PaxosHarness): void {
-  for (let ms = 0; b.findMessages('timeout-now').length === 0; ms += 10) {
-    if (ms > 2_000) throw new Error('1 offers its place to nobody');
-    b.nowMs += 10;
-    for (const id of [1, 2, 3]) b.tick(id);
-    for (let letter = next(b); letter !== undefined; letter = next(b)) {
-      b.deliver(letter.message.kind, letter);
-      for (const id of [2, 3]) b.sync(id);
+/** Advances time, delivering all other messages, until replica 1 has sent a timeout-now. */
+function runUntilTimeoutNow(harness: PaxosHarness): void {
+  for (let ms = 0; harness.findMessages('timeout-now').length === 0; ms += 10) {
+    if (ms > 2_000) throw new Error('replica 1 sent no timeout-now within 2 s');
+    harness.nowMs += 10;
+    for (const id of [1, 2, 3]) harness.tick(id);
+    for (
+      let envelope = nextDeliverable(harness);
+      envelope !== undefined;
+      envelope = nextDeliverable(harness)
+    ) {
+      harness.deliver(envelope.message.kind, envelope);
+      for (const id of [2, 3]) harness.sync(id);
     }
   }
 }
 
-const next = (b: PaxosHarness) => b.inFlight.find(({ message }) => message.kind !== 'timeout-now');
+const nextDeliverable = (harness: PaxosHarness) =>
+  harness.inFlight.find(({ message }) => message.kind !== 'timeout-now');
 
-test('whoever offers its place gives its lease up first, and frees the others from it (L4)', () => {
-  // 1 writes nothing any more. Its heir stands within the lease, and the third, which granted it
-  // as well, promises at once.
-  const b = leased();
-  b.stalled.add(1);
-  b.propose(1, 'x');
-  offered(b);
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
-  const { to: heir, message } = b.takeMessage('timeout-now');
-  const third = 5 - heir;
-  b.inject(third, heir, phase1a(ballot(9, third)));
-  expect(b.findMessages('1b')).toEqual([]);
-  b.inject(1, heir, message);
-  b.sync(heir);
-  b.deliver('1a', { to: third });
-  b.sync(third);
-  expect(b.findMessages('1b', { from: third, to: heir })).toHaveLength(1);
+test('a leadership transfer relinquishes the lease and releases its grantors (L4)', () => {
+  // Replica 1's disk stalls. Its successor campaigns before the lease expires, and the third
+  // replica, which also granted the lease, promises immediately.
+  const harness = setUpLeaseholder();
+  harness.stalled.add(1);
+  harness.propose(1, 'x');
+  runUntilTimeoutNow(harness);
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  const { to: nextLeader, message } = harness.takeMessage('timeout-now');
+  const third = 5 - nextLeader;
+  harness.inject(third, nextLeader, phase1a(ballot(9, third)));
+  expect(harness.findMessages('1b')).toEqual([]);
+  harness.inject(1, nextLeader, message);
+  harness.sync(nextLeader);
+  harness.deliver('1a', { to: third });
+  harness.sync(third);
+  expect(harness.findMessages('1b', { from: third, to: nextLeader })).toHaveLength(1);
 });
 
-test('an offer frees from the lease of its own ballot only', () => {
-  const b = leased();
-  b.inject(1, 3, heartbeat(ballot(4, 1), { leaseMs: 250, round: 1 }));
-  b.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(1, 1) });
-  b.sync(3);
-  expect(b.findMessages('1b')).toEqual([]);
-  b.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(4, 1) });
-  b.sync(3);
-  expect(b.findMessages('1b', { from: 3, to: 2 })).toHaveLength(1);
+test('a 1a releases only the lease of the ballot that it names', () => {
+  const harness = setUpLeaseholder();
+  harness.inject(1, 3, heartbeat(ballot(4, 1), { leaseMs: 250, round: 1 }));
+  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(1, 1) });
+  harness.sync(3);
+  expect(harness.findMessages('1b')).toEqual([]);
+  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(4, 1) });
+  harness.sync(3);
+  expect(harness.findMessages('1b', { from: 3, to: 2 })).toHaveLength(1);
 });
 
-test('after the leader is gone another leads when its lease is over, not later', () => {
-  // A lease is shorter than the time without a leader after which anybody stands.
-  const b = leased();
-  b.crash(1);
-  b.wait(620);
-  const leaders = [2, 3].filter((id) => b.replica(id).view.role === 'phase2');
+test('a lease does not delay the election after the leader crashes', () => {
+  // The lease is shorter than the minimum election timeout.
+  const harness = setUpLeaseholder();
+  harness.crash(1);
+  harness.wait(620);
+  const leaders = [2, 3].filter((id) => harness.replica(id).view.role === 'phase2');
   expect(leaders).toHaveLength(1);
 });
 
-test('a store without a vote grants nothing (S2)', () => {
-  const b = new PaxosHarness({ lease, renewed: [3] });
-  b.elect(1);
-  b.wait(100);
-  expect(b.replica(3).disk.filter(({ kind }) => kind === 'lease')).toEqual([]);
+test('a non-voting store grants no lease (S2)', () => {
+  const harness = new PaxosHarness({ lease, renewed: [3] });
+  harness.elect(1);
+  harness.wait(100);
+  expect(harness.replica(3).disk.filter(({ kind }) => kind === 'lease')).toEqual([]);
 });
 
-test('a leader that slept past its lease reads by a round, for waking renews none', () => {
-  const b = leased();
-  b.propose(1, 'x');
-  b.settle();
-  b.nowMs += 60_000;
-  b.step(1, { kind: 'woken' });
-  read(b, 1, 1);
-  expect(ready(b, 1)).toEqual([]);
-  expect(b.findMessages('heartbeat')).not.toEqual([]);
-  b.settle();
-  expect(ready(b, 1)).toEqual([1]);
+test('a leader that wakes after its lease has expired needs a round to serve a read', () => {
+  const harness = setUpLeaseholder();
+  harness.propose(1, 'x');
+  harness.settle();
+  harness.nowMs += 60_000;
+  harness.step(1, { kind: 'woken' });
+  read(harness, 1, 1);
+  expect(readyReadsOf(harness, 1)).toEqual([]);
+  expect(harness.findMessages('heartbeat')).not.toEqual([]);
+  harness.settle();
+  expect(readyReadsOf(harness, 1)).toEqual([1]);
 });
 
-test('whoever wakes within a lease that it granted keeps to it', () => {
-  const b = leased();
-  const before = b.replica(2).view.promised;
-  b.step(2, { kind: 'woken' });
-  b.inject(3, 2, phase1a(ballot(9, 3)));
-  b.campaign(2);
-  expect(b.replica(2).view.promised).toEqual(before);
+test('a grantor that wakes during a lease still honors it', () => {
+  const harness = setUpLeaseholder();
+  const promisedBefore = harness.replica(2).view.promised;
+  harness.step(2, { kind: 'woken' });
+  harness.inject(3, 2, phase1a(ballot(9, 3)));
+  harness.campaign(2);
+  expect(harness.replica(2).view.promised).toEqual(promisedBefore);
 });

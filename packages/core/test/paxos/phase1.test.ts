@@ -1,3 +1,4 @@
+/** Tests phase 1: collecting promises, multi-part 1b messages, adoption and lost votes. */
 import { expect, test } from 'vitest';
 import {
   ballot,
@@ -12,183 +13,186 @@ import {
 } from './fixture.ts';
 import { PaxosHarness } from './harness.ts';
 
-/** Replica 1 of `count` stands in ballot 1.1 and has promised itself; the others are played. */
-function candidate(count = 3): PaxosHarness {
+/** Makes replica 1 of `count` a candidate in ballot 1.1. The other members are scripted. */
+function setUpCandidate(count = 3): PaxosHarness {
   const scripted = Array.from({ length: count - 1 }, (_, i) => i + 2);
-  const b = new PaxosHarness({ replicas: count, scripted });
-  b.campaign(1);
-  b.sync(1);
-  b.drop();
-  return b;
+  const harness = new PaxosHarness({ replicas: count, scripted });
+  harness.campaign(1);
+  harness.sync(1);
+  harness.drop();
+  return harness;
 }
 
-const of = ballot(1, 1);
-const textsTo = (b: PaxosHarness, to: number) =>
-  b
+const ownBallot = ballot(1, 1);
+const textsProposedTo = (harness: PaxosHarness, to: number) =>
+  harness
     .findMessages('2a', { to })
     .map(({ message }) =>
       message.kind === '2a' ? new TextDecoder().decode(message.value.bytes.subarray(1)) : '',
     );
 
-test('nobody leads before a quorum has promised', () => {
-  // One's own promise is one of five, a second is two; two quorums of two need not meet (P4).
-  const b = candidate(5);
-  b.inject(2, 1, phase1b(of));
-  expect(b.replica(1).view.role).toBe('phase1');
-  b.propose(1, 'x');
-  expect(b.findMessages('2a')).toEqual([]);
-  b.inject(3, 1, phase1b(of));
-  expect(b.replica(1).view.role).toBe('phase2');
+test('a candidate does not lead until a quorum has promised', () => {
+  // Its own promise and one more are two of five, and two sets of two need not intersect.
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, phase1b(ownBallot));
+  expect(harness.replica(1).view.role).toBe('phase1');
+  harness.propose(1, 'x');
+  expect(harness.findMessages('2a')).toEqual([]);
+  harness.inject(3, 1, phase1b(ownBallot));
+  expect(harness.replica(1).view.role).toBe('phase2');
 });
 
-test('a 1b that comes twice counts once', () => {
-  // The same member again is the same promise.
-  const b = candidate(5);
-  for (let i = 0; i < 3; i += 1) b.inject(2, 1, phase1b(of));
-  expect(b.replica(1).view.role).toBe('phase1');
+test('counts a duplicated 1b once', () => {
+  const harness = setUpCandidate(5);
+  for (let i = 0; i < 3; i += 1) harness.inject(2, 1, phase1b(ownBallot));
+  expect(harness.replica(1).view.role).toBe('phase1');
 });
 
-/** Time passes until replica 1 asks the others for something. */
-function untilItAsks(b: PaxosHarness): void {
-  for (let i = 0; b.findMessages('1a').length + b.findMessages('pre-vote').length === 0; i += 1) {
-    if (i > 1_000) throw new Error('it never asks');
-    b.nowMs += 10;
-    b.tick(1);
-    b.sync(1);
+/** Advances time until replica 1 sends a 1a or a pre-vote. */
+function runUntilNextRequest(harness: PaxosHarness): void {
+  for (
+    let i = 0;
+    harness.findMessages('1a').length + harness.findMessages('pre-vote').length === 0;
+    i += 1
+  ) {
+    if (i > 1_000) throw new Error('replica 1 sent no 1a or pre-vote within 10 s');
+    harness.nowMs += 10;
+    harness.tick(1);
+    harness.sync(1);
   }
 }
 
-const firstPart = phase1b(of, { reports: [voted(1, ballot(0, 2), 'a')], nextSlot: 2 });
-const restOf1b = phase1b(of, { fromSlot: 2, reports: [voted(2, ballot(0, 2), 'b')] });
+const firstPart = phase1b(ownBallot, { reports: [voted(1, ballot(0, 2), 'a')], nextSlot: 2 });
+const secondPart = phase1b(ownBallot, { fromSlot: 2, reports: [voted(2, ballot(0, 2), 'b')] });
 
-test('a 1b in parts counts only when all of them are there', () => {
-  // The vote that matters may be in the part that is still on its way.
-  const b = candidate();
-  for (const part of [restOf1b, firstPart, firstPart]) b.inject(2, 1, part);
-  expect(b.replica(1).view.role).toBe('phase1');
-  b.inject(2, 1, restOf1b);
-  expect(b.replica(1).view.role).toBe('phase2');
-  expect(textsTo(b, 3)).toEqual(['a', 'b']);
+test('counts a multi-part 1b only when all parts have arrived in order', () => {
+  // The vote that matters may be in a part that is still in flight.
+  const harness = setUpCandidate();
+  for (const part of [secondPart, firstPart, firstPart]) harness.inject(2, 1, part);
+  expect(harness.replica(1).view.role).toBe('phase1');
+  harness.inject(2, 1, secondPart);
+  expect(harness.replica(1).view.role).toBe('phase2');
+  expect(textsProposedTo(harness, 3)).toEqual(['a', 'b']);
 });
 
-test('a candidate asks for the rest of a promise, and for nothing when it has all of it', () => {
-  // One answer never holds more than a part, whatever a member has voted for.
-  const b = candidate(5);
-  b.inject(2, 1, firstPart);
-  b.sync(1);
-  expect(b.takeMessage('1a', { to: 2 }).message).toEqual(phase1a(of, 2));
-  b.inject(2, 1, restOf1b);
-  b.inject(3, 1, phase1b(of));
-  b.sync(1);
-  expect(b.findMessages('1a')).toEqual([]);
-  expect(b.replica(1).view.role).toBe('phase2');
+test('a candidate requests the next part of a 1b until the 1b is complete', () => {
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, firstPart);
+  harness.sync(1);
+  expect(harness.takeMessage('1a', { to: 2 }).message).toEqual(phase1a(ownBallot, 2));
+  harness.inject(2, 1, secondPart);
+  harness.inject(3, 1, phase1b(ownBallot));
+  harness.sync(1);
+  expect(harness.findMessages('1a')).toEqual([]);
+  expect(harness.replica(1).view.role).toBe('phase2');
 });
 
-test('a candidate asks again for what it was not told, before it stands anew', () => {
-  // A part got lost: in a higher ballot everything would have to be told again.
-  const b = candidate(5);
-  b.inject(2, 1, firstPart);
-  b.inject(3, 1, phase1b(of));
-  b.sync(1);
-  expect(b.findMessages('1a').map(({ to }) => to)).toEqual([2]);
-  b.drop('1a');
-  untilItAsks(b);
-  const asked = b.findMessages('1a').map(({ to, message }) => [to, message]);
-  expect(asked).toEqual([
-    [2, phase1a(of, 2)],
-    [4, phase1a(of)],
-    [5, phase1a(of)],
+test('a candidate resends its unanswered 1a messages before it starts a new campaign', () => {
+  // A new ballot would require every part to be sent again, although only one was lost.
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, firstPart);
+  harness.inject(3, 1, phase1b(ownBallot));
+  harness.sync(1);
+  expect(harness.findMessages('1a').map(({ to }) => to)).toEqual([2]);
+  harness.drop('1a');
+  runUntilNextRequest(harness);
+  const requests = harness.findMessages('1a').map(({ to, message }) => [to, message]);
+  expect(requests).toEqual([
+    [2, phase1a(ownBallot, 2)],
+    [4, phase1a(ownBallot)],
+    [5, phase1a(ownBallot)],
   ]);
-  b.inject(2, 1, restOf1b);
-  expect(b.replica(1).view).toMatchObject({ role: 'phase2', ballot: of });
+  harness.inject(2, 1, secondPart);
+  expect(harness.replica(1).view).toMatchObject({ role: 'phase2', ballot: ownBallot });
 });
 
-test('a candidate that is told nothing more stands anew', () => {
-  // Whoever promised may be gone: it asks the others whether they would have it (L1).
-  const b = candidate(5);
-  b.inject(2, 1, firstPart);
-  b.sync(1);
-  b.drop('1a');
-  untilItAsks(b);
-  b.drop('1a');
-  untilItAsks(b);
-  expect([b.findMessages('1a'), b.findMessages('pre-vote')]).toEqual([
+test('a candidate starts a new pre-vote if its resent 1a messages go unanswered', () => {
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, firstPart);
+  harness.sync(1);
+  harness.drop('1a');
+  runUntilNextRequest(harness);
+  harness.drop('1a');
+  runUntilNextRequest(harness);
+  expect([harness.findMessages('1a'), harness.findMessages('pre-vote')]).toEqual([
     [],
     expect.objectContaining({ length: 4 }),
   ]);
-  expect(b.replica(1).view.role).toBe('pre-candidate');
+  expect(harness.replica(1).view.role).toBe('pre-candidate');
 });
 
-test('parts of two moments never pass over a vote', () => {
-  // 2 holds votes for slots 1 … 4, two in a part. Between the parts it releases slot 1. The rest
-  // is told from where the first part ended, not from the second half of what is left (P4).
-  const b = new PaxosHarness({ scripted: [1, 3], limits: { replyValueBytesMax: 4 } });
-  for (const slot of [1, 2, 3, 4]) b.inject(3, 2, phase2a(ballot(1, 3), slot, `${slot}`));
-  b.inject(1, 2, phase1a(ballot(2, 1)));
-  b.inject(3, 2, learnReply(1, ['1']));
-  b.inject(1, 2, phase1a(ballot(2, 1), 3));
-  b.sync(2);
-  const parts = b.findMessages('1b').map(({ message }) => message);
-  const told = parts.map((m) => (m.kind === '1b' ? m.reports.map(({ slot }) => slot) : []));
-  expect(told).toEqual([
+test('a multi-part 1b skips no vote if the acceptor dispatches a slot between parts', () => {
+  // Replica 2 has votes in slots 1 … 4, and two fit in a part. It dispatches slot 1 between the
+  // parts. The second part must start at the slot where the first ended, not at the third
+  // remaining vote.
+  const harness = new PaxosHarness({ scripted: [1, 3], limits: { replyValueBytesMax: 4 } });
+  for (const slot of [1, 2, 3, 4]) harness.inject(3, 2, phase2a(ballot(1, 3), slot, `${slot}`));
+  harness.inject(1, 2, phase1a(ballot(2, 1)));
+  harness.inject(3, 2, learnReply(1, ['1']));
+  harness.inject(1, 2, phase1a(ballot(2, 1), 3));
+  harness.sync(2);
+  const parts = harness.findMessages('1b').map(({ message }) => message);
+  const reportedSlots = parts.map((m) =>
+    m.kind === '1b' ? m.reports.map(({ slot }) => slot) : [],
+  );
+  expect(reportedSlots).toEqual([
     [1, 2],
     [3, 4],
   ]);
-  const c = new PaxosHarness({ scripted: [2, 3] });
-  c.inject(2, 1, { kind: 'nack', ballot: of, promised: of });
-  c.campaign(1);
-  c.sync(1);
-  expect(c.replica(1).view.ballot).toEqual(ballot(2, 1));
-  for (const part of parts) c.inject(2, 1, part);
-  // Slot 1 is decided, as the second part says: nothing is proposed there any more (R7).
-  expect(textsTo(c, 3)).toEqual(['2', '3', '4']);
+  const candidateHarness = new PaxosHarness({ scripted: [2, 3] });
+  candidateHarness.inject(2, 1, { kind: 'nack', ballot: ownBallot, promised: ownBallot });
+  candidateHarness.campaign(1);
+  candidateHarness.sync(1);
+  expect(candidateHarness.replica(1).view.ballot).toEqual(ballot(2, 1));
+  for (const part of parts) candidateHarness.inject(2, 1, part);
+  // The second part reports slot 1 as decided, so nothing is proposed there.
+  expect(textsProposedTo(candidateHarness, 3)).toEqual(['2', '3', '4']);
 });
 
-test('without what others released a 1b would lose decided slots', () => {
-  // 2 has released slots 1 … 3 and reports no votes for them. Whoever takes silence for "nothing
-  // there" proposes over decisions; decidedThrough says otherwise (P4).
-  const b = candidate();
-  b.inject(2, 1, phase1b(of, { decidedThrough: 3 }));
-  expect(b.replica(1).view.role).toBe('phase2');
-  b.propose(1, 'd');
-  expect(b.findMessages('2a', { to: 2 }).map((l) => l.message)).toMatchObject([
+test('a new leader does not propose in slots that a 1b covers with decidedThrough', () => {
+  // Replica 2 has dispatched slots 1 … 3 and reports no votes for them. A candidate that treated
+  // those slots as empty would overwrite decisions.
+  const harness = setUpCandidate();
+  harness.inject(2, 1, phase1b(ownBallot, { decidedThrough: 3 }));
+  expect(harness.replica(1).view.role).toBe('phase2');
+  harness.propose(1, 'd');
+  expect(harness.findMessages('2a', { to: 2 }).map((envelope) => envelope.message)).toMatchObject([
     { slot: 4, base: 4 },
   ]);
 });
 
-test('an acceptor says in its 1b what it has released and what it has learned', () => {
-  // Released: by decidedThrough. Learned beyond a gap: as decided, with the value.
-  const b = new PaxosHarness({ scripted: [1, 3] });
-  b.inject(3, 2, learnReply(1, ['a']));
-  b.inject(3, 2, learnReply(3, ['c']));
-  b.inject(3, 2, phase2a(ballot(1, 3), 4, 'd'));
-  b.inject(1, 2, phase1a(ballot(2, 1)));
-  b.sync(2);
-  expect(b.takeMessage('1b', { to: 1 }).message).toMatchObject({
+test('a 1b reports both dispatched slots and values learned beyond a gap', () => {
+  // decidedThrough covers the former. The latter are listed as decided, with their values.
+  const harness = new PaxosHarness({ scripted: [1, 3] });
+  harness.inject(3, 2, learnReply(1, ['a']));
+  harness.inject(3, 2, learnReply(3, ['c']));
+  harness.inject(3, 2, phase2a(ballot(1, 3), 4, 'd'));
+  harness.inject(1, 2, phase1a(ballot(2, 1)));
+  harness.sync(2);
+  expect(harness.takeMessage('1b', { to: 1 }).message).toMatchObject({
     decidedThrough: 1,
     reports: [decided(3, 'c'), voted(4, ballot(1, 3), 'd')],
   });
 });
 
-test('of two votes the one in the higher ballot is proposed again', () => {
-  // In whatever order the promises come.
+test('adopts the vote with the higher ballot, regardless of the order of the promises', () => {
   for (const [x, y] of [
     [2, 3],
     [3, 2],
   ] as const) {
-    const b = candidate(5);
-    b.inject(2, 1, phase1b(of, { reports: [voted(1, ballot(0, x), `by ${x}`)] }));
-    b.inject(3, 1, phase1b(of, { reports: [voted(1, ballot(0, y), `by ${y}`)] }));
-    expect(textsTo(b, 4)).toEqual(['by 3']);
+    const harness = setUpCandidate(5);
+    harness.inject(2, 1, phase1b(ownBallot, { reports: [voted(1, ballot(0, x), `by ${x}`)] }));
+    harness.inject(3, 1, phase1b(ownBallot, { reports: [voted(1, ballot(0, y), `by ${y}`)] }));
+    expect(textsProposedTo(harness, 4)).toEqual(['by 3']);
   }
 });
 
-test('a slot that nobody voted for gets a no-op if a later one has a vote', () => {
-  // Nobody may execute slot 3 before 2 is decided, and nobody else would propose there.
-  const b = candidate();
+test('proposes a no-op in an empty slot if a later slot has a vote', () => {
+  // Slot 3 cannot execute until slot 2 is decided, and only the leader can propose there.
+  const harness = setUpCandidate();
   const reports = [voted(1, ballot(0, 2), 'a'), voted(3, ballot(0, 2), 'c')];
-  b.inject(2, 1, phase1b(of, { reports }));
-  expect(b.findMessages('2a', { to: 3 }).map((l) => l.message)).toMatchObject([
+  harness.inject(2, 1, phase1b(ownBallot, { reports }));
+  expect(harness.findMessages('2a', { to: 3 }).map((envelope) => envelope.message)).toMatchObject([
     { slot: 1, value: batch('a') },
     { slot: 2, value: { bytes: Uint8Array.of(3) } },
     { slot: 3, value: batch('c') },
@@ -196,53 +200,51 @@ test('a slot that nobody voted for gets a no-op if a later one has a vote', () =
 });
 
 test('a member that lost its vote does not count for that slot', () => {
-  // 2 voted in slot 1 and cannot say for what. With 3, which knows nothing, there is no quorum for
-  // slot 1: 2 may have been the one that decided it (P4, S3).
-  const b = candidate();
-  b.inject(2, 1, phase1b(of, { reports: [lost(1, ballot(0, 2))] }));
-  expect(b.replica(1).view.role).toBe('phase1');
-  b.inject(3, 1, phase1b(of));
-  expect(b.replica(1).view.role).toBe('phase2');
-  expect(b.findMessages('2a', { to: 2 }).map((l) => l.message)).toMatchObject([
+  // Replica 2 voted in slot 1 but lost the value, which may have been decided with that vote.
+  // Slot 1 therefore has no quorum until replica 3 has promised too.
+  const harness = setUpCandidate();
+  harness.inject(2, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 2))] }));
+  expect(harness.replica(1).view.role).toBe('phase1');
+  harness.inject(3, 1, phase1b(ownBallot));
+  expect(harness.replica(1).view.role).toBe('phase2');
+  expect(harness.findMessages('2a', { to: 2 }).map((envelope) => envelope.message)).toMatchObject([
     { slot: 1, value: { bytes: Uint8Array.of(3) } },
   ]);
 });
 
-test('a lost vote counts if another reports the slot at the same or a higher ballot', () => {
-  // What was lost is then known, or was overtaken.
+test('a lost vote is covered by another vote in the same or a higher ballot', () => {
+  // The lost value is then either known or superseded.
   for (const round of [4, 5]) {
-    const b = candidate(5);
-    b.inject(2, 1, phase1b(of, { reports: [lost(1, ballot(0, 4))] }));
-    b.inject(3, 1, phase1b(of, { reports: [voted(1, ballot(0, round), 'x')] }));
-    expect(textsTo(b, 4)).toEqual(['x']);
+    const harness = setUpCandidate(5);
+    harness.inject(2, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 4))] }));
+    harness.inject(3, 1, phase1b(ownBallot, { reports: [voted(1, ballot(0, round), 'x')] }));
+    expect(textsProposedTo(harness, 4)).toEqual(['x']);
   }
 });
 
-test('a lost vote is not covered by a lower one', () => {
-  // What was lost is newer: it may be another value, and decided.
-  const b = candidate(5);
-  b.inject(2, 1, phase1b(of, { reports: [lost(1, ballot(0, 4))] }));
-  b.inject(3, 1, phase1b(of, { reports: [voted(1, ballot(0, 3), 'old')] }));
-  expect(b.replica(1).view.role).toBe('phase1');
-  b.inject(4, 1, phase1b(of));
-  expect(textsTo(b, 5)).toEqual(['old']);
+test('a lost vote is not covered by a vote in a lower ballot', () => {
+  // The lost vote is newer, so it may be for a different value that was decided.
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 4))] }));
+  harness.inject(3, 1, phase1b(ownBallot, { reports: [voted(1, ballot(0, 3), 'old')] }));
+  expect(harness.replica(1).view.role).toBe('phase1');
+  harness.inject(4, 1, phase1b(ownBallot));
+  expect(textsProposedTo(harness, 5)).toEqual(['old']);
 });
 
 test('a lost vote is covered by a decision', () => {
-  // Then nothing that was voted for matters any more.
-  const b = candidate(5);
-  b.inject(2, 1, phase1b(of, { reports: [lost(1, ballot(0, 4))] }));
-  b.inject(3, 1, phase1b(of, { reports: [decided(1, 'x')] }));
-  expect(b.replica(1).view.role).toBe('phase2');
-  expect(b.replica(1).executed).toEqual(['x']);
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 4))] }));
+  harness.inject(3, 1, phase1b(ownBallot, { reports: [decided(1, 'x')] }));
+  expect(harness.replica(1).view.role).toBe('phase2');
+  expect(harness.replica(1).executed).toEqual(['x']);
 });
 
 test('two members that lost the same vote do not cover each other', () => {
-  // Neither can say what it was.
-  const b = candidate(5);
-  b.inject(2, 1, phase1b(of, { reports: [lost(1, ballot(0, 4))] }));
-  b.inject(3, 1, phase1b(of, { reports: [lost(1, ballot(0, 4))] }));
-  expect(b.replica(1).view.role).toBe('phase1');
-  b.inject(4, 1, phase1b(of));
-  expect(b.replica(1).view.role).toBe('phase1');
+  const harness = setUpCandidate(5);
+  harness.inject(2, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 4))] }));
+  harness.inject(3, 1, phase1b(ownBallot, { reports: [lost(1, ballot(0, 4))] }));
+  expect(harness.replica(1).view.role).toBe('phase1');
+  harness.inject(4, 1, phase1b(ownBallot));
+  expect(harness.replica(1).view.role).toBe('phase1');
 });

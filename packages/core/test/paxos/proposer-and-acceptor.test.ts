@@ -1,3 +1,4 @@
+/** Tests basic Paxos with only the proposer, acceptor and learner roles. */
 import { expect, test } from 'vitest';
 import { Acceptor } from '../../src/paxos/acceptor.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
@@ -18,8 +19,8 @@ import {
   textOf,
 } from './fixture.ts';
 
-/** The roles of one replica, without election, reads and catching up. */
-function roles(self: ReplicaId) {
+/** Creates the roles of one replica, without elections, reads or catch-up. */
+function createRoles(self: ReplicaId) {
   const settings = settingsOf(self);
   const membership = group(3);
   const learner = new Learner(new Executor(membership, 0), new Map(), 1_000);
@@ -39,86 +40,94 @@ function roles(self: ReplicaId) {
   return { acceptor, learner, proposer, out: new Outbox(), executed: [] as string[] };
 }
 
-type Roles = ReturnType<typeof roles>;
+type Roles = ReturnType<typeof createRoles>;
 
-/** Everything is durable at once, and everything arrives, but what goes to `away`. */
-function run(all: ReadonlyMap<ReplicaId, Roles>, away?: ReplicaId): void {
+/** Delivers all messages except those to or from `isolated`. Writes are durable immediately. */
+function run(replicas: ReadonlyMap<ReplicaId, Roles>, isolated?: ReplicaId): void {
   for (let busy = true; busy; ) {
     busy = false;
-    for (const [from, role] of all) {
-      const effects = role.out.drain();
-      for (const to of all.keys()) {
+    for (const [from, sender] of replicas) {
+      const effects = sender.out.drain();
+      for (const to of replicas.keys()) {
         for (const message of [...sentMessagesOf(effects, to), ...durableMessagesOf(effects, to)]) {
           busy = true;
-          const other = all.get(to);
-          if (other !== undefined && to !== away && from !== away) give(other, from, message);
+          const recipient = replicas.get(to);
+          if (recipient !== undefined && to !== isolated && from !== isolated)
+            deliver(recipient, from, message);
         }
       }
     }
   }
 }
 
-function give({ acceptor, learner, proposer, out, executed }: Roles, from: ReplicaId, m: Message) {
-  if (m.kind === '1a') acceptor.on1a(from, m, out);
-  if (m.kind === '1b') proposer.on1b(from, m, 0, out);
-  if (m.kind === '2a') acceptor.on2a(from, m, out);
-  if (m.kind === '2b' && proposer.on2b(from, m, 0, out)) proposer.countVotes();
-  if (m.kind === '2a' || m.kind === 'heartbeat')
-    learner.onLeaderDecided(m.ballot, m.base, m.decidedThrough);
-  const released = new Outbox();
-  learner.dispatchDecided(acceptor.votes, released);
-  executed.push(...executedOf(released.drain()));
+function deliver(
+  { acceptor, learner, proposer, out, executed }: Roles,
+  from: ReplicaId,
+  message: Message,
+) {
+  if (message.kind === '1a') acceptor.on1a(from, message, out);
+  if (message.kind === '1b') proposer.on1b(from, message, 0, out);
+  if (message.kind === '2a') acceptor.on2a(from, message, out);
+  if (message.kind === '2b' && proposer.on2b(from, message, 0, out)) proposer.countVotes();
+  if (message.kind === '2a' || message.kind === 'heartbeat')
+    learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+  const dispatched = new Outbox();
+  learner.dispatchDecided(acceptor.votes, dispatched);
+  executed.push(...executedOf(dispatched.drain()));
   acceptor.forgetDispatched();
 }
 
-const three = () => new Map([1, 2, 3].map((id) => [id, roles(id)] as const));
-const of = (all: ReadonlyMap<ReplicaId, Roles>, id: ReplicaId): Roles => all.get(id) ?? roles(id);
+const createReplicas = () => new Map([1, 2, 3].map((id) => [id, createRoles(id)] as const));
+const rolesOf = (replicas: ReadonlyMap<ReplicaId, Roles>, id: ReplicaId): Roles =>
+  replicas.get(id) ?? createRoles(id);
 
 test('one proposer and three acceptors decide a value', () => {
-  // Paxos Made Simple, 2.2: promise, propose, vote by vote.
-  const all = three();
-  const { proposer, out, learner } = of(all, 1);
+  // The two phases of "Paxos Made Simple", section 2.2.
+  const replicas = createReplicas();
+  const { proposer, out, learner } = rolesOf(replicas, 1);
   proposer.startPhase1(1, 0, out);
-  run(all);
+  run(replicas);
   expect(proposer.isLeading).toBe(true);
   proposer.propose(batch('x'), 0, out);
-  run(all);
+  run(replicas);
   expect(learner.dispatchedThrough).toBe(1);
   for (const id of [2, 3]) {
-    expect([...of(all, id).acceptor.votes.values()].map((v) => textOf(v.value))).toEqual(['x']);
+    expect([...rolesOf(replicas, id).acceptor.votes.values()].map((v) => textOf(v.value))).toEqual([
+      'x',
+    ]);
   }
 });
 
 test('a second proposer finds what the first one decided', () => {
-  // One acceptor of the first quorum is in every other quorum, and it remembers.
-  const all = three();
-  const first = of(all, 1);
+  // Every other quorum includes an acceptor from the first quorum, which reports the value.
+  const replicas = createReplicas();
+  const first = rolesOf(replicas, 1);
   first.proposer.startPhase1(1, 0, first.out);
-  run(all, 3);
+  run(replicas, 3);
   first.proposer.propose(batch('x'), 0, first.out);
-  run(all, 3);
+  run(replicas, 3);
   expect(first.executed).toEqual(['x']);
 
-  const second = of(all, 3);
+  const second = rolesOf(replicas, 3);
   second.proposer.startPhase1(2, 0, second.out);
-  run(all, 1);
+  run(replicas, 1);
   expect(second.proposer.isLeading).toBe(true);
   expect(second.executed).toEqual(['x']);
   first.proposer.propose(batch('too late'), 0, first.out);
-  run(all);
+  run(replicas);
   expect(first.executed).toEqual(['x']);
 });
 
-test('learners hear what is decided, and all of them the same', () => {
-  // A heartbeat names the last decided slot; votes of its ballot are then the decided values.
-  const all = three();
-  const { proposer, out } = of(all, 1);
+test('all learners execute the same values after a heartbeat', () => {
+  // A heartbeat carries the last decided slot, which turns votes in its ballot into decisions.
+  const replicas = createReplicas();
+  const { proposer, out } = rolesOf(replicas, 1);
   proposer.startPhase1(1, 0, out);
-  run(all);
+  run(replicas);
   for (const text of ['a', 'b', 'c']) proposer.propose(batch(text), 0, out);
-  run(all);
-  expect(of(all, 2).executed).not.toEqual(['a', 'b', 'c']);
+  run(replicas);
+  expect(rolesOf(replicas, 2).executed).not.toEqual(['a', 'b', 'c']);
   proposer.sendHeartbeat(0, out);
-  run(all);
-  for (const id of [1, 2, 3]) expect(of(all, id).executed).toEqual(['a', 'b', 'c']);
+  run(replicas);
+  for (const id of [1, 2, 3]) expect(rolesOf(replicas, id).executed).toEqual(['a', 'b', 'c']);
 });

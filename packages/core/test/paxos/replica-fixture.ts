@@ -1,3 +1,4 @@
+/** Helpers for tests that drive a single `MultiPaxos` instance. */
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { Message } from '../../src/paxos/messages.ts';
@@ -16,40 +17,45 @@ import {
 
 export const firstBallot = ballot(1, 1);
 
-/** A replica of a new group, or what is left of one, and how to speak to it. */
+/** Creates a replica, either new or from `restored`, with helpers that deliver inputs to it. */
 export function createReplica(
   id = 1,
   restored: Partial<RestoredState> = {},
-  tuning: SettingsOverrides = {},
-  members = 3,
+  overrides: SettingsOverrides = {},
+  memberCount = 3,
 ) {
-  const settings = settingsOf(id, tuning);
-  const r = new MultiPaxos(group(members), { ...emptyRestoredState, ...restored }, settings, 0);
-  const step = (input: Input, nowMs = 0) => r.step(input, nowMs);
-  const hear = (from: number, message: Message, nowMs = 0) =>
+  const settings = settingsOf(id, overrides);
+  const paxos = new MultiPaxos(
+    group(memberCount),
+    { ...emptyRestoredState, ...restored },
+    settings,
+    0,
+  );
+  const step = (input: Input, nowMs = 0) => paxos.step(input, nowMs);
+  const receive = (from: number, message: Message, nowMs = 0) =>
     step({ kind: 'message', from, message }, nowMs);
-  return { r, step, hear };
+  return { paxos, step, receive };
 }
 
-/** Replica 1, leading in ballot 1.1 with the promise of 2. */
-export function createLeader(tuning: SettingsOverrides = {}, firstSlot = 1) {
-  const b = createReplica(1, {}, tuning);
-  const effects = b.step({ kind: 'campaign' });
-  for (const own of durableMessagesOf(effects, 1)) b.hear(1, own);
-  b.hear(2, phase1b(firstBallot, { firstSlot, decidedThrough: firstSlot - 1 }));
-  return b;
+/** Creates replica 1 as the leader in ballot 1.1, elected with a promise from replica 2. */
+export function createLeader(overrides: SettingsOverrides = {}, firstSlot = 1) {
+  const replica = createReplica(1, {}, overrides);
+  const effects = replica.step({ kind: 'campaign' });
+  for (const message of durableMessagesOf(effects, 1)) replica.receive(1, message);
+  replica.receive(2, phase1b(firstBallot, { firstSlot, decidedThrough: firstSlot - 1 }));
+  return replica;
 }
 
-/** 2 answers every heartbeat among these effects. */
+/** Replies, as replica 2, to every heartbeat that `effects` send to it. */
 export function replyToHeartbeats(
-  hear: ReturnType<typeof createReplica>['hear'],
+  receive: ReturnType<typeof createReplica>['receive'],
   effects: readonly Effect[],
   nowMs = 0,
 ): readonly Effect[] {
-  return filterByKind(sentMessagesOf(effects, 2), 'heartbeat').flatMap(({ ballot: b, round }) =>
-    hear(
+  return filterByKind(sentMessagesOf(effects, 2), 'heartbeat').flatMap(({ ballot, round }) =>
+    receive(
       2,
-      { kind: 'heartbeat-reply', ballot: b, round, executedThrough: 0, isDiskFull: false },
+      { kind: 'heartbeat-reply', ballot, round, executedThrough: 0, isDiskFull: false },
       nowMs,
     ),
   );

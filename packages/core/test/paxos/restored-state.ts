@@ -1,3 +1,4 @@
+/** A reference model of log recovery, which rebuilds protocol state from log records. */
 import { higherBallot, zeroBallot, type Ballot } from '../../src/paxos/ballot.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { RestoredState } from '../../src/paxos/protocol.ts';
@@ -5,7 +6,7 @@ import type { Slot } from '../../src/paxos/slot.ts';
 import type { Value } from '../../src/paxos/value.ts';
 import type { Vote } from '../../src/paxos/vote.ts';
 
-/** What a log would give back at start, by the letter of P11. */
+/** Returns the state recovered at startup. Throws if a slot marked as decided has no value. */
 export function restoreFromRecords(records: readonly LogRecord[], firstSlot: Slot): RestoredState {
   const votes = new Map<Slot, Vote>();
   const decided = new Map<Slot, Value>();
@@ -33,7 +34,7 @@ export function restoreFromRecords(records: readonly LogRecord[], firstSlot: Slo
   return { promised, votes, decided, lost: new Map(), firstSlot, decidedThrough, leaseMs };
 }
 
-/** The newest stored value of each slot; a decided one wins (P11). */
+/** Returns the newest stored value of each slot. A decided record overrides any vote. */
 export function valuesOf(records: readonly LogRecord[]): ReadonlyMap<Slot, Value> {
   const values = new Map<Slot, Value>();
   for (const r of records) if (r.kind === 'vote') values.set(r.slot, r.vote.value);

@@ -1,3 +1,4 @@
+/** Compares the acceptor with a reference model under random messages, truncations and restarts. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -17,27 +18,28 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 const self = 2;
 const voteAheadSlotsMax = 6;
 const replyValueBytesMax = 7;
-/** Both values of a slot have the same length, so that only the checksum tells them apart. */
-const valueOf = (slot: Slot, other: boolean) =>
-  fixture.batch(`${other ? 'other' : 'value'}${slot}`);
+/** The two values of a slot have the same length, so only their checksums distinguish them. */
+const valueOf = (slot: Slot, isConflicting: boolean) =>
+  fixture.batch(`${isConflicting ? 'other' : 'value'}${slot}`);
 const baseOf = ({ round }: Ballot): Slot => 1 + (round % 3);
 
+/** `ahead` and `back` count slots forward and backward from the end of the dispatched prefix. */
 type Action =
   | { readonly kind: '1a'; readonly ballot: Ballot; readonly fromSlot: Slot }
   | {
       readonly kind: '2a';
       readonly ballot: Ballot;
       readonly ahead: number;
-      readonly other: boolean;
-      /** So many decided slots it does not tell of. */
-      readonly untold: number;
+      readonly isConflicting: boolean;
+      /** How far the message's `decidedThrough` trails the previous slot. */
+      readonly decidedLag: number;
     }
-  | { readonly kind: 'campaign' | 'acknowledge' | 'release' }
+  | { readonly kind: 'campaign' | 'acknowledge' | 'dispatch' }
   | { readonly kind: 'learn'; readonly ahead: number }
   | { readonly kind: 'truncate' | 'restart'; readonly back: number };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
-const ballot = fc
+const literal = <K extends string>(kind: K) => fc.constant(kind);
+const arbitraryBallot = fc
   .tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 3 }))
   .map(([round, proposer]) => fixture.ballot(round, proposer));
 const ahead = fc.integer({ min: -1, max: 7 });
@@ -45,45 +47,49 @@ const actions = fc.array(
   fc.oneof(
     {
       weight: 3,
-      arbitrary: fc.record({ kind: one('1a'), ballot, fromSlot: fc.integer({ min: 1, max: 5 }) }),
+      arbitrary: fc.record({
+        kind: literal('1a'),
+        ballot: arbitraryBallot,
+        fromSlot: fc.integer({ min: 1, max: 5 }),
+      }),
     },
     {
       weight: 10,
       arbitrary: fc.record({
-        kind: one('2a'),
-        ballot,
+        kind: literal('2a'),
+        ballot: arbitraryBallot,
         ahead,
-        other: fc.nat({ max: 5 }).map((n) => n === 5),
-        untold: fc.nat({ max: 8 }),
+        isConflicting: fc.nat({ max: 5 }).map((n) => n === 5),
+        decidedLag: fc.nat({ max: 8 }),
       }),
     },
-    { weight: 1, arbitrary: fc.record({ kind: one('campaign') }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('acknowledge') }) },
-    { weight: 3, arbitrary: fc.record({ kind: one('learn'), ahead }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('release') }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('truncate'), back: fc.nat({ max: 2 }) }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('restart'), back: fc.nat({ max: 3 }) }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('campaign') }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('acknowledge') }) },
+    { weight: 3, arbitrary: fc.record({ kind: literal('learn'), ahead }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('dispatch') }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('truncate'), back: fc.nat({ max: 2 }) }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('restart'), back: fc.nat({ max: 3 }) }) },
   ),
   { maxLength: 60, size: 'max' },
 );
 
-/** The acceptor beside its model. */
-class Pair {
+/** Applies each action to the acceptor and to the model, and compares the results. */
+class AcceptorTester {
   readonly model = new AcceptorModel(voteAheadSlotsMax);
   readonly #out = new Outbox();
   #learner: Learner;
   #acceptor: Acceptor;
 
   constructor() {
-    this.#learner = this.#newLearner();
-    this.#acceptor = this.#newAcceptor();
+    this.#learner = this.#createLearner();
+    this.#acceptor = this.#createAcceptor();
   }
 
   run(action: Action): void {
     const { model } = this;
     if (action.kind === '1a') this.#on1a(action.ballot, action.fromSlot);
     if (action.kind === '2a') this.#on2a(action);
-    if (action.kind === 'campaign') this.#stand();
+    if (action.kind === 'campaign') this.#campaign();
     if (action.kind === 'acknowledge') this.#acknowledge();
     if (action.kind === 'learn') {
       const slot = Math.max(1, model.dispatched + action.ahead);
@@ -92,7 +98,7 @@ class Pair {
       this.#learner.decide(slot, valueOf(slot, false));
       this.#acceptor.forget(slot);
     }
-    if (action.kind === 'release') {
+    if (action.kind === 'dispatch') {
       this.#learner.dispatchDecided(this.#acceptor.votes, this.#out);
       this.#out.drain();
       this.#acceptor.forgetDispatched();
@@ -111,107 +117,110 @@ class Pair {
     assert.equal(this.#acceptor.firstSlot, model.firstSlot);
   }
 
-  #on1a(of: Ballot, fromSlot: Slot): void {
+  #on1a(ballot: Ballot, fromSlot: Slot): void {
     const promised = this.model.promised;
-    const given = this.#acceptor.on1a(of.proposer, fixture.phase1a(of, fromSlot), this.#out);
+    const didPromise = this.#acceptor.on1a(
+      ballot.proposer,
+      fixture.phase1a(ballot, fromSlot),
+      this.#out,
+    );
     const effects = this.#out.drain();
-    const order = of.round - promised.round || of.proposer - promised.proposer;
-    assert.equal(given, order >= 0);
+    const order = ballot.round - promised.round || ballot.proposer - promised.proposer;
+    assert.equal(didPromise, order >= 0);
     if (order < 0) {
-      const nack = { kind: 'nack', ballot: of, promised };
-      assert.deepEqual(effects, [{ kind: 'send', to: of.proposer, message: nack }]);
+      const nack = { kind: 'nack', ballot, promised };
+      assert.deepEqual(effects, [{ kind: 'send', to: ballot.proposer, message: nack }]);
       return;
     }
-    assert.deepEqual(
-      fixture.recordsOf(effects),
-      order > 0 ? [{ kind: 'promise', ballot: of }] : [],
-    );
+    assert.deepEqual(fixture.recordsOf(effects), order > 0 ? [{ kind: 'promise', ballot }] : []);
     this.model.records.push(...fixture.recordsOf(effects));
-    this.#expect1b(effects, of, fromSlot);
+    this.#expect1b(effects, ballot, fromSlot);
     assert.deepEqual(fixture.sentMessagesOf(effects), []);
   }
 
-  #expect1b(effects: readonly Effect[], of: Ballot, fromSlot: Slot): void {
+  #expect1b(effects: readonly Effect[], ballot: Ballot, fromSlot: Slot): void {
     const { dispatched, firstSlot } = this.model;
-    const [told, ...more] = fixture.filterByKind(
-      fixture.durableMessagesOf(effects, of.proposer),
+    const [reply, ...extraReplies] = fixture.filterByKind(
+      fixture.durableMessagesOf(effects, ballot.proposer),
       '1b',
     );
-    if (told === undefined) throw new Error('a promise without a 1b');
-    assert.deepEqual(more, []);
-    expect(told).toMatchObject({ ballot: of, fromSlot, firstSlot, decidedThrough: dispatched });
-    const known = this.model.reported(fromSlot);
-    assert.deepEqual(told.reports, known.slice(0, told.reports.length));
-    assert.equal(told.nextSlot, known[told.reports.length]?.slot);
-    // As much as fits, and at least one slot.
-    assert.equal(bytesOf(told.reports) <= replyValueBytesMax || told.reports.length === 1, true);
-    if (told.nextSlot === undefined) return;
-    expect(bytesOf(known.slice(0, told.reports.length + 1))).toBeGreaterThan(replyValueBytesMax);
+    if (reply === undefined) throw new Error('the acceptor promised but sent no 1b');
+    assert.deepEqual(extraReplies, []);
+    expect(reply).toMatchObject({ ballot, fromSlot, firstSlot, decidedThrough: dispatched });
+    const expectedReports = this.model.expectedReports(fromSlot);
+    assert.deepEqual(reply.reports, expectedReports.slice(0, reply.reports.length));
+    assert.equal(reply.nextSlot, expectedReports[reply.reports.length]?.slot);
+    // A 1b holds as many reports as fit, and at least one.
+    assert.equal(bytesOf(reply.reports) <= replyValueBytesMax || reply.reports.length === 1, true);
+    if (reply.nextSlot === undefined) return;
+    expect(bytesOf(expectedReports.slice(0, reply.reports.length + 1))).toBeGreaterThan(
+      replyValueBytesMax,
+    );
   }
 
-  #on2a({ ballot: of, ahead: by, other, untold }: Extract<Action, { kind: '2a' }>): void {
-    const slot = Math.max(baseOf(of), this.model.dispatched + by);
-    const change = { base: baseOf(of), decidedThrough: Math.max(0, slot - 1 - untold) };
-    const message = fixture.phase2a(of, slot, valueOf(slot, other), change);
-    const answer = this.model.expectedResponseTo(message);
-    this.#acceptor.on2a(of.proposer, message, this.#out);
+  #on2a({ ballot, ahead, isConflicting, decidedLag }: Extract<Action, { kind: '2a' }>): void {
+    const slot = Math.max(baseOf(ballot), this.model.dispatched + ahead);
+    const overrides = { base: baseOf(ballot), decidedThrough: Math.max(0, slot - 1 - decidedLag) };
+    const message = fixture.phase2a(ballot, slot, valueOf(slot, isConflicting), overrides);
+    const expected = this.model.expectedResponseTo(message);
+    this.#acceptor.on2a(ballot.proposer, message, this.#out);
     const effects = this.#out.drain();
-    if (answer === 'vote and 2b') {
+    if (expected === 'vote and 2b') {
       const { value } = message;
-      const record = { kind: 'vote', slot, vote: { ballot: of, value } } as const;
+      const record = { kind: 'vote', slot, vote: { ballot, value } } as const;
       assert.deepEqual(fixture.recordsOf(effects), [record]);
       this.model.records.push(record);
     } else {
       assert.deepEqual(fixture.recordsOf(effects), []);
     }
-    assert.equal(answerOf(effects), answer === 'vote and 2b' ? '2b' : answer);
-    if (answer.endsWith('2b')) this.#expect2b(effects, of);
+    assert.equal(responseOf(effects), expected === 'vote and 2b' ? '2b' : expected);
+    if (expected.endsWith('2b')) this.#expect2b(effects, ballot);
   }
 
-  #expect2b(effects: readonly Effect[], of: Ballot): void {
-    const through = this.model.watermark(of, baseOf(of));
-    assert.deepEqual(fixture.durableMessagesOf(effects), [fixture.phase2b(of, through)]);
-    expect(fixture.durableMessagesOf(effects, of.proposer)).toHaveLength(1);
+  #expect2b(effects: readonly Effect[], ballot: Ballot): void {
+    const through = this.model.watermark(ballot, baseOf(ballot));
+    assert.deepEqual(fixture.durableMessagesOf(effects), [fixture.phase2b(ballot, through)]);
+    expect(fixture.durableMessagesOf(effects, ballot.proposer)).toHaveLength(1);
   }
 
-  #stand(): void {
-    const own = { ...this.model.promised, configuration: 1, proposer: self };
-    const of = { ...own, round: own.round + 1 };
-    const asked = fixture.phase1a(of, this.model.dispatched + 1);
-    this.#acceptor.promiseOwnBallot(asked, [1, 3], this.#out);
+  #campaign(): void {
+    const ownBallot = { ...this.model.promised, configuration: 1, proposer: self };
+    const ballot = { ...ownBallot, round: ownBallot.round + 1 };
+    const request = fixture.phase1a(ballot, this.model.dispatched + 1);
+    this.#acceptor.promiseOwnBallot(request, [1, 3], this.#out);
     const effects = this.#out.drain();
-    assert.deepEqual(fixture.recordsOf(effects), [{ kind: 'promise', ballot: of }]);
+    assert.deepEqual(fixture.recordsOf(effects), [{ kind: 'promise', ballot }]);
     this.model.records.push(...fixture.recordsOf(effects));
-    for (const id of [1, 3]) assert.deepEqual(fixture.durableMessagesOf(effects, id), [asked]);
-    const reports = this.model.reported(asked.fromSlot);
+    for (const id of [1, 3]) assert.deepEqual(fixture.durableMessagesOf(effects, id), [request]);
+    const reports = this.model.expectedReports(request.fromSlot);
     expect(fixture.filterByKind(fixture.durableMessagesOf(effects, self), '1b')).toMatchObject([
-      { ballot: of, fromSlot: asked.fromSlot, nextSlot: undefined, reports },
+      { ballot, fromSlot: request.fromSlot, nextSlot: undefined, reports },
     ]);
   }
 
   #acknowledge(): void {
-    const of = this.model.promised;
-    if (of.round === 0) return;
-    this.#acceptor.acknowledge(of, baseOf(of), this.#out);
-    this.#expect2b(this.#out.drain(), of);
+    const ballot = this.model.promised;
+    if (ballot.round === 0) return;
+    this.#acceptor.acknowledge(ballot, baseOf(ballot), this.#out);
+    this.#expect2b(this.#out.drain(), ballot);
   }
 
-  /** The newest `back` released slots were not yet recorded as such. */
+  /** Restarts as if decided-through had not been written for the last `back` dispatched slots. */
   #restart(back: number): void {
     const { model } = this;
     model.dispatched = Math.max(0, model.firstSlot - 1, model.dispatched - back);
     model.cached.clear();
-    this.#learner = this.#newLearner();
-    this.#acceptor = this.#newAcceptor();
+    this.#learner = this.#createLearner();
+    this.#acceptor = this.#createAcceptor();
   }
 
-  #newLearner(): Learner {
+  #createLearner(): Learner {
     const { dispatched, learned } = this.model;
-    const kept = new Map([...learned].filter(([slot]) => slot > dispatched));
-    return new Learner(new Executor(fixture.group(3), dispatched), kept, 1e6);
+    const undispatched = new Map([...learned].filter(([slot]) => slot > dispatched));
+    return new Learner(new Executor(fixture.group(3), dispatched), undispatched, 1e6);
   }
 
-  #newAcceptor(): Acceptor {
+  #createAcceptor(): Acceptor {
     const { model } = this;
     const votes = new Map<Slot, Vote>();
     for (const record of model.records) {
@@ -232,24 +241,24 @@ class Pair {
   }
 }
 
-const bytesOf = (reported: readonly SlotReport[]): number =>
-  reported.reduce((sum, r) => sum + (r.state === 'lost' ? 0 : r.value.bytes.length), 0);
+const bytesOf = (reports: readonly SlotReport[]): number =>
+  reports.reduce((sum, r) => sum + (r.state === 'lost' ? 0 : r.value.bytes.length), 0);
 
-function answerOf(effects: readonly Effect[]): ExpectedResponse {
+function responseOf(effects: readonly Effect[]): ExpectedResponse {
   if (fixture.alarmsOf(effects).length > 0) return 'alarm';
-  const all = [...fixture.sentMessagesOf(effects), ...fixture.durableMessagesOf(effects)];
-  expect(all.length).toBeLessThanOrEqual(1);
-  const [message] = all;
+  const messages = [...fixture.sentMessagesOf(effects), ...fixture.durableMessagesOf(effects)];
+  expect(messages.length).toBeLessThanOrEqual(1);
+  const [message] = messages;
   return message === undefined ? 'nothing' : (message.kind as ExpectedResponse);
 }
 
 test(
-  'an acceptor answers as one that keeps every record and forgets nothing',
+  'the acceptor responds like a model that retains every record',
   () => {
     fc.assert(
-      fc.property(actions, (all) => {
-        const pair = new Pair();
-        for (const action of all) pair.run(action);
+      fc.property(actions, (sequence) => {
+        const tester = new AcceptorTester();
+        for (const action of sequence) tester.run(action);
       }),
       propertyRuns(101, 1_000),
     );

@@ -1,13 +1,14 @@
+/** Generates random actions for a `ModelCluster` and applies them. */
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { stopByte } from '../../src/paxos/value.ts';
 import { batch } from '../paxos/fixture.ts';
 import type { ModelCluster } from './model-cluster.ts';
 
-/** What may happen next; letters are picked by their place in the bag, modulo its size. */
+/** One step of a run. `messageIndex` selects an in-flight message, modulo their number. */
 export type Action =
   | { readonly kind: 'deliver' | 'drop' | 'repeat'; readonly messageIndex: number }
-  /** So many times: one write of everybody is durable, and the oldest letter arrives. */
+  /** Repeats `messageCount` times: sync one write on every replica, deliver the oldest message. */
   | { readonly kind: 'flow'; readonly messageCount: number }
   | { readonly kind: 'sync' | 'campaign' | 'start' | 'read' | 'turn-end'; readonly id: number }
   | { readonly kind: 'propose'; readonly id: number; readonly isStop: boolean }
@@ -26,131 +27,135 @@ export interface ActionProfile {
   readonly actions: number;
   readonly stops?: boolean;
   readonly truncates?: boolean;
-  /** Many stand, and much is lost: votes of several ballots meet in one slot. */
+  /** Frequent campaigns and message loss, so that slots collect votes from several ballots. */
   readonly duels?: boolean;
+  /** The replica whose newest vote may become unreadable in a crash. */
   readonly losesVotesOf?: number;
 }
 
 const nat = (max: number) => fc.nat({ max });
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 
-export function arbitraryActions(mix: ActionProfile): Arbitrary<Action[]> {
-  const id = fc.integer({ min: 1, max: mix.voters });
-  const loses = mix.losesVotesOf === undefined ? fc.constant(false) : fc.boolean();
-  const duels = mix.duels === true;
-  const last = mix.stops === true ? nat(20).map((n) => n === 7) : fc.constant(false);
+export function arbitraryActions(profile: ActionProfile): Arbitrary<Action[]> {
+  const id = fc.integer({ min: 1, max: profile.voters });
+  const losesVote = profile.losesVotesOf === undefined ? fc.constant(false) : fc.boolean();
+  const duels = profile.duels === true;
+  const isStop = profile.stops === true ? nat(20).map((n) => n === 7) : fc.constant(false);
   const weighted = <T extends Action>(weight: number, arbitrary: Arbitrary<T>) => ({
     weight,
     arbitrary: arbitrary as Arbitrary<Action>,
   });
   const action = fc.oneof(
-    weighted(14, fc.record({ kind: one('deliver'), messageIndex: nat(7) })),
-    weighted(duels ? 5 : 2, fc.record({ kind: one('drop'), messageIndex: nat(7) })),
-    weighted(2, fc.record({ kind: one('repeat'), messageIndex: nat(7) })),
-    weighted(duels ? 9 : 5, fc.record({ kind: one('flow'), messageCount: nat(duels ? 5 : 12) })),
-    weighted(8, fc.record({ kind: one('sync'), id })),
-    weighted(duels ? 6 : 2, fc.record({ kind: one('campaign'), id })),
-    weighted(6, fc.record({ kind: one('propose'), id, isStop: last })),
-    weighted(3, fc.record({ kind: one('executed'), id, lag: nat(2) })),
-    weighted(2, fc.record({ kind: one('turn-end'), id })),
-    weighted(4, fc.record({ kind: one('tick'), id, ms: nat(700) })),
-    weighted(1, fc.record({ kind: one('crash'), id, writesKept: nat(3), losesVote: loses })),
-    weighted(2, fc.record({ kind: one('start'), id })),
-    weighted(2, fc.record({ kind: one('read'), id })),
+    weighted(14, fc.record({ kind: literal('deliver'), messageIndex: nat(7) })),
+    weighted(duels ? 5 : 2, fc.record({ kind: literal('drop'), messageIndex: nat(7) })),
+    weighted(2, fc.record({ kind: literal('repeat'), messageIndex: nat(7) })),
     weighted(
-      mix.truncates === true ? 1 : 0,
-      fc.record({ kind: one('truncate'), id, retainedSlots: nat(3) }),
+      duels ? 9 : 5,
+      fc.record({ kind: literal('flow'), messageCount: nat(duels ? 5 : 12) }),
+    ),
+    weighted(8, fc.record({ kind: literal('sync'), id })),
+    weighted(duels ? 6 : 2, fc.record({ kind: literal('campaign'), id })),
+    weighted(6, fc.record({ kind: literal('propose'), id, isStop })),
+    weighted(3, fc.record({ kind: literal('executed'), id, lag: nat(2) })),
+    weighted(2, fc.record({ kind: literal('turn-end'), id })),
+    weighted(4, fc.record({ kind: literal('tick'), id, ms: nat(700) })),
+    weighted(1, fc.record({ kind: literal('crash'), id, writesKept: nat(3), losesVote })),
+    weighted(2, fc.record({ kind: literal('start'), id })),
+    weighted(2, fc.record({ kind: literal('read'), id })),
+    weighted(
+      profile.truncates === true ? 1 : 0,
+      fc.record({ kind: literal('truncate'), id, retainedSlots: nat(3) }),
     ),
   );
-  return fc.array(action, { maxLength: mix.actions, size: 'max' });
+  return fc.array(action, { maxLength: profile.actions, size: 'max' });
 }
 
 export class ActionRunner {
-  readonly #world: ModelCluster;
-  readonly #mix: ActionProfile;
-  #proposals = 0;
+  readonly #cluster: ModelCluster;
+  readonly #profile: ActionProfile;
+  #proposalCount = 0;
 
-  constructor(world: ModelCluster, mix: ActionProfile) {
-    this.#world = world;
-    this.#mix = mix;
+  constructor(cluster: ModelCluster, profile: ActionProfile) {
+    this.#cluster = cluster;
+    this.#profile = profile;
   }
 
   run(action: Action): void {
-    const world = this.#world;
+    const cluster = this.#cluster;
     switch (action.kind) {
       case 'deliver':
       case 'drop':
       case 'repeat':
-        return this.#onLetter(action.kind, action.messageIndex);
+        return this.#onMessage(action.kind, action.messageIndex);
       case 'flow':
         return this.syncAndDeliver(action.messageCount);
       case 'sync':
-        return world.sync(action.id);
+        return cluster.sync(action.id);
       case 'start':
-        return world.start(action.id);
+        return cluster.start(action.id);
       case 'read':
-        return world.read(action.id);
+        return cluster.read(action.id);
       case 'campaign':
       case 'turn-end':
-        world.trace.push(`${action.id} ${action.kind}`);
-        return void world.step(action.id, { kind: action.kind });
+        cluster.trace.push(`${action.id} ${action.kind}`);
+        return void cluster.step(action.id, { kind: action.kind });
       case 'propose':
         return void this.propose(action.id, action.isStop);
       case 'executed':
         return this.reportExecuted(action.id, action.lag);
       case 'tick':
-        world.nowMs += action.ms;
-        world.trace.push(`${action.id} tick at ${world.nowMs}`);
-        return void world.step(action.id, { kind: 'tick' });
+        cluster.nowMs += action.ms;
+        cluster.trace.push(`${action.id} tick at ${cluster.nowMs}`);
+        return void cluster.step(action.id, { kind: 'tick' });
       case 'crash': {
-        const loses = action.losesVote && action.id === this.#mix.losesVotesOf;
-        return world.crash(action.id, action.writesKept, loses);
+        const losesVote = action.losesVote && action.id === this.#profile.losesVotesOf;
+        return cluster.crash(action.id, action.writesKept, losesVote);
       }
       case 'truncate':
         return this.#truncate(action.id, action.retainedSlots);
     }
   }
 
-  /** The text that was proposed; the replica need not lead. */
-  propose(id: number, last = false): string {
-    this.#proposals += 1;
-    const text = `c${this.#proposals}`;
-    this.#world.trace.push(`${id} is asked to propose ${last ? 'a stop' : text}`);
-    const value = last ? sealValue(Uint8Array.of(stopByte, this.#proposals)) : batch(text);
-    this.#world.step(id, { kind: 'propose', value });
+  /** Submits a unique value to the replica, which need not be the leader, and returns its text. */
+  propose(id: number, isStop = false): string {
+    this.#proposalCount += 1;
+    const text = `c${this.#proposalCount}`;
+    this.#cluster.trace.push(`${id} is asked to propose ${isStop ? 'a stop' : text}`);
+    const value = isStop ? sealValue(Uint8Array.of(stopByte, this.#proposalCount)) : batch(text);
+    this.#cluster.step(id, { kind: 'propose', value });
     return text;
   }
 
-  /** The state machine has executed everything but the newest `behind` slots. */
-  reportExecuted(id: number, behind: number): void {
-    const { replica } = this.#world.node(id);
+  /** Reports that the state machine has executed all but the last `lag` dispatched slots. */
+  reportExecuted(id: number, lag: number): void {
+    const { replica } = this.#cluster.node(id);
     if (replica === undefined) return;
     const { dispatchedThrough, executedThrough } = replica.view;
-    const through = dispatchedThrough - behind;
-    if (through > executedThrough) this.#world.step(id, { kind: 'executed', through });
+    const through = dispatchedThrough - lag;
+    if (through > executedThrough) this.#cluster.step(id, { kind: 'executed', through });
   }
 
-  syncAndDeliver(letters: number): void {
-    for (let i = 0; i < letters; i += 1) {
-      for (const id of this.#world.nodes.keys()) this.#world.sync(id);
-      const letter = this.#world.inFlight.shift();
-      if (letter !== undefined) this.#world.deliver(letter);
+  syncAndDeliver(messageCount: number): void {
+    for (let i = 0; i < messageCount; i += 1) {
+      for (const id of this.#cluster.nodes.keys()) this.#cluster.sync(id);
+      const envelope = this.#cluster.inFlight.shift();
+      if (envelope !== undefined) this.#cluster.deliver(envelope);
     }
   }
 
-  #onLetter(what: 'deliver' | 'drop' | 'repeat', place: number): void {
-    const { inFlight } = this.#world;
-    const letter = inFlight[place % Math.max(1, inFlight.length)];
-    if (letter === undefined) return;
-    if (what !== 'repeat') inFlight.splice(inFlight.indexOf(letter), 1);
-    if (what !== 'drop') this.#world.deliver(letter);
+  #onMessage(kind: 'deliver' | 'drop' | 'repeat', index: number): void {
+    const { inFlight } = this.#cluster;
+    const envelope = inFlight[index % Math.max(1, inFlight.length)];
+    if (envelope === undefined) return;
+    if (kind !== 'repeat') inFlight.splice(inFlight.indexOf(envelope), 1);
+    if (kind !== 'drop') this.#cluster.deliver(envelope);
   }
 
-  #truncate(id: number, back: number): void {
-    const { replica } = this.#world.node(id);
+  #truncate(id: number, retainedSlots: number): void {
+    const { replica } = this.#cluster.node(id);
     if (replica === undefined) return;
-    const before = Math.max(1, replica.view.executedThrough + 1 - back);
-    this.#world.trace.push(`${id} truncates before ${before}`);
-    this.#world.step(id, { kind: 'truncate', before });
+    const before = Math.max(1, replica.view.executedThrough + 1 - retainedSlots);
+    this.#cluster.trace.push(`${id} truncates before ${before}`);
+    this.#cluster.step(id, { kind: 'truncate', before });
   }
 }

@@ -1,10 +1,11 @@
+/** fast-check generators for every Paxos message. */
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Message, SlotReport } from '../../src/paxos/messages.ts';
 import type { Value } from '../../src/paxos/value.ts';
 
-/** Small ones, powers of two and their neighbours, and any. */
+/** Integers up to `max`, biased toward the boundaries of the common integer widths. */
 function integer(max: number): Arbitrary<number> {
   const edges = [0, 1, 255, 256, 65_535, 65_536, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1];
   return fc.oneof(fc.constantFrom(...edges.filter((n) => n <= max)), fc.nat({ max }));
@@ -27,7 +28,7 @@ const value: Arbitrary<Value> = fc
   .tuple(fc.constantFrom(1, 2, 3), bytes(300))
   .map(([first, rest]) => sealValue(Uint8Array.of(first, ...rest)));
 
-const reportedOf = (slot: number): Arbitrary<SlotReport> =>
+const reportFor = (slot: number): Arbitrary<SlotReport> =>
   fc.oneof(
     fc.record({ slot: fc.constant(slot), state: kind('voted'), ballot, value }),
     fc.record({ slot: fc.constant(slot), state: kind('decided'), value }),
@@ -36,14 +37,14 @@ const reportedOf = (slot: number): Arbitrary<SlotReport> =>
 
 const undefinedSlot = fc.constant(undefined);
 
-/** Slots in order: where it begins, what it tells of, and what it leaves out if it tells of any. */
+/** Draws ascending slots: `fromSlot`, then the reported slots, then optionally `nextSlot`. */
 const phase1b: Arbitrary<Message> = fc
   .uniqueArray(u64, { minLength: 1, maxLength: 8 })
   .map((slots) => slots.toSorted((a, b) => a - b))
   .chain(([fromSlot = 0, ...slots]) => {
     const nextSlot = slots.length > 1 ? fc.constantFrom(undefined, slots.pop()) : undefinedSlot;
-    const reported = fc.tuple(...slots.map(reportedOf));
-    const rest = { ballot, nextSlot, firstSlot: u64, decidedThrough: u64, reports: reported };
+    const reports = fc.tuple(...slots.map(reportFor));
+    const rest = { ballot, nextSlot, firstSlot: u64, decidedThrough: u64, reports };
     return fc.record({ kind: kind('1b'), fromSlot: fc.constant(fromSlot), ...rest });
   });
 

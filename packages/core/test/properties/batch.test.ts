@@ -1,3 +1,4 @@
+/** Compares the batch codec with a reference parser written from the wire format document. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
@@ -33,7 +34,7 @@ const segment = fc
     session: fc.option(session, { nil: undefined }),
     commands,
   })
-  .map((one) => ({ ...one, isControl: one.isControl && one.session === undefined }));
+  .map((input) => ({ ...input, isControl: input.isControl && input.session === undefined }));
 const batch = fc.record({
   stampMs: u48,
   ballot,
@@ -41,57 +42,60 @@ const batch = fc.record({
   leaderTimeMs: fc.nat({ max: 2 ** 32 - 1 }),
 });
 
-const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-/** docs/reference/wire-format.md, "batches", by the letter; undefined for what it does not describe. */
-function documented(bytes: Buffer): readonly Segment[] | undefined {
+/** Parses a batch as specified in docs/reference/wire-format.md. Returns undefined if invalid. */
+function parseReference(bytes: Buffer): readonly Segment[] | undefined {
   if (bytes.length < 32 || bytes[0] !== 1 || bytes[1] !== 1) return undefined;
   const segments: Segment[] = [];
-  let at = 32;
-  while (at < bytes.length) {
-    if (at + 32 > bytes.length) return undefined;
-    const [count, length] = [bytes.readUInt32LE(at + 4), bytes.readUInt32LE(at + 24)];
-    const kind = bytes.readUInt16LE(at + 2);
-    const ends = at + (kind === 1 ? 64 : 32);
-    const start = ends + 4 * count;
-    if (kind > 2 || at + length > bytes.length) return undefined;
-    if (start > at + length) return undefined;
-    const found: string[] = [];
+  let position = 32;
+  while (position < bytes.length) {
+    if (position + 32 > bytes.length) return undefined;
+    const [count, length] = [bytes.readUInt32LE(position + 4), bytes.readUInt32LE(position + 24)];
+    const kind = bytes.readUInt16LE(position + 2);
+    const endTableOffset = position + (kind === 1 ? 64 : 32);
+    const start = endTableOffset + 4 * count;
+    if (kind > 2 || position + length > bytes.length) return undefined;
+    if (start > position + length) return undefined;
+    const hexCommands: string[] = [];
     let from = 0;
     for (let i = 0; i < count; i += 1) {
-      const end = bytes.readUInt32LE(ends + 4 * i);
-      if (end < from || start + end > at + length) return undefined;
-      found.push(textOf(bytes.subarray(start + from, start + end)));
+      const end = bytes.readUInt32LE(endTableOffset + 4 * i);
+      if (end < from || start + end > position + length) return undefined;
+      hexCommands.push(toHex(bytes.subarray(start + from, start + end)));
       from = end;
     }
-    if (start + from !== at + length) return undefined;
-    const [origin, epoch] = [bytes.readUInt16LE(at), bytes.readBigUInt64LE(at + 8)];
-    const firstSequence = Number(bytes.readBigUInt64LE(at + 16));
-    const of = kind === 1 ? sessionAt(bytes, at) : undefined;
-    if (of !== undefined && !fits(of, count)) return undefined;
+    if (start + from !== position + length) return undefined;
+    const [origin, epoch] = [bytes.readUInt16LE(position), bytes.readBigUInt64LE(position + 8)];
+    const firstSequence = Number(bytes.readBigUInt64LE(position + 16));
+    const segmentSession = kind === 1 ? parseSession(bytes, position) : undefined;
+    if (segmentSession !== undefined && !isValidSession(segmentSession, count)) return undefined;
     const head = { origin, epoch: Number(epoch), firstSequence, isControl: kind === 2 };
-    segments.push({ ...head, session: of, commands: found });
-    at += length;
+    segments.push({ ...head, session: segmentSession, commands: hexCommands });
+    position += length;
   }
   const total = segments.reduce((sum, s) => sum + s.commands.length, 0);
-  const counted = segments.length === bytes.readUInt16LE(2) && total === bytes.readUInt32LE(4);
-  return counted ? segments : undefined;
+  const countsMatch = segments.length === bytes.readUInt16LE(2) && total === bytes.readUInt32LE(4);
+  return countsMatch ? segments : undefined;
 }
 
-function sessionAt(bytes: Buffer, at: number): SegmentSession {
-  const u64 = (offset: number): number => Number(bytes.readBigUInt64LE(at + offset));
-  const offset = bytes.readUInt32LE(at + 56);
+function parseSession(bytes: Buffer, position: number): SegmentSession {
+  const u64 = (offset: number): number => Number(bytes.readBigUInt64LE(position + offset));
+  const offset = bytes.readUInt32LE(position + 56);
   return { slot: u64(32), offset, firstSequence: u64(40), acknowledged: u64(48) };
 }
 
-/** What cannot be, as the reader has it: not a slot, not a sequence. */
-const fits = ({ slot, firstSequence, acknowledged }: SegmentSession, count: number): boolean =>
+/** The reader also requires safe integers and a first sequence of at least 1. */
+const isValidSession = (
+  { slot, firstSequence, acknowledged }: SegmentSession,
+  count: number,
+): boolean =>
   [slot, acknowledged, firstSequence + count].every(Number.isSafeInteger) && firstSequence > 0;
 
 const reader = new BatchReader();
 
-/** What the reader finds, or undefined if it refuses. */
-function opened(bytes: Buffer): readonly Segment[] | undefined {
+/** Parses a batch with `BatchReader`. Returns undefined if it is rejected. */
+function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
   try {
     reader.open(sealValue(Uint8Array.from(bytes)));
   } catch (error) {
@@ -100,40 +104,47 @@ function opened(bytes: Buffer): readonly Segment[] | undefined {
   }
   let next = 0;
   const segments = reader.segments.map(({ count, ...rest }) => {
-    const all = Array.from({ length: count }, (_, i) =>
-      textOf(reader.bytes.subarray(reader.start(next + i), reader.end(next + i))),
+    const hexCommands = Array.from({ length: count }, (_, i) =>
+      toHex(reader.bytes.subarray(reader.start(next + i), reader.end(next + i))),
     );
     next += count;
-    const { origin, epoch, firstSequence, isControl, session: of } = rest;
-    return { origin, epoch, firstSequence, isControl, session: of, commands: all };
+    const { origin, epoch, firstSequence, isControl } = rest;
+    return {
+      origin,
+      epoch,
+      firstSequence,
+      isControl,
+      session: rest.session,
+      commands: hexCommands,
+    };
   });
   expect(next).toBe(reader.count);
   return segments;
 }
 
-const sealedBytes = (
-  one: { stampMs: number; leaderTimeMs: number; ballot: Parameters<typeof sealBatch>[1] } & {
+const encodeBatch = (
+  input: { stampMs: number; leaderTimeMs: number; ballot: Parameters<typeof sealBatch>[1] } & {
     segments: readonly (Omit<Segment, 'commands'> & { commands: Uint8Array[] })[];
   },
 ): Buffer => {
-  const segments = one.segments.map((s) => encodeSegment(s, s.commands));
-  return Buffer.from(sealBatch(one.stampMs, one.ballot, segments, one.leaderTimeMs).bytes);
+  const segments = input.segments.map((s) => encodeSegment(s, s.commands));
+  return Buffer.from(sealBatch(input.stampMs, input.ballot, segments, input.leaderTimeMs).bytes);
 };
 
 test(
-  'a sealed batch is what the document describes, and gives everything back',
+  'a sealed batch matches the documented format and round-trips',
   () => {
     fc.assert(
-      fc.property(batch, (one) => {
-        const bytes = sealedBytes(one);
-        const given = one.segments.map((s) => ({ ...s, commands: s.commands.map(textOf) }));
-        expect(documented(bytes)).toEqual(given);
-        expect(opened(bytes)).toEqual(given);
-        expect(Number(bytes.readBigUInt64LE(8))).toBe(one.stampMs);
-        expect(reader.stampMs).toBe(one.stampMs);
-        expect(reader.ballot).toEqual(one.ballot);
-        expect([bytes.readUInt16LE(26), bytes.readUInt32LE(28)]).toEqual([0, one.leaderTimeMs]);
-        expect(reader.leaderTimeMs).toBe(one.leaderTimeMs);
+      fc.property(batch, (input) => {
+        const bytes = encodeBatch(input);
+        const expected = input.segments.map((s) => ({ ...s, commands: s.commands.map(toHex) }));
+        expect(parseReference(bytes)).toEqual(expected);
+        expect(parseWithReader(bytes)).toEqual(expected);
+        expect(Number(bytes.readBigUInt64LE(8))).toBe(input.stampMs);
+        expect(reader.stampMs).toBe(input.stampMs);
+        expect(reader.ballot).toEqual(input.ballot);
+        expect([bytes.readUInt16LE(26), bytes.readUInt32LE(28)]).toEqual([0, input.leaderTimeMs]);
+        expect(reader.leaderTimeMs).toBe(input.leaderTimeMs);
       }),
       propertyRuns(211, 800),
     );
@@ -142,34 +153,35 @@ test(
 );
 
 test(
-  'a damaged batch is refused, or read as the document says',
+  'a corrupt batch is either rejected or parsed as documented',
   () => {
-    const change = fc.record({
-      at: fc.nat({ max: 10_000 }),
-      wide: fc.boolean(),
+    const mutation = fc.record({
+      offset: fc.nat({ max: 10_000 }),
+      isWord: fc.boolean(),
       word: fc.oneof(fc.nat({ max: 64 }), fc.nat({ max: 2 ** 32 - 1 })),
     });
-    const changes = fc.array(change, { minLength: 1, maxLength: 3 });
-    const outcomes = { read: 0, refused: 0 };
+    const arbitraryMutations = fc.array(mutation, { minLength: 1, maxLength: 3 });
+    const outcomes = { parsed: 0, rejected: 0 };
     fc.assert(
-      fc.property(batch, changes, fc.nat({ max: 9 }), (one, all, cut) => {
-        let bytes = sealedBytes(one);
-        for (const { at, wide, word } of all) {
-          if (wide) bytes.writeUInt32LE(word, at % (bytes.length - 3));
-          else bytes[at % bytes.length] = word & 255;
+      fc.property(batch, arbitraryMutations, fc.nat({ max: 9 }), (input, mutations, truncation) => {
+        let bytes = encodeBatch(input);
+        for (const { offset, isWord, word } of mutations) {
+          if (isWord) bytes.writeUInt32LE(word, offset % (bytes.length - 3));
+          else bytes[offset % bytes.length] = word & 255;
         }
-        if (cut < 3) bytes = bytes.subarray(0, bytes.length - 1 - cut);
-        const found = opened(bytes);
-        if (found === undefined) outcomes.refused += 1;
+        // Some runs also lose the last one to three bytes.
+        if (truncation < 3) bytes = bytes.subarray(0, bytes.length - 1 - truncation);
+        const parsed = parseWithReader(bytes);
+        if (parsed === undefined) outcomes.rejected += 1;
         else {
-          outcomes.read += 1;
-          expect(found).toEqual(documented(bytes));
+          outcomes.parsed += 1;
+          expect(parsed).toEqual(parseReference(bytes));
         }
       }),
       propertyRuns(212, 3_000),
     );
-    expect(outcomes.read).toBeGreaterThan(100);
-    expect(outcomes.refused).toBeGreaterThan(100);
+    expect(outcomes.parsed).toBeGreaterThan(100);
+    expect(outcomes.rejected).toBeGreaterThan(100);
   },
   propertyTimeoutMs,
 );

@@ -1,3 +1,4 @@
+/** Properties of the value cache, decided-through writer, catch-up scheduler and member lookup. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -12,7 +13,7 @@ import { batch, group, learnReply, member, recordsOf, settingsOf } from '../paxo
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 test(
-  'a cache holds the newest values that fit, and always the newest one',
+  'the cache holds the newest values that fit, and always at least the newest',
   () => {
     const bytesMax = 30;
     const steps = fc.array(
@@ -23,28 +24,28 @@ test(
       { maxLength: 60, size: 'max' },
     );
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 50 }), steps, (first, all) => {
+      fc.property(fc.integer({ min: 1, max: 50 }), steps, (first, sequence) => {
         const cache = new ValueCache(first, bytesMax);
         let next = first;
-        let kept: { readonly slot: Slot; readonly text: string }[] = [];
-        const bytesOf = () => kept.reduce((sum, { text }) => sum + text.length + 1, 0);
-        for (const { length, skip } of all) {
+        let entries: { readonly slot: Slot; readonly text: string }[] = [];
+        const totalBytes = () => entries.reduce((sum, { text }) => sum + text.length + 1, 0);
+        for (const { length, skip } of sequence) {
           if (length < 0) {
             cache.skipTo(next + skip);
             next += skip + 1;
-            kept = [];
+            entries = [];
           } else {
             const text = String(next % 10).repeat(length);
             cache.add(next, batch(text));
-            kept.push({ slot: next, text });
+            entries.push({ slot: next, text });
             next += 1;
-            while (kept.length > 1 && bytesOf() > bytesMax) kept.shift();
+            while (entries.length > 1 && totalBytes() > bytesMax) entries.shift();
           }
-          assert.equal(cache.bytes, bytesOf());
-          assert.equal(cache.firstSlot, kept[0]?.slot ?? next);
+          assert.equal(cache.bytes, totalBytes());
+          assert.equal(cache.firstSlot, entries[0]?.slot ?? next);
           for (let slot = Math.max(1, next - 40); slot < next + 2; slot += 1) {
-            const own = kept.find((k) => k.slot === slot);
-            assert.deepEqual(cache.at(slot), own && batch(own.text));
+            const entry = entries.find((candidate) => candidate.slot === slot);
+            assert.deepEqual(cache.at(slot), entry && batch(entry.text));
           }
         }
       }),
@@ -55,33 +56,33 @@ test(
 );
 
 test(
-  'what is released is recorded as decided after so many slots or half a second, never more',
+  'decided-through is written after slotsInFlightMax slots or 500 ms, and no sooner',
   () => {
     const slotsInFlightMax = 5;
     const steps = fc.array(fc.record({ slots: fc.nat({ max: 3 }), ms: fc.nat({ max: 300 }) }), {
       maxLength: 50,
     });
     fc.assert(
-      fc.property(fc.nat({ max: 9 }), steps, (executed, all) => {
+      fc.property(fc.nat({ max: 9 }), steps, (executed, sequence) => {
         const executor = new Executor(group(3), executed);
         const settings = settingsOf(1, { limits: { slotsInFlightMax } });
-        const record = new DecidedThroughWriter(settings, executor, 0);
+        const writer = new DecidedThroughWriter(settings, executor, 0);
         const out = new Outbox();
-        let [written, atMs, nowMs] = [executed, 0, 0];
-        for (const { slots, ms } of all) {
+        let [writtenSlot, atMs, nowMs] = [executed, 0, 0];
+        for (const { slots, ms } of sequence) {
           nowMs += ms;
           for (let i = 0; i < slots; i += 1) {
             executor.dispatch(executor.dispatchedThrough + 1, batch('x'), new Outbox());
           }
-          record.writeIfDue(nowMs, out);
+          writer.writeIfDue(nowMs, out);
           const slot = executor.dispatchedThrough;
           const isDue =
-            slot > written && (slot - written >= slotsInFlightMax || nowMs - atMs >= 500);
+            slot > writtenSlot && (slot - writtenSlot >= slotsInFlightMax || nowMs - atMs >= 500);
           assert.deepEqual(
             recordsOf(out.drain()),
             isDue ? [{ kind: 'decided-through', slot }] : [],
           );
-          if (isDue) [written, atMs] = [slot, nowMs];
+          if (isDue) [writtenSlot, atMs] = [slot, nowMs];
         }
       }),
       propertyRuns(162, 500),
@@ -91,9 +92,9 @@ test(
 );
 
 test(
-  'catching up asks one source at a time, gives each its time, and leaves nobody out',
+  'catch-up sends one request at a time, waits before retrying, and tries every source',
   () => {
-    const [retryMs, patience] = [200, 25];
+    const [retryMs, graceMs] = [200, 25];
     const sources = [2, 3, 4];
     const steps = fc.array(
       fc.record({
@@ -102,7 +103,7 @@ test(
           fc.record({
             from: fc.constantFrom(...sources),
             values: fc.nat({ max: 2 }),
-            off: fc.nat({ max: 3 }),
+            slotOffset: fc.nat({ max: 3 }),
           }),
           { nil: undefined, freq: 2 },
         ),
@@ -110,39 +111,45 @@ test(
       { maxLength: 80, size: 'max' },
     );
     fc.assert(
-      fc.property(steps, (all) => {
+      fc.property(steps, (sequence) => {
         const catchUp = new CatchUpScheduler(retryMs);
-        let need = 1;
+        let neededSlot = 1;
         let nowMs = 0;
         let missingSinceMs: number | undefined;
-        let asked: { readonly of: number; readonly need: Slot; readonly atMs: number } | undefined;
-        for (const { ms, reply } of all) {
+        let request:
+          | { readonly source: number; readonly slot: Slot; readonly atMs: number }
+          | undefined;
+        for (const { ms, reply } of sequence) {
           nowMs += ms;
           missingSinceMs ??= nowMs;
-          const of = catchUp.nextSource(need, sources, patience, nowMs);
-          if (of !== undefined) {
-            expect(sources).toContain(of);
-            expect(nowMs - missingSinceMs, 'a gap of a moment').toBeGreaterThanOrEqual(patience);
-            if (asked?.need === need) expect(nowMs - asked.atMs).toBeGreaterThanOrEqual(retryMs);
-            asked = { of, need, atMs: nowMs };
+          const source = catchUp.nextSource(neededSlot, sources, graceMs, nowMs);
+          if (source !== undefined) {
+            expect(sources).toContain(source);
+            expect(nowMs - missingSinceMs, 'age of the gap').toBeGreaterThanOrEqual(graceMs);
+            if (request?.slot === neededSlot) {
+              expect(nowMs - request.atMs).toBeGreaterThanOrEqual(retryMs);
+            }
+            request = { source, slot: neededSlot, atMs: nowMs };
           }
           if (reply === undefined) continue;
-          const fits = asked?.of === reply.from && asked.need === need && reply.off === 0;
-          const texts = Array.from({ length: reply.values }, () => 'x');
-          const answers = catchUp.onReply(reply.from, learnReply(need + reply.off, texts));
-          assert.equal(answers, fits && reply.values > 0);
-          if (fits) asked = undefined;
-          if (answers) {
-            need += reply.values;
+          const { from, values, slotOffset } = reply;
+          const matchesRequest =
+            request?.source === from && request.slot === neededSlot && slotOffset === 0;
+          const texts = Array.from({ length: values }, () => 'x');
+          const madeProgress = catchUp.onReply(from, learnReply(neededSlot + slotOffset, texts));
+          assert.equal(madeProgress, matchesRequest && values > 0);
+          if (matchesRequest) request = undefined;
+          if (madeProgress) {
+            neededSlot += values;
             missingSinceMs = undefined;
           }
         }
-        // Nobody answers any more: each is asked in its turn (L6).
-        const turns = Array.from({ length: 12 }, () => {
+        // Once replies stop, every source must be tried in turn.
+        const triedSources = Array.from({ length: 12 }, () => {
           nowMs += retryMs;
-          return catchUp.nextSource(need, sources, patience, nowMs);
+          return catchUp.nextSource(neededSlot, sources, graceMs, nowMs);
         });
-        for (const source of sources) expect(turns).toContain(source);
+        for (const source of sources) expect(triedSources).toContain(source);
       }),
       propertyRuns(163, 500),
     );
@@ -151,15 +158,16 @@ test(
 );
 
 test(
-  'a member is an id with its store, and nothing less',
+  'memberOf matches only if both the replica ID and the store match',
   () => {
     const ids = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 6 });
     const id = fc.integer({ min: 1, max: 9 });
     fc.assert(
-      fc.property(ids, id, id, (all, asked, store) => {
-        const members = all.map((each) => member(each));
-        const found = memberOf(group(0, { members }), asked, member(store).store);
-        assert.deepEqual(found, asked === store && all.includes(asked) ? member(asked) : undefined);
+      fc.property(ids, id, id, (memberIds, queriedId, storeOwner) => {
+        const members = memberIds.map((memberId) => member(memberId));
+        const match = memberOf(group(0, { members }), queriedId, member(storeOwner).store);
+        const isMember = queriedId === storeOwner && memberIds.includes(queriedId);
+        assert.deepEqual(match, isMember ? member(queriedId) : undefined);
       }),
       propertyRuns(164, 300),
     );

@@ -1,3 +1,4 @@
+/** Compares the message codec with a reference encoder, and fuzzes the decoder. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../src/codec/frame.ts';
@@ -12,36 +13,36 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const envelope: Envelope = { group: '0123456789abcdef', configuration: 3, fingerprint: 0x89abcdef };
 
-function frameOf(one: Message): Uint8Array {
+function frameOf(input: Message): Uint8Array {
   const out = new FrameWriter();
-  const [channel, kind] = messageKinds[one.kind];
+  const [channel, kind] = messageKinds[input.kind];
   out.begin(channel, kind, envelope);
-  writeMessage(one, out);
+  writeMessage(input, out);
   return Uint8Array.from(Buffer.concat(out.end()));
 }
 
-/** What a host makes of bytes from outside: a message, nothing, or a FrameError. */
-function read(frame: Uint8Array): Message | 'refused' | 'not a message of the protocol' {
+/** Decodes untrusted bytes as the engine does. Any error other than a `FrameError` is rethrown. */
+function decode(frame: Uint8Array): Message | 'rejected' | 'not a Paxos message' {
   try {
-    const opened = readFrame(frame);
-    const one = readMessage(opened);
-    if (one !== undefined) return one;
-    readEngineMessage(opened, defaultLimits.membersMax);
-    return 'not a message of the protocol';
+    const parsedFrame = readFrame(frame);
+    const input = readMessage(parsedFrame);
+    if (input !== undefined) return input;
+    readEngineMessage(parsedFrame, defaultLimits.membersMax);
+    return 'not a Paxos message';
   } catch (error) {
-    if (error instanceof FrameError) return 'refused';
+    if (error instanceof FrameError) return 'rejected';
     throw error;
   }
 }
 
 test(
-  'every message travels in the bytes that the document describes',
+  'every message is encoded as documented and round-trips',
   () => {
     fc.assert(
-      fc.property(message, (one) => {
-        const frame = encodeReferenceFrame(one, envelope);
-        expect(frame.equals(frameOf(one))).toBe(true);
-        expect(readMessage(readFrame(Uint8Array.from(frame)))).toEqual(one);
+      fc.property(message, (input) => {
+        const frame = encodeReferenceFrame(input, envelope);
+        expect(frame.equals(frameOf(input))).toBe(true);
+        expect(readMessage(readFrame(Uint8Array.from(frame)))).toEqual(input);
       }),
       propertyRuns(201, 1_500),
     );
@@ -49,42 +50,43 @@ test(
   propertyTimeoutMs,
 );
 
-/** What somebody with a wrong program, but the right checksum, may send. */
-type Harm =
-  | { readonly kind: 'byte'; readonly at: number; readonly by: number }
-  | { readonly kind: 'word'; readonly at: number; readonly word: number }
-  | { readonly kind: 'cut' | 'grow'; readonly by: number }
-  | { readonly kind: 'insert' | 'remove'; readonly at: number; readonly count: number };
+/** A corruption that a buggy sender could produce. The checksum is recomputed afterwards. */
+type Mutation =
+  | { readonly kind: 'byte'; readonly offset: number; readonly byte: number }
+  | { readonly kind: 'word'; readonly offset: number; readonly word: number }
+  | { readonly kind: 'truncate' | 'extend'; readonly count: number }
+  | { readonly kind: 'insert' | 'remove'; readonly offset: number; readonly count: number };
 
-const at = fc.nat({ max: 10_000 });
+const offset = fc.nat({ max: 10_000 });
 const count = fc.integer({ min: 1, max: 12 });
-const harm: fc.Arbitrary<Harm> = fc.oneof(
-  fc.record({ kind: fc.constant('byte' as const), at, by: fc.integer({ min: 1, max: 255 }) }),
+const arbitraryMutation: fc.Arbitrary<Mutation> = fc.oneof(
+  fc.record({ kind: fc.constant('byte' as const), offset, byte: fc.integer({ min: 1, max: 255 }) }),
   fc.record({
     kind: fc.constant('word' as const),
-    at,
+    offset,
     word: fc.constantFrom(0, 1, 0xff, 0xffff, 0xffffff, 0x7fffffff, 0xffffffff),
   }),
-  fc.record({ kind: fc.constantFrom('cut' as const, 'grow' as const), by: count }),
-  fc.record({ kind: fc.constantFrom('insert' as const, 'remove' as const), at, count }),
+  fc.record({ kind: fc.constantFrom('truncate' as const, 'extend' as const), count }),
+  fc.record({ kind: fc.constantFrom('insert' as const, 'remove' as const), offset, count }),
 );
 
-function harmed(frame: Uint8Array, what: Harm): Uint8Array {
+function mutate(frame: Uint8Array, mutation: Mutation): Uint8Array {
   const bytes = Buffer.from(frame);
-  if (what.kind === 'byte') bytes[what.at % bytes.length] = what.by;
-  if (what.kind === 'word') bytes.writeUInt32LE(what.word, what.at % (bytes.length - 3));
-  if (what.kind === 'cut') return bytes.subarray(0, Math.max(0, bytes.length - what.by));
-  if (what.kind === 'grow') return Buffer.concat([bytes, Buffer.alloc(what.by, 7)]);
-  if (what.kind === 'insert' || what.kind === 'remove') {
-    const place = what.at % bytes.length;
-    const rest = bytes.subarray(what.kind === 'insert' ? place : place + what.count);
-    const put = Buffer.alloc(what.kind === 'insert' ? what.count : 0, 5);
-    return Buffer.concat([bytes.subarray(0, place), put, rest]);
+  const { kind } = mutation;
+  if (kind === 'byte') bytes[mutation.offset % bytes.length] = mutation.byte;
+  if (kind === 'word') bytes.writeUInt32LE(mutation.word, mutation.offset % (bytes.length - 3));
+  if (kind === 'truncate') return bytes.subarray(0, Math.max(0, bytes.length - mutation.count));
+  if (kind === 'extend') return Buffer.concat([bytes, Buffer.alloc(mutation.count, 7)]);
+  if (kind === 'insert' || kind === 'remove') {
+    const position = mutation.offset % bytes.length;
+    const rest = bytes.subarray(kind === 'insert' ? position : position + mutation.count);
+    const inserted = Buffer.alloc(kind === 'insert' ? mutation.count : 0, 5);
+    return Buffer.concat([bytes.subarray(0, position), inserted, rest]);
   }
   return bytes;
 }
 
-/** Lengths in the header that fit the frame, so that the harm gets as far as it can. */
+/** Adjusts the header's lengths to match the frame, so that a mutation gets past those checks. */
 function withLengths(frame: Uint8Array, headGrowth: number): Uint8Array {
   const bytes = Buffer.from(frame);
   if (bytes.length < 32) return bytes;
@@ -95,48 +97,48 @@ function withLengths(frame: Uint8Array, headGrowth: number): Uint8Array {
 }
 
 test(
-  'any harm done to a frame gives a message or a FrameError, and nothing that is not in it',
+  'a mutated frame either throws a FrameError or decodes to a message that fits in the frame',
   () => {
-    const outcomes = { message: 0, refused: 0 };
+    const outcomes = { message: 0, rejected: 0 };
     fc.assert(
       fc.property(
         message,
-        fc.array(harm, { minLength: 1, maxLength: 3 }),
+        fc.array(arbitraryMutation, { minLength: 1, maxLength: 3 }),
         fc.boolean(),
-        (one, harms, fits) => {
-          const before = frameOf(one);
-          let frame = harms.reduce(harmed, before);
-          if (fits) frame = withLengths(frame, frame.length - before.length);
+        (input, mutations, fixLengths) => {
+          const before = frameOf(input);
+          let frame = mutations.reduce(mutate, before);
+          if (fixLengths) frame = withLengths(frame, frame.length - before.length);
           frame = recomputeChecksum(frame);
-          const found = read(frame);
-          if (typeof found === 'string') {
-            outcomes.refused += 1;
+          const decoded = decode(frame);
+          if (typeof decoded === 'string') {
+            outcomes.rejected += 1;
             return;
           }
           outcomes.message += 1;
-          expect(weightOf(found)).toBeLessThanOrEqual(frame.length);
-          expect(read(frameOf(found))).toEqual(found);
+          expect(minEncodedBytes(decoded)).toBeLessThanOrEqual(frame.length);
+          expect(decode(frameOf(decoded))).toEqual(decoded);
         },
       ),
       propertyRuns(202, 6_000),
     );
     expect(outcomes.message).toBeGreaterThan(300);
-    expect(outcomes.refused).toBeGreaterThan(300);
+    expect(outcomes.rejected).toBeGreaterThan(300);
   },
   propertyTimeoutMs,
 );
 
-/** Bytes and items that a message holds; each item takes more than one byte of a frame. */
-function weightOf(one: Message): number {
-  if (one.kind === '1a') return one.cookie.length;
-  if (one.kind === '2a') return one.cookie.length + one.value.bytes.length;
-  if (one.kind === 'learn-reply') return one.values.reduce((sum, v) => sum + v.bytes.length, 0);
-  if (one.kind !== '1b') return 0;
-  return one.reports.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);
+/** A lower bound on the encoded size of a message, in bytes. */
+function minEncodedBytes(input: Message): number {
+  if (input.kind === '1a') return input.cookie.length;
+  if (input.kind === '2a') return input.cookie.length + input.value.bytes.length;
+  if (input.kind === 'learn-reply') return input.values.reduce((sum, v) => sum + v.bytes.length, 0);
+  if (input.kind !== '1b') return 0;
+  return input.reports.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);
 }
 
 test(
-  'bytes at random, with a sound checksum, are refused or a message',
+  'random bytes with a valid checksum are either rejected or decode to a message',
   () => {
     const codes = fc.constantFrom(...Object.values(messageKinds));
     fc.assert(
@@ -147,8 +149,8 @@ test(
           fields,
         ]);
         frame.writeUInt32LE(frame.length, 24);
-        const found = read(recomputeChecksum(withLengths(frame, 0)));
-        if (typeof found !== 'string') expect(read(frameOf(found))).toEqual(found);
+        const decoded = decode(recomputeChecksum(withLengths(frame, 0)));
+        if (typeof decoded !== 'string') expect(decode(frameOf(decoded))).toEqual(decoded);
       }),
       propertyRuns(203, 3_000),
     );
@@ -157,16 +159,16 @@ test(
 );
 
 test(
-  'a number in a frame never makes the reader allocate more than a frame may hold',
+  'a huge length field never causes an allocation beyond the maximum frame size',
   () => {
     const bytesMax = 4 * 1024 * 1024;
     fc.assert(
-      fc.property(message, (one) => {
-        const frame = frameOf(one);
+      fc.property(message, (input) => {
+        const frame = frameOf(input);
         const before = process.memoryUsage();
-        for (let place = 32; place + 4 <= frame.length && place < 200; place += 1) {
+        for (let position = 32; position + 4 <= frame.length && position < 200; position += 1) {
           for (const word of [0xffffffff, 0x00ffffff]) {
-            read(recomputeChecksum(harmed(frame, { kind: 'word', at: place, word })));
+            decode(recomputeChecksum(mutate(frame, { kind: 'word', offset: position, word })));
           }
         }
         const after = process.memoryUsage();

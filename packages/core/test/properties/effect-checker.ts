@@ -1,3 +1,4 @@
+/** Checks every effect of a replica against the durable state that the oracle has recorded. */
 import { type Ballot, compareBallots, formatBallot, sameBallot } from '../../src/paxos/ballot.ts';
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { ReplicaId } from '../../src/paxos/membership.ts';
@@ -7,10 +8,9 @@ import { sameValue, type Value } from '../../src/paxos/value.ts';
 import { textOf } from '../paxos/fixture.ts';
 import { check, PaxosOracle } from './paxos-oracle.ts';
 
-type Persist = Extract<Effect, { kind: 'persist' }>;
-type Sent = Persist['then'][number];
+type PersistEffect = Extract<Effect, { kind: 'persist' }>;
+type DurableSend = PersistEffect['then'][number];
 
-/** Sees everything that leaves a replica, and compares it with what its medium has by then. */
 export class EffectChecker {
   readonly oracle: PaxosOracle;
   readonly #bases = new Map<string, Slot>();
@@ -20,134 +20,145 @@ export class EffectChecker {
     this.oracle = new PaxosOracle(ids);
   }
 
-  /** A replica has said this to its host; nothing of a `persist` is durable yet. */
-  onEffect(by: ReplicaId, effect: Effect, dispatchedThrough: Slot): void {
-    if (effect.kind === 'send') this.#onSend(by, effect.message);
-    if (effect.kind === 'persist') this.#onPersist(by, effect, dispatchedThrough);
+  /** Checks an effect as it is emitted. The records of a `persist` are not yet durable. */
+  onEffect(id: ReplicaId, effect: Effect, dispatchedThrough: Slot): void {
+    if (effect.kind === 'send') this.#onSend(id, effect.message);
+    if (effect.kind === 'persist') this.#onPersist(id, effect, dispatchedThrough);
     if (effect.kind === 'reject') {
       const { value } = effect;
       this.#rejected.push(value);
-      const taken = this.oracle.wasProposed(value);
-      check(!taken, () => `"${textOf(value)}" is rejected and was proposed`);
+      const wasProposed = this.oracle.wasProposed(value);
+      check(!wasProposed, () => `"${textOf(value)}" was rejected after it had been proposed`);
     }
     if (effect.kind === 'execute') {
       const { slot, value } = effect;
-      const what = `${by} releases slot ${slot} "${textOf(value)}"`;
-      check(slot === dispatchedThrough + 1, () => `P7: ${what} after ${dispatchedThrough}`);
-      check(this.oracle.isDecided(slot, value), () => `P8: ${what}, which is not decided`);
+      const description = `replica ${id} dispatched "${textOf(value)}" in slot ${slot}`;
+      check(
+        slot === dispatchedThrough + 1,
+        () => `P7: ${description} after slot ${dispatchedThrough}`,
+      );
+      check(this.oracle.isDecided(slot, value), () => `P8: ${description}, which is not decided`);
     }
   }
 
-  /** The records are on the medium, and now this leaves. */
-  onSentAfterPersist(by: ReplicaId, sent: readonly Sent[]): void {
-    for (const { message } of sent) {
-      if (message.kind === '1a') this.#on1a(by, message.ballot);
-      if (message.kind === '1b') this.#on1b(by, message);
-      if (message.kind === '2b') this.#on2b(by, message);
+  /** Checks the messages of a `persist` once its records are durable. */
+  onSentAfterPersist(id: ReplicaId, sends: readonly DurableSend[]): void {
+    for (const { message } of sends) {
+      if (message.kind === '1a') this.#on1a(id, message.ballot);
+      if (message.kind === '1b') this.#on1b(id, message);
+      if (message.kind === '2b') this.#on2b(id, message);
     }
   }
 
-  #onPersist(by: ReplicaId, { records, then }: Persist, dispatchedThrough: Slot): void {
+  #onPersist(id: ReplicaId, { records, then }: PersistEffect, dispatchedThrough: Slot): void {
     for (const record of records) {
       if (record.kind !== 'vote') continue;
       const { slot, vote } = record;
-      check(slot > dispatchedThrough, () => `P1: ${by} votes in released slot ${slot}`);
-      if (vote.ballot.proposer === by) this.#onProposed(vote.ballot, slot, vote.value);
+      check(slot > dispatchedThrough, () => `P1: replica ${id} voted in dispatched slot ${slot}`);
+      if (vote.ballot.proposer === id) this.#onProposed(vote.ballot, slot, vote.value);
     }
-    const own = then.filter(({ message }) => message.kind === '1a');
-    const foreign = own.find(({ message }) => message.ballot.proposer !== by);
-    check(foreign === undefined, () => `${by} stands in a ballot of somebody else`);
+    const requests = then.filter(({ message }) => message.kind === '1a');
+    const foreign = requests.find(({ message }) => message.ballot.proposer !== id);
+    check(foreign === undefined, () => `replica ${id} sent a 1a with another replica's ballot`);
   }
 
-  #onSend(by: ReplicaId, message: Message): void {
-    const told = `${by} says ${message.kind}`;
+  #onSend(id: ReplicaId, message: Message): void {
+    const description = `replica ${id} sent a ${message.kind}`;
     if (message.kind === '2a' || message.kind === 'heartbeat' || message.kind === 'decided') {
-      check(message.ballot.proposer === by, () => `${told} in a ballot of somebody else`);
+      check(message.ballot.proposer === id, () => `${description} with another replica's ballot`);
       this.#onBase(message.ballot, message.base);
     }
     if (message.kind === '2a') {
-      check(message.slot >= message.base, () => `${told} below its base`);
+      check(message.slot >= message.base, () => `${description} below its base`);
       this.#onProposed(message.ballot, message.slot, message.value);
     }
     if (message.kind === 'nack') {
-      const higher = compareBallots(message.promised, message.ballot) > 0;
-      check(higher, () => `${told} without a higher promise`);
+      const isHigher = compareBallots(message.promised, message.ballot) > 0;
+      check(isHigher, () => `${description} without a higher promise`);
     }
-    if (message.kind === 'learn-reply') this.#onValues(told, message.fromSlot, message.values);
+    if (message.kind === 'learn-reply')
+      this.#onValues(description, message.fromSlot, message.values);
     if ('decidedThrough' in message) {
       const { decidedThrough } = message;
-      const holds = this.oracle.isDecidedThrough(decidedThrough);
-      check(holds, () => `P8: ${told} with decidedThrough ${decidedThrough}, which is not so`);
+      const isValid = this.oracle.isDecidedThrough(decidedThrough);
+      check(isValid, () => `P8: ${description} whose decidedThrough ${decidedThrough} is too high`);
     }
   }
 
-  #onValues(told: string, fromSlot: Slot, values: readonly Value[]): void {
+  #onValues(description: string, fromSlot: Slot, values: readonly Value[]): void {
     for (const [i, value] of values.entries()) {
       const slot = fromSlot + i;
-      const decided = this.oracle.isDecided(slot, value);
-      check(decided, () => `R1: ${told} with a value that is not decided in slot ${slot}`);
+      const isDecided = this.oracle.isDecided(slot, value);
+      check(isDecided, () => `R1: ${description} with a value that is not decided in slot ${slot}`);
     }
   }
 
   #onProposed(ballot: Ballot, slot: Slot, value: Value): void {
-    const denied = this.#rejected.some((rejected) => sameValue(rejected, value));
-    check(!denied, () => `"${textOf(value)}" was rejected, and is proposed in slot ${slot}`);
+    const wasRejected = this.#rejected.some((rejected) => sameValue(rejected, value));
+    check(!wasRejected, () => `"${textOf(value)}" was rejected and then proposed in slot ${slot}`);
     this.oracle.onProposed(ballot, slot, value);
   }
 
   #onBase(ballot: Ballot, base: Slot): void {
     const name = formatBallot(ballot);
-    const before = this.#bases.get(name);
-    check(before === undefined || before === base, () => `P6: ballot ${name} has a second base`);
+    const previous = this.#bases.get(name);
+    check(
+      previous === undefined || previous === base,
+      () => `P6: ballot ${name} has a second base`,
+    );
     this.#bases.set(name, base);
   }
 
-  #on1a(by: ReplicaId, ballot: Ballot): void {
-    const durable = compareBallots(this.oracle.acceptor(by).promised, ballot) >= 0;
-    check(durable, () => `P2: ${by} shows ${formatBallot(ballot)}, which is not durable`);
+  #on1a(id: ReplicaId, ballot: Ballot): void {
+    const isDurable = compareBallots(this.oracle.acceptor(id).promised, ballot) >= 0;
+    check(
+      isDurable,
+      () => `P2: replica ${id} sent a 1a before ${formatBallot(ballot)} was durable`,
+    );
   }
 
-  #on2b(by: ReplicaId, { ballot, through }: Phase2b): void {
+  #on2b(id: ReplicaId, { ballot, through }: Phase2b): void {
+    const name = `the 2b of replica ${id} for ${formatBallot(ballot)}`;
     const base = this.#bases.get(formatBallot(ballot));
-    if (base === undefined) throw new Error(`${by} answers ${formatBallot(ballot)}: no base`);
+    if (base === undefined) throw new Error(`${name} was sent before that ballot had a base`);
     for (let slot = base; slot <= through; slot += 1) {
-      const stored = this.oracle.stored(by, slot);
-      const known = stored !== undefined && this.oracle.isDecided(slot, stored);
-      const holds = known || this.oracle.hasVoted(by, slot, ballot);
-      check(holds, () => `P6: ${by} says 2b ${formatBallot(ballot)} through ${through}: ${slot}`);
+      const stored = this.oracle.stored(id, slot);
+      const isStoredDecision = stored !== undefined && this.oracle.isDecided(slot, stored);
+      const isValid = isStoredDecision || this.oracle.hasVoted(id, slot, ballot);
+      check(isValid, () => `P6: ${name} through ${through} covers slot ${slot} without a vote`);
     }
   }
 
-  /** Everything that was voted for below the ballot is told, or is below what is released. */
-  #on1b(by: ReplicaId, message: Phase1b): void {
+  /** A 1b must report its sender's highest earlier vote in every undispatched slot of its range. */
+  #on1b(id: ReplicaId, message: Phase1b): void {
     const { ballot, decidedThrough, firstSlot, fromSlot, nextSlot = Infinity, reports } = message;
-    const name = `1b of ${by} for ${formatBallot(ballot)}`;
-    const { promised, votes } = this.oracle.acceptor(by);
-    check(compareBallots(promised, ballot) >= 0, () => `P2: ${name} is not durable`);
-    check(this.oracle.isDecidedThrough(decidedThrough), () => `${name} says too much is decided`);
-    check(firstSlot <= decidedThrough + 1, () => `${name} cuts what is not decided`);
-    const told = new Map(reports.map((r) => [r.slot, r]));
-    check(told.size === reports.length, () => `${name} tells a slot twice`);
+    const name = `the 1b of replica ${id} for ${formatBallot(ballot)}`;
+    const { promised, votes } = this.oracle.acceptor(id);
+    check(compareBallots(promised, ballot) >= 0, () => `P2: ${name} has no durable promise`);
+    check(this.oracle.isDecidedThrough(decidedThrough), () => `${name} overstates decidedThrough`);
+    check(firstSlot <= decidedThrough + 1, () => `${name} reports undecided slots as truncated`);
+    const reportsBySlot = new Map(reports.map((r) => [r.slot, r]));
+    check(reportsBySlot.size === reports.length, () => `${name} reports a slot twice`);
     for (const slot of votes.keys()) {
-      const highest = this.oracle.highestVote(by, slot, ballot);
-      const isAsked = slot >= fromSlot && slot < nextSlot && slot > decidedThrough;
-      if (highest === undefined || !isAsked) continue;
-      const one = told.get(slot);
-      if (one === undefined) throw new Error(`P4: ${name} does not tell of slot ${slot}`);
-      const low = one.state !== 'decided' && compareBallots(one.ballot, highest.ballot) < 0;
-      check(!low, () => `P4: ${name} tells of an older vote in slot ${slot}`);
+      const highest = this.oracle.highestVote(id, slot, ballot);
+      const isInRange = slot >= fromSlot && slot < nextSlot && slot > decidedThrough;
+      if (highest === undefined || !isInRange) continue;
+      const report = reportsBySlot.get(slot);
+      if (report === undefined) throw new Error(`P4: ${name} omits slot ${slot}`);
+      const isStale =
+        report.state !== 'decided' && compareBallots(report.ballot, highest.ballot) < 0;
+      check(!isStale, () => `P4: ${name} reports a stale vote in slot ${slot}`);
     }
-    for (const one of reports) {
-      if (one.state === 'decided') {
-        check(this.oracle.isDecided(one.slot, one.value), () => `${name}: ${one.slot} not decided`);
+    for (const report of reports) {
+      const { slot } = report;
+      if (report.state === 'decided') {
+        const isDecided = this.oracle.isDecided(slot, report.value);
+        check(isDecided, () => `${name} reports a false decision in slot ${slot}`);
       } else {
-        const { slot, ballot: of } = one;
-        const cast = this.oracle
-          .acceptor(by)
-          .votes.get(slot)
-          ?.find((v) => sameBallot(v.ballot, of));
-        const same = one.state === 'lost' || (cast && sameValue(cast.value, one.value));
-        check(cast !== undefined && same === true, () => `${name} tells of no vote: ${slot}`);
+        const vote = votes.get(slot)?.find((v) => sameBallot(v.ballot, report.ballot));
+        const wasCast =
+          vote !== undefined && (report.state === 'lost' || sameValue(vote.value, report.value));
+        check(wasCast, () => `${name} reports a vote in slot ${slot} that was never cast`);
       }
     }
   }

@@ -1,3 +1,4 @@
+/** Compares streams of executed slots with a model of the executed history. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ExecutedSlot } from '../../src/api.ts';
@@ -14,42 +15,50 @@ import { ballot } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 type Step =
-  /** `round` against the highest there was: a lower one is void. */
+  /** `round` is relative to the highest round so far. A negative value makes the batch void. */
   | { readonly kind: 'execute'; readonly round: number; readonly sizes: readonly number[] }
   | { readonly kind: 'no-op' }
   | { readonly kind: 'skip'; readonly sizes: readonly number[] }
   | { readonly kind: 'open'; readonly from: number }
-  | { readonly kind: 'read'; readonly which: number; readonly count: number };
+  | { readonly kind: 'read'; readonly streamIndex: number; readonly count: number };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const sizes = fc.array(fc.nat({ max: 600 }), { maxLength: 4 });
 const step = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Step> }[]>(
   {
     weight: 8,
-    arbitrary: fc.record({ kind: one('execute'), round: fc.integer({ min: -1, max: 1 }), sizes }),
+    arbitrary: fc.record({
+      kind: literal('execute'),
+      round: fc.integer({ min: -1, max: 1 }),
+      sizes,
+    }),
   },
-  { weight: 1, arbitrary: fc.record({ kind: one('no-op') }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('skip'), sizes }) },
-  { weight: 2, arbitrary: fc.record({ kind: one('open'), from: fc.integer({ min: 1, max: 40 }) }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('no-op') }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('skip'), sizes }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ kind: literal('open'), from: fc.integer({ min: 1, max: 40 }) }),
+  },
   {
     weight: 6,
     arbitrary: fc.record({
-      kind: one('read'),
-      which: fc.nat({ max: 9 }),
+      kind: literal('read'),
+      streamIndex: fc.nat({ max: 9 }),
       count: fc.nat({ max: 9 }),
     }),
   },
 );
 const steps = fc.array(step, { maxLength: 60, size: 'max' });
 
-const met = { read: 0, behind: 0, waited: 0, empty: 0 };
+/** How often each case occurred, to prove that the generated runs cover all of them. */
+const coverage = { read: 0, behind: 0, waited: 0, empty: 0 };
 
-/** What was executed, as the rules say it, and streams of it. */
-class History {
-  readonly #skip = new Set<number>();
-  readonly #execution: StateMachineRunner;
+/** Executes slots, records what streams should yield, and checks the open streams. */
+class StreamTester {
+  readonly #skippedSlots = new Set<number>();
+  readonly #runner: StateMachineRunner;
   readonly #model: { slot: number; timeMs: number; commands: string[] }[] = [];
-  readonly #bytes: number[] = [];
+  readonly #slotBytes: number[] = [];
   readonly #streamBytesMax: number;
   readonly #streams: { stream: AsyncGenerator<ExecutedSlot<string>>; next: number }[] = [];
   #round = 0;
@@ -59,81 +68,88 @@ class History {
     this.#streamBytesMax = streamBytesMax;
     const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
     const limits = { streamBytesMax, streamsMax: 100 };
-    this.#execution = new StateMachineRunner(new DigestMachine(), 1, proposals, this.#skip, limits);
+    this.#runner = new StateMachineRunner(
+      new DigestMachine(),
+      1,
+      proposals,
+      this.#skippedSlots,
+      limits,
+    );
   }
 
-  async run(next: Step): Promise<void> {
-    switch (next.kind) {
+  async run(action: Step): Promise<void> {
+    switch (action.kind) {
       case 'execute':
-        return this.#batch(this.#round + next.round, next.sizes);
+        return this.#executeBatch(this.#round + action.round, action.sizes);
       case 'skip':
-        this.#skip.add(this.#model.length + 1);
-        return this.#batch(this.#round, next.sizes);
+        this.#skippedSlots.add(this.#model.length + 1);
+        return this.#executeBatch(this.#round, action.sizes);
       case 'no-op':
         return this.#execute(noOp, []);
       case 'open':
-        return this.#open(next.from);
+        return this.#open(action.from);
       case 'read':
-        return this.#read(next.which, next.count);
+        return this.#read(action.streamIndex, action.count);
     }
   }
 
-  /** Streams that still wait. */
+  /** Closes the source and checks that every open stream fails with `RSL_CLOSED`. */
   async end(): Promise<void> {
-    this.#execution.executedSlots.close(undefined);
+    this.#runner.executedSlots.close(undefined);
     for (const { stream } of this.#streams) {
       await expect(stream.next()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
     }
   }
 
-  #batch(wanted: number, all: readonly number[]): void {
-    const round = Math.max(1, wanted);
+  #executeBatch(requestedRound: number, commandSizes: readonly number[]): void {
+    const round = Math.max(1, requestedRound);
     const slot = this.#model.length + 1;
-    const commands = all.map((size, i) => `${slot}.${i}`.padEnd(size, '.'));
+    const commands = commandSizes.map((size, i) => `${slot}.${i}`.padEnd(size, '.'));
     const header = { origin: 9, epoch: 1, firstSequence: 1 };
-    const segments = all.length === 0 ? [] : [encodeSegment(header, commands.map(bytesOf))];
+    const segments =
+      commandSizes.length === 0 ? [] : [encodeSegment(header, commands.map(bytesOf))];
     const isVoid = round < this.#round;
     if (!isVoid) this.#timeMs += 10;
     this.#round = Math.max(this.#round, round);
-    const executed = isVoid || this.#skip.has(slot) ? [] : commands;
+    const executed = isVoid || this.#skippedSlots.has(slot) ? [] : commands;
     this.#execute(sealBatch(this.#timeMs, ballot(round, 1), segments), executed);
   }
 
   #execute(value: Value, commands: string[]): void {
     const slot = this.#model.length + 1;
-    this.#execution.execute(slot, value, true);
+    this.#runner.execute(slot, value, true);
     this.#model.push({ slot, timeMs: this.#timeMs, commands });
-    this.#bytes.push(256 + (commands.length > 0 ? value.bytes.length : 0));
+    this.#slotBytes.push(256 + (commands.length > 0 ? value.bytes.length : 0));
   }
 
   #open(from: number): void {
     const options = { clock: systemClock, decode: textOf, from, signal: undefined };
-    const stream = streamExecutedSlots(this.#execution.executedSlots, options);
+    const stream = streamExecutedSlots(this.#runner.executedSlots, options);
     this.#streams.push({ stream, next: from });
   }
 
-  /** The oldest slot for which, with all after it, there is room; the newest always is there. */
+  /** The oldest slot retained within `streamBytesMax`. The newest slot is always retained. */
   get #firstSlot(): number {
-    let first = Math.max(1, this.#bytes.length);
-    let bytes = this.#bytes[first - 1] ?? 0;
-    while (first > 1 && bytes + (this.#bytes[first - 2] ?? 0) <= this.#streamBytesMax) {
+    let first = Math.max(1, this.#slotBytes.length);
+    let bytes = this.#slotBytes[first - 1] ?? 0;
+    while (first > 1 && bytes + (this.#slotBytes[first - 2] ?? 0) <= this.#streamBytesMax) {
       first -= 1;
-      bytes += this.#bytes[first - 1] ?? 0;
+      bytes += this.#slotBytes[first - 1] ?? 0;
     }
     return first;
   }
 
-  async #read(which: number, count: number): Promise<void> {
-    const at = which % Math.max(1, this.#streams.length);
-    const reader = this.#streams[at];
+  async #read(streamIndex: number, count: number): Promise<void> {
+    const index = streamIndex % Math.max(1, this.#streams.length);
+    const reader = this.#streams[index];
     for (let i = 0; reader !== undefined && i < count; i += 1) {
       if (reader.next > this.#model.length) {
-        met.waited += 1;
+        coverage.waited += 1;
         return;
       }
       if (reader.next < this.#firstSlot) {
-        met.behind += 1;
-        this.#streams.splice(at, 1);
+        coverage.behind += 1;
+        this.#streams.splice(index, 1);
         const { next: slot } = reader;
         const firstSlot = this.#firstSlot;
         return expect(reader.stream.next()).rejects.toMatchObject({ slot, firstSlot });
@@ -141,8 +157,8 @@ class History {
       const { value } = await reader.stream.next();
       expect(value).toEqual(this.#model[reader.next - 1]);
       reader.next += 1;
-      met.read += 1;
-      if (value?.commands.length === 0) met.empty += 1;
+      coverage.read += 1;
+      if (value?.commands.length === 0) coverage.empty += 1;
     }
   }
 }
@@ -151,18 +167,18 @@ const bytesOf = (text: string): Uint8Array => Buffer.from(text);
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 test(
-  'a stream gives what was executed, or says that it is behind, whenever it is read',
+  'a stream yields exactly the executed slots, or fails once it has fallen too far behind',
   async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 6_000 }), steps, async (bytesMax, all) => {
-        const history = new History(bytesMax);
-        for (const each of all) await history.run(each);
-        await history.end();
+      fc.asyncProperty(fc.integer({ min: 1, max: 6_000 }), steps, async (bytesMax, sequence) => {
+        const tester = new StreamTester(bytesMax);
+        for (const nextStep of sequence) await tester.run(nextStep);
+        await tester.end();
       }),
       propertyRuns(941, 250),
     );
-    for (const [what, times] of Object.entries(met)) {
-      expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
+    for (const [name, times] of Object.entries(coverage)) {
+      expect(times, `occurrences of case "${name}"`).toBeGreaterThan(20);
     }
   },
   propertyTimeoutMs,

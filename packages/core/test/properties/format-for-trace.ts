@@ -1,23 +1,23 @@
+/** Formats messages, effects and records as single lines for the trace of a failed run. */
 import { formatBallot } from '../../src/paxos/ballot.ts';
 import { textOf } from '../paxos/fixture.ts';
 
-/** Anything of the protocol in one short line, for the story that a failure tells. */
-export function formatForTrace(thing: unknown): string {
-  if (Array.isArray(thing)) return `[${thing.map(formatForTrace).join(', ')}]`;
-  if (thing instanceof Uint8Array) return `${thing.length} B`;
-  if (thing instanceof Map) return formatForTrace([...thing]);
-  if (typeof thing !== 'object' || thing === null) return String(thing);
-  if (isBallot(thing)) return formatBallot(thing);
-  if (isValue(thing)) return `"${textOf(thing)}"`;
-  const { kind, ...rest } = thing as { readonly kind?: string };
+export function formatForTrace(item: unknown): string {
+  if (Array.isArray(item)) return `[${item.map(formatForTrace).join(', ')}]`;
+  if (item instanceof Uint8Array) return `${item.length} B`;
+  if (item instanceof Map) return formatForTrace([...item]);
+  if (typeof item !== 'object' || item === null) return String(item);
+  if (isBallot(item)) return formatBallot(item);
+  if (isValue(item)) return `"${textOf(item)}"`;
+  const { kind, ...rest } = item as { readonly kind?: string };
   const skipped = ['cookie', 'payload', 'membership', 'report'];
   const fields = Object.entries(rest).filter(([name]) => !skipped.includes(name));
-  const said = fields.map(([name, value]) => `${name} ${formatForTrace(value)}`).join(' ');
-  return kind === undefined ? `{${said}}` : `${kind} ${said}`;
+  const text = fields.map(([name, value]) => `${name} ${formatForTrace(value)}`).join(' ');
+  return kind === undefined ? `{${text}}` : `${kind} ${text}`;
 }
 
-const isBallot = (thing: object): thing is Parameters<typeof formatBallot>[0] =>
-  'configuration' in thing && 'round' in thing && 'proposer' in thing;
+const isBallot = (item: object): item is Parameters<typeof formatBallot>[0] =>
+  'configuration' in item && 'round' in item && 'proposer' in item;
 
-const isValue = (thing: object): thing is Parameters<typeof textOf>[0] =>
-  'bytes' in thing && 'checksum' in thing;
+const isValue = (item: object): item is Parameters<typeof textOf>[0] =>
+  'bytes' in item && 'checksum' in item;

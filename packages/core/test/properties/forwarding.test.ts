@@ -1,3 +1,4 @@
+/** Checks command forwarding from a follower to the leader over an unreliable network. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -19,7 +20,6 @@ const leader = 1;
 const self = 2;
 const epoch = 77;
 
-/** What callers, the network and the leader do, in any order. */
 type Action =
   | { readonly kind: 'propose'; readonly commands: number }
   | { readonly kind: 'pump'; readonly ms: number }
@@ -27,28 +27,28 @@ type Action =
   | { readonly kind: 'acknowledge' | 'elect' }
   | { readonly kind: 'take'; readonly commands: number };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const frame = fc.nat({ max: 5 });
 const count = fc.integer({ min: 1, max: 7 });
 const actions = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Action> }[]>(
-    { weight: 4, arbitrary: fc.record({ kind: one('propose'), commands: count }) },
-    { weight: 5, arbitrary: fc.record({ kind: one('pump'), ms: fc.nat({ max: 900 }) }) },
-    { weight: 10, arbitrary: fc.record({ kind: one('deliver'), frame }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('drop'), frame }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('repeat'), frame }) },
-    { weight: 4, arbitrary: fc.record({ kind: one('acknowledge') }) },
-    { weight: 3, arbitrary: fc.record({ kind: one('take'), commands: count }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('elect') }) },
+    { weight: 4, arbitrary: fc.record({ kind: literal('propose'), commands: count }) },
+    { weight: 5, arbitrary: fc.record({ kind: literal('pump'), ms: fc.nat({ max: 900 }) }) },
+    { weight: 10, arbitrary: fc.record({ kind: literal('deliver'), frame }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('drop'), frame }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('repeat'), frame }) },
+    { weight: 4, arbitrary: fc.record({ kind: literal('acknowledge') }) },
+    { weight: 3, arbitrary: fc.record({ kind: literal('take'), commands: count }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('elect') }) },
   ),
   { maxLength: 120, size: 'max' },
 );
 
-/** A follower, a leader and a network that loses, repeats and reorders. */
-class Stage {
+/** A follower and a leader, connected by a network that drops, duplicates and reorders frames. */
+class ForwardingFixture {
   readonly proposals = new ProposalQueue({ self, epoch, limits });
-  readonly intake = new ForwardQueue(limits);
-  /** By ballot, the sequences in the order in which its leader took them. */
+  readonly leaderQueue = new ForwardQueue(limits);
+  /** For each ballot's round, the sequences in the order in which the leader dequeued them. */
   readonly taken = new Map<number, number[]>();
   #frames: (ForwardMessage | ForwardAck)[] = [];
   #round = 1;
@@ -60,7 +60,7 @@ class Stage {
   });
 
   constructor() {
-    this.intake.setBallot(ballot(this.#round, leader));
+    this.leaderQueue.setBallot(ballot(this.#round, leader));
   }
 
   run(action: Action): void {
@@ -72,20 +72,20 @@ class Stage {
     }
     if (action.kind === 'pump') this.pump(action.ms);
     if (action.kind === 'deliver' || action.kind === 'drop' || action.kind === 'repeat') {
-      const place = action.frame % Math.max(1, this.#frames.length);
-      const frame = this.#frames[place];
+      const index = action.frame % Math.max(1, this.#frames.length);
+      const frame = this.#frames[index];
       if (frame === undefined) return;
-      if (action.kind !== 'repeat') this.#frames.splice(place, 1);
+      if (action.kind !== 'repeat') this.#frames.splice(index, 1);
       if (action.kind !== 'drop') this.#deliver(frame);
     }
     if (action.kind === 'acknowledge') this.acknowledge();
     if (action.kind === 'take') this.take(action.commands);
     if (action.kind === 'elect') {
       this.#round += 1;
-      this.intake.setBallot(ballot(this.#round, leader));
-      assert.equal(this.intake.isEmpty, true);
+      this.leaderQueue.setBallot(ballot(this.#round, leader));
+      assert.equal(this.leaderQueue.isEmpty, true);
     }
-    expect(this.intake.bytes).toBeLessThanOrEqual(limits.forwardedBytesMax);
+    expect(this.leaderQueue.bytes).toBeLessThanOrEqual(limits.forwardedBytesMax);
   }
 
   pump(ms: number): void {
@@ -94,17 +94,17 @@ class Stage {
   }
 
   acknowledge(): void {
-    this.intake.sendAcks((to, message) => {
+    this.leaderQueue.sendAcks((to, message) => {
       assert.equal(to, self);
       this.#frames.push(message as ForwardAck);
     });
   }
 
   take(commandsMax: number): void {
-    const of = this.#round;
-    const sequences = this.taken.get(of) ?? [];
-    this.taken.set(of, sequences);
-    const segments = this.intake.take(commandsMax, 1e6).map((bytes) => checkSegment(bytes));
+    const round = this.#round;
+    const sequences = this.taken.get(round) ?? [];
+    this.taken.set(round, sequences);
+    const segments = this.leaderQueue.take(commandsMax, 1e6).map((bytes) => checkSegment(bytes));
     const total = segments.reduce((sum, s) => sum + s.count, 0);
     assert.equal(total <= commandsMax || segments.length === 1, true);
     for (const { origin, firstSequence, count: n, ...header } of segments) {
@@ -113,7 +113,7 @@ class Stage {
     }
   }
 
-  /** Everything arrives from now on. */
+  /** Runs without faults for long enough to drain the queues. */
   settle(): void {
     for (let turn = 0; turn < 400; turn += 1) {
       this.pump(300);
@@ -124,34 +124,34 @@ class Stage {
   }
 
   #deliver(frame: ForwardMessage | ForwardAck): void {
-    if (frame.kind === 'forward') this.intake.onForward(self, frame);
+    if (frame.kind === 'forward') this.leaderQueue.onForward(self, frame);
     else this.#forwarder.onAck(frame, this.#nowMs);
   }
 }
 
 test(
-  'whatever the network does, a command is handed out once, and in order in each ballot',
+  'the leader receives each command at most once, and in order within a ballot',
   () => {
     fc.assert(
-      fc.property(actions, (all) => {
-        const stage = new Stage();
-        for (const action of all) stage.run(action);
-        stage.settle();
-        const handed = [...stage.taken.values()].flat();
-        // No ballot was executed, so nothing may be sent a second time: each at most once at all.
-        assert.equal(new Set(handed).size, handed.length);
-        for (const sequences of stage.taken.values()) {
+      fc.property(actions, (history) => {
+        const fixture = new ForwardingFixture();
+        for (const action of history) fixture.run(action);
+        fixture.settle();
+        const received = [...fixture.taken.values()].flat();
+        // No batch of a higher ballot was executed, so no command may be sent in a second ballot.
+        assert.equal(new Set(received).size, received.length);
+        for (const sequences of fixture.taken.values()) {
           assert.deepEqual(
             sequences,
             sequences.toSorted((a, b) => a - b),
           );
         }
-        // What has not left for an earlier ballot is there in the end.
-        assert.equal(stage.proposals.queuedCount, 0);
-        if (stage.taken.size === 1 && !all.some((a) => a.kind === 'elect')) {
+        // Every command was eventually sent. Without an election, all of them must have arrived.
+        assert.equal(fixture.proposals.queuedCount, 0);
+        if (fixture.taken.size === 1 && !history.some((a) => a.kind === 'elect')) {
           assert.deepEqual(
-            handed,
-            Array.from({ length: stage.proposed }, (_, i) => i + 1),
+            received,
+            Array.from({ length: fixture.proposed }, (_, i) => i + 1),
           );
         }
       }),

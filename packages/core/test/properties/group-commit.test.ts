@@ -1,3 +1,4 @@
+/** Checks that `GroupCommit` sends messages in order, and only once their records are durable. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type RslError, StorageError } from '../../src/errors/errors.ts';
@@ -13,47 +14,47 @@ type Action =
   | {
       readonly kind: 'add';
       readonly records: number;
-      readonly then: number;
+      readonly sends: number;
       readonly is2b: boolean;
     }
   | { readonly kind: 'flush' | 'complete' | 'wait' | 'fail' };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const actions = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Action> }[]>(
     {
       weight: 8,
       arbitrary: fc.record({
-        kind: one('add'),
+        kind: literal('add'),
         records: fc.nat({ max: 2 }),
-        then: fc.nat({ max: 2 }),
+        sends: fc.nat({ max: 2 }),
         is2b: fc.boolean(),
       }),
     },
-    { weight: 5, arbitrary: fc.record({ kind: one('flush') }) },
-    { weight: 5, arbitrary: fc.record({ kind: one('complete') }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('wait') }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('fail') }) },
+    { weight: 5, arbitrary: fc.record({ kind: literal('flush') }) },
+    { weight: 5, arbitrary: fc.record({ kind: literal('complete') }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('wait') }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('fail') }) },
   ),
   { maxLength: 60, size: 'max' },
 );
 
 const unused = (): never => {
-  throw new Error('not used here');
+  throw new Error('this LogStore method should not be called');
 };
 
-/** Everything that was added, and what of it the log has said to be durable. */
-class Stage {
+/** A `GroupCommit` over a fake log whose appends stay pending until a `complete` action. */
+class GroupCommitTester {
   readonly #appends: { records: readonly LogRecord[]; done: (error?: RslError) => void }[] = [];
   readonly #appended: LogRecord[] = [];
   readonly #added: LogRecord[] = [];
-  /** So many records are durable. */
-  #durable = 0;
-  #number = 0;
+  /** The number of durable records. */
+  #durableCount = 0;
+  #lastSendNumber = 0;
   #hasFailed = false;
   readonly failures: RslError[] = [];
-  /** What may leave, in order, with the count of records that must be durable first. */
-  readonly #held: { readonly number: number; readonly after: number; readonly is2b: boolean }[] =
+  /** Every send in order, with the number of records that must be durable before it is sent. */
+  readonly #sends: { readonly number: number; readonly after: number; readonly is2b: boolean }[] =
     [];
   readonly revealed: number[] = [];
   readonly #waiters: { readonly after: number; done: boolean }[] = [];
@@ -83,15 +84,15 @@ class Stage {
       const waiter = { after: this.#added.length, done: false };
       this.#waiters.push(waiter);
       this.#commit.whenDurable(() => {
-        expect(this.#durable, 'durable').toBeGreaterThanOrEqual(waiter.after);
-        expect(waiter.done, 'once').toBe(false);
+        expect(this.#durableCount, 'durable records').toBeGreaterThanOrEqual(waiter.after);
+        expect(waiter.done, 'callback already ran').toBe(false);
         waiter.done = true;
       });
     }
     if (action.kind === 'fail') this.#fail();
   }
 
-  /** Everything becomes durable, unless the log has failed. */
+  /** Completes all appends and, unless the log has failed, checks that nothing is outstanding. */
   end(): void {
     this.#flush();
     while (this.#appends.length > 0) this.#complete();
@@ -99,15 +100,15 @@ class Stage {
     expect(this.#appended).toEqual(this.#added);
     expect(this.#commit.pendingBytes).toBe(0);
     expect(this.#waiters.every((w) => w.done)).toBe(true);
-    // A later watermark stands for an earlier one; nothing else may be left out.
-    const others = this.#held.filter((h) => !h.is2b).map((h) => h.number);
-    expect(this.revealed.filter((n) => others.includes(n))).toEqual(others);
-    const watermarks = this.#held.filter((h) => h.is2b).map((h) => h.number);
+    // A 2b may be omitted if a later one supersedes it. Every other message must be sent.
+    const otherSends = this.#sends.filter((entry) => !entry.is2b).map((entry) => entry.number);
+    expect(this.revealed.filter((n) => otherSends.includes(n))).toEqual(otherSends);
+    const watermarks = this.#sends.filter((entry) => entry.is2b).map((entry) => entry.number);
     if (watermarks.length > 0) expect(this.revealed).toContain(watermarks.at(-1));
   }
 
-  /** Each send carries its number as its receiver, so that it is known again. */
-  #add({ records, then, is2b }: Extract<Action, { kind: 'add' }>): void {
+  /** Each send is tagged with a number: in `through` for a 2b, and in the recipient otherwise. */
+  #add({ records, sends: sendCount, is2b }: Extract<Action, { kind: 'add' }>): void {
     const added = Array.from({ length: records }, (): LogRecord => {
       const slot = this.#added.length + 1;
       const vote = { ballot: ballot(1, 1), value: batch(`v${slot}`) };
@@ -115,12 +116,12 @@ class Stage {
       this.#added.push(record);
       return record;
     });
-    const sends = Array.from({ length: then }, () => {
-      this.#number += 1;
-      this.#held.push({ number: this.#number, after: this.#added.length, is2b });
-      // All watermarks are for one leader: the same receiver, a higher slot.
-      const message = is2b ? phase2b(ballot(1, 1), this.#number) : phase1a(ballot(1, 1));
-      return { to: is2b ? 0 : this.#number, message } as const;
+    const sends = Array.from({ length: sendCount }, () => {
+      this.#lastSendNumber += 1;
+      this.#sends.push({ number: this.#lastSendNumber, after: this.#added.length, is2b });
+      // All 2b messages go to the same leader, with rising watermarks.
+      const message = is2b ? phase2b(ballot(1, 1), this.#lastSendNumber) : phase1a(ballot(1, 1));
+      return { to: is2b ? 0 : this.#lastSendNumber, message } as const;
     });
     this.#commit.add(added, sends as Parameters<GroupCommit['add']>[1]);
   }
@@ -128,14 +129,14 @@ class Stage {
   #flush(): void {
     const before = this.#appends.length;
     this.#commit.flush();
-    expect(this.#appends.length - before, 'one append for a turn').toBeLessThanOrEqual(1);
+    expect(this.#appends.length - before, 'appends per flush').toBeLessThanOrEqual(1);
     for (const { records } of this.#appends.slice(before)) this.#appended.push(...records);
   }
 
   #complete(): void {
     const append = this.#appends.shift();
     if (append === undefined) return;
-    if (!this.#hasFailed) this.#durable += append.records.length;
+    if (!this.#hasFailed) this.#durableCount += append.records.length;
     append.done(this.#hasFailed ? failure : undefined);
   }
 
@@ -144,26 +145,26 @@ class Stage {
   }
 
   #onRevealed(number: number): void {
-    expect(this.#hasFailed, 'nothing leaves after a failure').toBe(false);
-    const held = this.#held.find((h) => h.number === number);
-    expect(held?.after ?? Infinity, `send ${number}`).toBeLessThanOrEqual(this.#durable);
-    // A watermark may leave in the place of an earlier one of its turn.
-    const alike = this.revealed.filter((n) => this.#held[n - 1]?.is2b === held?.is2b);
-    expect(alike.at(-1) ?? 0, 'in order').toBeLessThan(number);
+    expect(this.#hasFailed, 'sent after a log failure').toBe(false);
+    const send = this.#sends.find((entry) => entry.number === number);
+    expect(send?.after ?? Infinity, `send ${number}`).toBeLessThanOrEqual(this.#durableCount);
+    // Order holds only within a kind, because a 2b may take the place of an earlier 2b.
+    const sameKind = this.revealed.filter((n) => this.#sends[n - 1]?.is2b === send?.is2b);
+    expect(sameKind.at(-1) ?? 0, 'previous send of this kind').toBeLessThan(number);
     this.revealed.push(number);
   }
 }
 
-const failure = new StorageError('RSL_STORAGE_FAILED', 'the medium is gone');
+const failure = new StorageError('RSL_STORAGE_FAILED', 'injected disk failure');
 
 test(
-  'what a write reveals leaves in order, and only when that write and all before it are durable',
+  'sends messages in order, and only once their write and all earlier writes are durable',
   () => {
     fc.assert(
-      fc.property(actions, (all) => {
-        const stage = new Stage();
-        for (const action of all) stage.run(action);
-        stage.end();
+      fc.property(actions, (sequence) => {
+        const tester = new GroupCommitTester();
+        for (const action of sequence) tester.run(action);
+        tester.end();
       }),
       propertyRuns(721, 1_000),
     );

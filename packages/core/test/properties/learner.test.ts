@@ -1,3 +1,4 @@
+/** Compares the learner with a model of when a slot is proven to be decided. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { test } from 'vitest';
@@ -11,86 +12,87 @@ import type { Vote } from '../../src/paxos/vote.ts';
 import { ballot, batch, group, stop } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
-const slots = 12;
+const slotCount = 12;
 const stopSlot = 10;
-/** What is decided; votes of other ballots than those that decided it may be anything. */
+/** The decided value of a slot. Votes in ballots that did not decide it may hold anything. */
 const decidedIn = (slot: Slot): Value => (slot === stopSlot ? stop : batch(`v${slot}`));
 
 type Action =
   | { readonly kind: 'decide'; readonly slot: Slot }
   | { readonly kind: 'vote'; readonly slot: Slot; readonly round: number }
-  | { readonly kind: 'hear'; readonly round: number; readonly through: Slot }
-  | { readonly kind: 'hear-through'; readonly slot: Slot };
+  | { readonly kind: 'leader-decided'; readonly round: number; readonly through: Slot }
+  | { readonly kind: 'decided-hint'; readonly slot: Slot };
 
-const slot = fc.integer({ min: 1, max: slots });
+const slot = fc.integer({ min: 1, max: slotCount });
 const round = fc.integer({ min: 1, max: 4 });
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const actions = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Action> }[]>(
-    { weight: 3, arbitrary: fc.record({ kind: one('decide'), slot }) },
-    { weight: 8, arbitrary: fc.record({ kind: one('vote'), slot, round }) },
-    { weight: 3, arbitrary: fc.record({ kind: one('hear'), round, through: slot }) },
-    { weight: 1, arbitrary: fc.record({ kind: one('hear-through'), slot }) },
+    { weight: 3, arbitrary: fc.record({ kind: literal('decide'), slot }) },
+    { weight: 8, arbitrary: fc.record({ kind: literal('vote'), slot, round }) },
+    { weight: 3, arbitrary: fc.record({ kind: literal('leader-decided'), round, through: slot }) },
+    { weight: 1, arbitrary: fc.record({ kind: literal('decided-hint'), slot }) },
   ),
   { maxLength: 50, size: 'max' },
 );
 
-const baseOf = (of: Ballot): Slot => of.round * 2 - 1;
+const baseOf = (leaderBallot: Ballot): Slot => leaderBallot.round * 2 - 1;
 
-/** P7, P8, P11 and R9 by the letter, from everything that was ever said. */
+/** Derives the slots that must be dispatched from the full history of inputs. */
 class Model {
   readonly learned = new Map<Slot, Value>();
   readonly votes = new Map<Slot, Vote>();
-  readonly words: { readonly ballot: Ballot; readonly through: Slot }[] = [];
-  known: Slot = 0;
-  readonly released: Slot[] = [];
+  /** Every `decidedThrough` that a leader has announced. */
+  readonly announcements: { readonly ballot: Ballot; readonly through: Slot }[] = [];
+  knownThrough: Slot = 0;
+  readonly dispatched: Slot[] = [];
 
-  release(): void {
-    for (let next = 1 + this.released.length; this.isProved(next); next += 1) {
-      if (this.released.includes(stopSlot)) return;
-      this.released.push(next);
+  dispatch(): void {
+    for (let next = 1 + this.dispatched.length; this.isProved(next); next += 1) {
+      if (this.dispatched.includes(stopSlot)) return;
+      this.dispatched.push(next);
     }
   }
 
-  isProved(at: Slot): boolean {
-    if (this.learned.has(at)) return true;
-    const vote = this.votes.get(at);
-    const highest = this.words.reduce(
+  isProved(slot: Slot): boolean {
+    if (this.learned.has(slot)) return true;
+    const vote = this.votes.get(slot);
+    const highest = this.announcements.reduce(
       (a, { ballot: b }) => (compareBallots(a, b) >= 0 ? a : b),
       zeroBallot,
     );
-    if (vote === undefined || !sameBallot(vote.ballot, highest) || at < baseOf(highest))
+    if (vote === undefined || !sameBallot(vote.ballot, highest) || slot < baseOf(highest))
       return false;
-    return this.words.some((w) => sameBallot(w.ballot, highest) && w.through >= at);
+    return this.announcements.some((a) => sameBallot(a.ballot, highest) && a.through >= slot);
   }
 }
 
 test(
-  'a slot is released when it is learned, or its vote is of the ballot whose leader says so',
+  'dispatches a slot once it is learned, or its vote’s own leader announces it as decided',
   () => {
     fc.assert(
-      fc.property(actions, (all) => {
+      fc.property(actions, (sequence) => {
         const executor = new Executor(group(3), 0);
         const learner = new Learner(executor, new Map(), 1e6);
         const model = new Model();
         const out = new Outbox();
-        for (const action of all) {
-          take(action, learner, model);
+        for (const action of sequence) {
+          applyAction(action, learner, model);
           learner.dispatchDecided(model.votes, out);
-          model.release();
-          const released = out.drain().flatMap((e) => (e.kind === 'execute' ? [e] : []));
-          const before = model.released.length - released.length;
+          model.dispatch();
+          const executed = out.drain().flatMap((e) => (e.kind === 'execute' ? [e] : []));
+          const before = model.dispatched.length - executed.length;
           assert.deepEqual(
-            released.map((e) => e.slot),
-            model.released.slice(before),
+            executed.map((e) => e.slot),
+            model.dispatched.slice(before),
           );
-          for (const { slot: at, value } of released) assert.deepEqual(value, decidedIn(at));
-          assert.equal(learner.dispatchedThrough, model.released.length);
+          for (const { slot, value } of executed) assert.deepEqual(value, decidedIn(slot));
+          assert.equal(learner.dispatchedThrough, model.dispatched.length);
           assert.equal(
             executor.stoppedAt,
-            model.released.includes(stopSlot) ? stopSlot : undefined,
+            model.dispatched.includes(stopSlot) ? stopSlot : undefined,
           );
-          expectKnowledge(learner, model);
+          expectSameState(learner, model);
         }
       }),
       propertyRuns(121, 300),
@@ -99,41 +101,42 @@ test(
   propertyTimeoutMs,
 );
 
-function take(action: Action, learner: Learner, model: Model): void {
+function applyAction(action: Action, learner: Learner, model: Model): void {
   if (action.kind === 'decide') {
     model.learned.set(action.slot, decidedIn(action.slot));
-    model.known = Math.max(model.known, action.slot);
+    model.knownThrough = Math.max(model.knownThrough, action.slot);
     learner.decide(action.slot, decidedIn(action.slot));
   }
   if (action.kind === 'vote') {
-    const at = ballot(action.round, 1);
+    const leaderBallot = ballot(action.round, 1);
     const before = model.votes.get(action.slot);
-    if (before !== undefined && compareBallots(before.ballot, at) > 0) return;
+    if (before !== undefined && compareBallots(before.ballot, leaderBallot) > 0) return;
     if (action.slot <= learner.dispatchedThrough) return;
-    // Before its base a ballot has decided nothing: what it votes for there is no evidence.
-    const value = action.slot < baseOf(at) ? batch('no evidence') : decidedIn(action.slot);
-    model.votes.set(action.slot, { ballot: at, value });
+    // A ballot decides nothing below its base, so a vote there must never be dispatched.
+    const value =
+      action.slot < baseOf(leaderBallot) ? batch('no evidence') : decidedIn(action.slot);
+    model.votes.set(action.slot, { ballot: leaderBallot, value });
   }
-  if (action.kind === 'hear') {
-    const at = ballot(action.round, 1);
-    model.words.push({ ballot: at, through: action.through });
-    model.known = Math.max(model.known, action.through);
-    learner.onLeaderDecided(at, baseOf(at), action.through);
+  if (action.kind === 'leader-decided') {
+    const leaderBallot = ballot(action.round, 1);
+    model.announcements.push({ ballot: leaderBallot, through: action.through });
+    model.knownThrough = Math.max(model.knownThrough, action.through);
+    learner.onLeaderDecided(leaderBallot, baseOf(leaderBallot), action.through);
   }
-  if (action.kind === 'hear-through') {
-    model.known = Math.max(model.known, action.slot);
+  if (action.kind === 'decided-hint') {
+    model.knownThrough = Math.max(model.knownThrough, action.slot);
     learner.noteDecidedThrough(action.slot);
   }
 }
 
-function expectKnowledge(learner: Learner, model: Model): void {
-  const isVoid = (at: Slot): boolean => model.released.includes(stopSlot) && at > stopSlot;
-  assert.equal(learner.knownThrough, model.known);
-  for (let at = 1; at <= slots; at += 1) {
-    if (isVoid(at)) continue;
-    const isReleased = at <= model.released.length;
-    assert.equal(learner.isDecided(at), isReleased || model.learned.has(at), `slot ${at}`);
-    if (learner.isDecided(at)) assert.deepEqual(learner.valueOf(at), decidedIn(at));
-    assert.equal(learner.undispatched.has(at), !isReleased && model.learned.has(at));
+function expectSameState(learner: Learner, model: Model): void {
+  const isVoid = (slot: Slot): boolean => model.dispatched.includes(stopSlot) && slot > stopSlot;
+  assert.equal(learner.knownThrough, model.knownThrough);
+  for (let slot = 1; slot <= slotCount; slot += 1) {
+    if (isVoid(slot)) continue;
+    const isDispatched = slot <= model.dispatched.length;
+    assert.equal(learner.isDecided(slot), isDispatched || model.learned.has(slot), `slot ${slot}`);
+    if (learner.isDecided(slot)) assert.deepEqual(learner.valueOf(slot), decidedIn(slot));
+    assert.equal(learner.undispatched.has(slot), !isDispatched && model.learned.has(slot));
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * A cluster of `MultiPaxos` replicas with in-memory logs and an in-memory network. Every effect is
+ * traced and checked against the oracle.
+ */
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { Input } from '../../src/paxos/input.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
@@ -14,8 +18,8 @@ import { check } from './paxos-oracle.ts';
 import { EffectChecker } from './effect-checker.ts';
 import { formatForTrace } from './format-for-trace.ts';
 
-type Persist = Extract<Effect, { kind: 'persist' }>;
-type Serve = Extract<Effect, { kind: 'serve' }>;
+type PersistEffect = Extract<Effect, { kind: 'persist' }>;
+type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
 export interface InFlightMessage {
   readonly from: ReplicaId;
@@ -23,43 +27,42 @@ export interface InFlightMessage {
   readonly message: Message;
 }
 
-/** One replica with its medium: a list of records, and of writes that are under way. */
-class Node {
+/** One replica, with its durable records and its pending writes. */
+class ModelNode {
   readonly disk: LogRecord[] = [];
   readonly unreadable = new Set<LogRecord>();
-  writes: { readonly persist: Persist; readonly firstSlot: Slot }[] = [];
+  writes: { readonly persist: PersistEffect; readonly firstSlot: Slot }[] = [];
   replica: MultiPaxos | undefined;
   firstSlot: Slot = 1;
   durableFirstSlot: Slot = 1;
   dispatched: Slot = 0;
   readonly texts: string[] = [];
-  /** What must be in a read's answer: everything that anybody had executed when it was asked. */
+  /** For each pending read, the highest slot that any replica had executed when the read began. */
   readonly reads = new Map<number, Slot>();
 }
 
-/** Pure replicas, their mail and their media; every step is written down and watched. */
 export class ModelCluster {
-  readonly nodes = new Map<ReplicaId, Node>();
+  readonly nodes = new Map<ReplicaId, ModelNode>();
   readonly checker: EffectChecker;
   readonly trace: string[] = [];
   inFlight: InFlightMessage[] = [];
   nowMs = 0;
-  #reads = 0;
-  readonly #tuning: SettingsOverrides;
+  #lastReadId = 0;
+  readonly #overrides: SettingsOverrides;
   readonly #voters: number;
 
-  constructor(voters: number, tuning: SettingsOverrides) {
-    this.#tuning = tuning;
+  constructor(voters: number, overrides: SettingsOverrides) {
+    this.#overrides = overrides;
     this.#voters = voters;
     const ids = Array.from({ length: voters }, (_, i) => i + 1);
     this.checker = new EffectChecker(ids);
-    for (const id of ids) this.nodes.set(id, new Node());
+    for (const id of ids) this.nodes.set(id, new ModelNode());
     for (const id of ids) this.start(id);
   }
 
-  node(id: ReplicaId): Node {
+  node(id: ReplicaId): ModelNode {
     const node = this.nodes.get(id);
-    if (node === undefined) throw new Error(`nobody is ${id}`);
+    if (node === undefined) throw new Error(`there is no replica ${id}`);
     return node;
   }
 
@@ -71,17 +74,17 @@ export class ModelCluster {
     const node = this.node(id);
     if (node.replica === undefined) return [];
     const effects = node.replica.step(input, this.nowMs);
-    for (const effect of effects) this.#take(id, node, effect);
+    for (const effect of effects) this.#perform(id, node, effect);
     return effects;
   }
 
-  /** The oldest write is durable, and what waited for it leaves. */
+  /** Makes the oldest pending write durable and sends its messages. */
   sync(id: ReplicaId): void {
     const node = this.node(id);
     const write = node.writes.shift();
     if (write === undefined || node.replica === undefined) return;
-    this.trace.push(`  ${id} has on its medium: ${formatForTrace(write.persist.records)}`);
-    this.#keep(id, write);
+    this.trace.push(`  ${id} synced ${formatForTrace(write.persist.records)}`);
+    this.#makeDurable(id, write);
     this.checker.onSentAfterPersist(id, write.persist.then);
     for (const { to, message } of write.persist.then) {
       if (to === id) this.step(id, { kind: 'message', from: id, message });
@@ -89,45 +92,45 @@ export class ModelCluster {
     }
   }
 
-  deliver(letter: InFlightMessage): void {
-    this.trace.push(`${letter.from} ▸ ${letter.to}: ${formatForTrace(letter.message)}`);
-    this.step(letter.to, { kind: 'message', from: letter.from, message: letter.message });
+  deliver(envelope: InFlightMessage): void {
+    this.trace.push(`${envelope.from} ▸ ${envelope.to}: ${formatForTrace(envelope.message)}`);
+    this.step(envelope.to, { kind: 'message', from: envelope.from, message: envelope.message });
   }
 
-  /** Of what was under way the first `kept` writes are on the medium, and nobody was told. */
-  crash(id: ReplicaId, kept: number, loses: boolean): void {
+  /** The first `writesKept` pending writes reach the disk, but their messages are never sent. */
+  crash(id: ReplicaId, writesKept: number, losesVote: boolean): void {
     const node = this.node(id);
     if (node.replica === undefined) return;
-    for (const write of node.writes.slice(0, kept)) this.#keep(id, write);
+    for (const write of node.writes.slice(0, writesKept)) this.#makeDurable(id, write);
     node.writes = [];
     node.replica = undefined;
     node.firstSlot = node.durableFirstSlot;
     this.trace.push(`${id} crashes with ${formatForTrace(node.disk)}`);
-    if (loses) this.#loseVote(id, node);
+    if (losesVote) this.#loseVote(id, node);
   }
 
-  /** Begins again with what the log gives back. */
+  /** Starts the replica from the state recovered from its log. */
   start(id: ReplicaId): void {
     const node = this.node(id);
     if (node.replica !== undefined) return;
-    const restored = this.#restored(node);
+    const restored = this.#recover(node);
     node.dispatched = restored.decidedThrough;
     node.reads.clear();
     this.trace.push(`${id} starts, decided through ${restored.decidedThrough}`);
-    const settings = settingsOf(id, this.#tuning);
+    const settings = settingsOf(id, this.#overrides);
     node.replica = new MultiPaxos(group(this.#voters), restored, settings, this.nowMs);
   }
 
   read(id: ReplicaId): void {
     const node = this.node(id);
     if (node.replica === undefined) return;
-    this.#reads += 1;
+    this.#lastReadId += 1;
     const executed = [...this.nodes.values()].map((n) => n.replica?.view.executedThrough ?? 0);
-    node.reads.set(this.#reads, Math.max(...executed));
-    this.step(id, { kind: 'read', read: this.#reads });
+    node.reads.set(this.#lastReadId, Math.max(...executed));
+    this.step(id, { kind: 'read', read: this.#lastReadId });
   }
 
-  #restored(node: Node): RestoredState {
+  #recover(node: ModelNode): RestoredState {
     const intact = node.disk.filter((record) => !node.unreadable.has(record));
     const restored = restoreFromRecords(intact, node.firstSlot);
     const lost = new Map<Slot, Ballot>();
@@ -135,7 +138,7 @@ export class ModelCluster {
     for (const record of node.disk) {
       if (record.kind !== 'vote' || record.slot <= restored.decidedThrough) continue;
       if (restored.decided.has(record.slot)) continue;
-      // An older vote never stands in for one that cannot be read (S3); a newer one does.
+      // Only a newer vote can replace an unreadable one. An older vote must not.
       if (!node.unreadable.has(record)) lost.delete(record.slot);
       else lost.set(record.slot, record.vote.ballot);
     }
@@ -143,15 +146,15 @@ export class ModelCluster {
     return { ...restored, votes, lost };
   }
 
-  #keep(id: ReplicaId, { persist, firstSlot }: Node['writes'][number]): void {
+  #makeDurable(id: ReplicaId, { persist, firstSlot }: ModelNode['writes'][number]): void {
     const node = this.node(id);
     for (const record of persist.records) this.checker.oracle.onDurable(id, record);
     node.disk.push(...persist.records);
     node.durableFirstSlot = Math.max(node.durableFirstSlot, firstSlot);
   }
 
-  /** The newest vote that nothing on this medium says to be decided can no longer be read. */
-  #loseVote(id: ReplicaId, node: Node): void {
+  /** Makes the newest vote unreadable, unless the log records its slot as decided. */
+  #loseVote(id: ReplicaId, node: ModelNode): void {
     const { decidedThrough, decided } = this.checker.oracle.acceptor(id);
     const vote = node.disk.findLast((r) => r.kind === 'vote' && !node.unreadable.has(r));
     if (vote?.kind !== 'vote' || vote.slot <= decidedThrough || decided.has(vote.slot)) return;
@@ -160,7 +163,7 @@ export class ModelCluster {
     node.unreadable.add(vote);
   }
 
-  #take(id: ReplicaId, node: Node, effect: Effect): void {
+  #perform(id: ReplicaId, node: ModelNode, effect: Effect): void {
     this.trace.push(`  ${id}: ${formatForTrace(effect)}`);
     this.checker.onEffect(id, effect, node.dispatched);
     if (effect.kind === 'persist') {
@@ -175,20 +178,24 @@ export class ModelCluster {
     } else if (effect.kind === 'serve') {
       this.#serve(id, node, effect);
     } else if (effect.kind === 'read-ready') {
-      const floor = node.reads.get(effect.read);
+      const requiredSlot = node.reads.get(effect.read);
       const executed = node.replica?.view.executedThrough ?? 0;
-      check(floor !== undefined, () => `${id} answers a read twice, or one of an earlier life`);
       check(
-        executed >= (floor ?? 0),
-        () => `Q1: ${id} reads at ${executed}, ${floor} was executed`,
+        requiredSlot !== undefined,
+        () => `replica ${id} served a read twice or after a restart`,
+      );
+      check(
+        executed >= (requiredSlot ?? 0),
+        () =>
+          `Q1: replica ${id} served a read at slot ${executed}, but ${requiredSlot} was executed`,
       );
       node.reads.delete(effect.read);
     } else if (effect.kind === 'alarm') {
-      throw new Error(`${id} alarms: ${effect.reason}`);
+      throw new Error(`replica ${id} raised an alarm: ${effect.reason}`);
     }
   }
 
-  #serve(id: ReplicaId, node: Node, serve: Serve): void {
+  #serve(id: ReplicaId, node: ModelNode, serve: ServeEffect): void {
     const { to, fromSlot, through, bytesMax, firstSlot, decidedThrough } = serve;
     const pending = node.writes.flatMap((write) => write.persist.records);
     const intact = [...node.disk, ...pending].filter((record) => !node.unreadable.has(record));
@@ -197,7 +204,7 @@ export class ModelCluster {
     let bytes = 0;
     for (let slot = fromSlot; slot <= through; slot += 1) {
       const value = log.get(slot);
-      if (value === undefined) throw new Error(`${id} serves slot ${slot}, which it does not have`);
+      if (value === undefined) throw new Error(`replica ${id} cannot serve missing slot ${slot}`);
       bytes += value.bytes.length;
       if (values.length > 0 && bytes > bytesMax) break;
       values.push(value);

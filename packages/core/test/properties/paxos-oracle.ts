@@ -1,3 +1,7 @@
+/**
+ * An omniscient observer of every durable record and every proposal. From those alone it computes
+ * which values are decided and whether a proposal is safe (`ShowsSafeAt` in Lamport's proof).
+ */
 import { type Ballot, compareBallots, formatBallot, zeroBallot } from '../../src/paxos/ballot.ts';
 import type { LogRecord } from '../../src/paxos/log-record.ts';
 import type { ReplicaId } from '../../src/paxos/membership.ts';
@@ -6,46 +10,41 @@ import { sameValue, type Value } from '../../src/paxos/value.ts';
 import type { Vote } from '../../src/paxos/vote.ts';
 import { textOf } from '../paxos/fixture.ts';
 
-/** What one acceptor has ever made durable. */
-interface Acceptance {
+/** Everything that one acceptor has ever made durable. */
+interface DurableState {
   promised: Ballot;
   readonly votes: Map<Slot, Vote[]>;
   readonly decided: Map<Slot, Value>;
   decidedThrough: Slot;
 }
 
-export function check(holds: boolean, what: () => string): void {
-  if (!holds) throw new Error(what());
+export function check(condition: boolean, describeFailure: () => string): void {
+  if (!condition) throw new Error(describeFailure());
 }
 
-const about = (ballot: Ballot, slot: Slot, value: Value): string =>
+const formatProposal = (ballot: Ballot, slot: Slot, value: Value): string =>
   `${formatBallot(ballot)} slot ${slot} "${textOf(value)}"`;
 
-/**
- * What an observer knows who sees every medium and every proposal: from that alone it computes
- * what is decided, and whether a proposal was allowed ("ShowsSafeAt" in Lamport's proof).
- */
 export class PaxosOracle {
   readonly decided = new Map<Slot, Value>();
-  readonly #quorum: number;
-  readonly #acceptors = new Map<ReplicaId, Acceptance>();
+  readonly #quorumSize: number;
+  readonly #acceptors = new Map<ReplicaId, DurableState>();
   readonly #proposed = new Map<string, Value>();
 
   constructor(ids: readonly ReplicaId[]) {
-    this.#quorum = Math.floor(ids.length / 2) + 1;
+    this.#quorumSize = Math.floor(ids.length / 2) + 1;
     for (const id of ids) {
       const empty = { promised: zeroBallot, votes: new Map(), decided: new Map() };
       this.#acceptors.set(id, { ...empty, decidedThrough: 0 });
     }
   }
 
-  acceptor(id: ReplicaId): Acceptance {
+  acceptor(id: ReplicaId): DurableState {
     const acceptor = this.#acceptors.get(id);
-    if (acceptor === undefined) throw new Error(`nobody is ${id}`);
+    if (acceptor === undefined) throw new Error(`there is no replica ${id}`);
     return acceptor;
   }
 
-  /** All slots up to `through` are decided. */
   isDecidedThrough(through: Slot): boolean {
     for (let slot = 1; slot <= through; slot += 1) if (!this.decided.has(slot)) return false;
     return true;
@@ -62,92 +61,111 @@ export class PaxosOracle {
 
   onProposed(ballot: Ballot, slot: Slot, value: Value): void {
     const key = `${formatBallot(ballot)} ${slot}`;
-    const before = this.#proposed.get(key);
-    if (before !== undefined) {
-      const same = sameValue(before, value);
-      check(same, () => `P3: a second value, ${about(ballot, slot, value)}, "${textOf(before)}"`);
+    const previous = this.#proposed.get(key);
+    if (previous !== undefined) {
+      const isSame = sameValue(previous, value);
+      check(
+        isSame,
+        () => `P3: proposed ${formatProposal(ballot, slot, value)} after "${textOf(previous)}"`,
+      );
       return;
     }
     this.#proposed.set(key, value);
     check(
       this.#isSafe(ballot, slot, value),
-      () => `P4: not allowed: ${about(ballot, slot, value)}`,
+      () => `P4: unsafe proposal ${formatProposal(ballot, slot, value)}`,
     );
   }
 
-  onDurable(by: ReplicaId, record: LogRecord): void {
-    const own = this.acceptor(by);
+  onDurable(acceptorId: ReplicaId, record: LogRecord): void {
+    const state = this.acceptor(acceptorId);
     if (record.kind === 'promise') {
-      const above = compareBallots(record.ballot, own.promised) > 0;
-      check(above, () => `P1: ${by} promises ${formatBallot(record.ballot)} after a higher one`);
-      own.promised = record.ballot;
+      const isHigher = compareBallots(record.ballot, state.promised) > 0;
+      check(
+        isHigher,
+        () =>
+          `P1: replica ${acceptorId} did not raise its promise with ${formatBallot(record.ballot)}`,
+      );
+      state.promised = record.ballot;
     }
-    if (record.kind === 'vote') this.#onVote(by, record.slot, record.vote);
+    if (record.kind === 'vote') this.#onVote(acceptorId, record.slot, record.vote);
     if (record.kind === 'decided') {
       const { slot, value } = record;
-      check(this.isDecided(slot, value), () => `${by} keeps a wrong decision in slot ${slot}`);
-      own.decided.set(slot, value);
+      check(
+        this.isDecided(slot, value),
+        () => `replica ${acceptorId} wrote a false decision in slot ${slot}`,
+      );
+      state.decided.set(slot, value);
     }
-    if (record.kind === 'decided-through') this.#onDecidedThrough(by, record.slot);
+    if (record.kind === 'decided-through') this.#onDecidedThrough(acceptorId, record.slot);
   }
 
-  /** The value that this medium gives back for a slot, by the letter of P11. */
-  stored(by: ReplicaId, slot: Slot): Value | undefined {
-    const { votes, decided } = this.acceptor(by);
+  /** The value that recovery would return: the decided record if any, else the newest vote. */
+  stored(acceptorId: ReplicaId, slot: Slot): Value | undefined {
+    const { votes, decided } = this.acceptor(acceptorId);
     return decided.get(slot) ?? votes.get(slot)?.at(-1)?.value;
   }
 
-  highestVote(by: ReplicaId, slot: Slot, below: Ballot): Vote | undefined {
-    const votes = this.acceptor(by).votes.get(slot) ?? [];
+  highestVote(acceptorId: ReplicaId, slot: Slot, below: Ballot): Vote | undefined {
+    const votes = this.acceptor(acceptorId).votes.get(slot) ?? [];
     return votes.filter((v) => compareBallots(v.ballot, below) < 0).at(-1);
   }
 
-  hasVoted(by: ReplicaId, slot: Slot, ballot: Ballot): boolean {
-    const votes = this.acceptor(by).votes.get(slot) ?? [];
+  hasVoted(acceptorId: ReplicaId, slot: Slot, ballot: Ballot): boolean {
+    const votes = this.acceptor(acceptorId).votes.get(slot) ?? [];
     return votes.some((v) => compareBallots(v.ballot, ballot) === 0);
   }
 
-  #onVote(by: ReplicaId, slot: Slot, { ballot, value }: Vote): void {
-    const own = this.acceptor(by);
-    const vote = about(ballot, slot, value);
-    check(compareBallots(ballot, own.promised) >= 0, () => `P1: ${by} votes below: ${vote}`);
+  #onVote(acceptorId: ReplicaId, slot: Slot, { ballot, value }: Vote): void {
+    const state = this.acceptor(acceptorId);
+    const vote = formatProposal(ballot, slot, value);
+    check(
+      compareBallots(ballot, state.promised) >= 0,
+      () => `P1: replica ${acceptorId} voted below its promise: ${vote}`,
+    );
     const proposed = this.#proposed.get(`${formatBallot(ballot)} ${slot}`);
-    const isIt = proposed !== undefined && sameValue(proposed, value);
-    check(isIt, () => `${by} votes for what nobody proposed: ${vote}`);
-    own.promised = ballot;
-    own.votes.set(slot, [...(own.votes.get(slot) ?? []), { ballot, value }]);
+    const wasProposed = proposed !== undefined && sameValue(proposed, value);
+    check(
+      wasProposed,
+      () => `replica ${acceptorId} voted for a value that was never proposed: ${vote}`,
+    );
+    state.promised = ballot;
+    state.votes.set(slot, [...(state.votes.get(slot) ?? []), { ballot, value }]);
     const voters = [...this.#acceptors.keys()].filter((id) => this.hasVoted(id, slot, ballot));
-    if (voters.length < this.#quorum) return;
-    const before = this.decided.get(slot);
-    const agrees = before === undefined || sameValue(before, value);
-    check(agrees, () => `two values decided in one slot: ${vote} and ${textOf(before as Value)}`);
+    if (voters.length < this.#quorumSize) return;
+    const previous = this.decided.get(slot);
+    const agrees = previous === undefined || sameValue(previous, value);
+    check(agrees, () => `two values decided in one slot: ${vote} and ${textOf(previous as Value)}`);
     this.decided.set(slot, value);
   }
 
-  #onDecidedThrough(by: ReplicaId, through: Slot): void {
-    const own = this.acceptor(by);
-    for (let slot = own.decidedThrough + 1; slot <= through; slot += 1) {
-      const stored = this.stored(by, slot);
-      const proved = stored !== undefined && this.isDecided(slot, stored);
-      check(proved, () => `P11: ${by} keeps no decided value in slot ${slot} of ${through}`);
+  #onDecidedThrough(acceptorId: ReplicaId, through: Slot): void {
+    const state = this.acceptor(acceptorId);
+    for (let slot = state.decidedThrough + 1; slot <= through; slot += 1) {
+      const stored = this.stored(acceptorId, slot);
+      const hasDecidedValue = stored !== undefined && this.isDecided(slot, stored);
+      check(
+        hasDecidedValue,
+        () => `P11: replica ${acceptorId} wrote decided-through ${through} but lacks slot ${slot}`,
+      );
     }
-    own.decidedThrough = Math.max(own.decidedThrough, through);
+    state.decidedThrough = Math.max(state.decidedThrough, through);
   }
 
-  /** A quorum has promised, and what it voted for below says this value, or nothing. */
+  /** True if a quorum has promised, and its highest earlier vote, if any, is for this value. */
   #isSafe(ballot: Ballot, slot: Slot, value: Value): boolean {
     if (this.decided.has(slot)) return this.isDecided(slot, value);
-    const promised = [...this.#acceptors]
-      .filter(([, { promised: p }]) => compareBallots(p, ballot) >= 0)
+    const highestVotes = [...this.#acceptors]
+      .filter(([, { promised }]) => compareBallots(promised, ballot) >= 0)
       .map(([id]) => this.highestVote(id, slot, ballot));
-    const free = promised.filter((v) => v === undefined).length;
-    if (free >= this.#quorum) return true;
-    return promised.some((highest) => {
+    const withoutVote = highestVotes.filter((v) => v === undefined).length;
+    if (withoutVote >= this.#quorumSize) return true;
+    return highestVotes.some((highest) => {
       if (highest === undefined || !sameValue(highest.value, value)) return false;
-      const below = promised.filter(
+      const notHigher = highestVotes.filter(
         (v) => v === undefined || compareBallots(v.ballot, highest.ballot) <= 0,
       );
-      return below.length >= this.#quorum;
+      return notHigher.length >= this.#quorumSize;
     });
   }
 }

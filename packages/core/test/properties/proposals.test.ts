@@ -1,3 +1,4 @@
+/** Compares `ProposalQueue` with a plain list of commands. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -25,41 +26,41 @@ type Action =
       readonly commands: number;
       readonly bytes: number;
     }
-  | { readonly kind: 'resolve' | 'cancel'; readonly which: number }
+  | { readonly kind: 'resolve' | 'cancel'; readonly index: number }
   | { readonly kind: 'requeue'; readonly round: number }
   | { readonly kind: 'expire'; readonly ms: number };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const size = fc.oneof(
   { weight: 9, arbitrary: fc.nat({ max: 40 }) },
   { weight: 1, arbitrary: fc.nat({ max: 600 }) },
 );
 const sizes = fc.oneof(
   { weight: 9, arbitrary: fc.array(size, { minLength: 1, maxLength: 8 }) },
-  // More than the ring has room for at first.
+  // More commands than the ring's initial capacity.
   { weight: 1, arbitrary: fc.constant(new Array<number>(1_100).fill(3)) },
 );
 const round = fc.integer({ min: 1, max: 6 });
-const which = fc.nat({ max: 3_000 });
+const index = fc.nat({ max: 3_000 });
 const actions = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Action> }[]>(
     {
       weight: 5,
-      arbitrary: fc.record({ kind: one('add'), sizes, deadlineMs: fc.nat({ max: 900 }) }),
+      arbitrary: fc.record({ kind: literal('add'), sizes, deadlineMs: fc.nat({ max: 900 }) }),
     },
     {
       weight: 6,
       arbitrary: fc.record({
-        kind: one('take'),
+        kind: literal('take'),
         round,
         commands: fc.integer({ min: 1, max: 300 }),
         bytes: fc.integer({ min: 1, max: 900 }),
       }),
     },
-    { weight: 6, arbitrary: fc.record({ kind: one('resolve'), which }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('cancel'), which }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('requeue'), round }) },
-    { weight: 2, arbitrary: fc.record({ kind: one('expire'), ms: fc.nat({ max: 300 }) }) },
+    { weight: 6, arbitrary: fc.record({ kind: literal('resolve'), index }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('cancel'), index }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('requeue'), round }) },
+    { weight: 2, arbitrary: fc.record({ kind: literal('expire'), ms: fc.nat({ max: 300 }) }) },
   ),
   { maxLength: 60, size: 'max' },
 );
@@ -69,28 +70,28 @@ interface Command {
   readonly bytes: number;
   readonly deadlineMs: number;
   state: 'queued' | 'sent' | 'done';
-  /** Of the ballot it was sent in last. */
+  /** The round of the ballot in which the command was last sent; 0 if it was never sent. */
   round: number;
-  outcome: string | undefined;
-  told: string | undefined;
+  expectedOutcome: string | undefined;
+  reportedOutcome: string | undefined;
 }
 
-/** Commands with their states, one after the other; and what their callers were told. */
-class Pair {
+/** Applies each action to the queue and to the model, and compares the results. */
+class QueueTester {
   readonly #proposals = new ProposalQueue({ self: 3, epoch, limits });
   readonly #commands: Command[] = [];
   #nowMs = 0;
-  #highest = 1;
+  #highestRound = 1;
 
   run(action: Action): void {
     if (action.kind === 'add') this.#add(action.sizes, this.#nowMs + action.deadlineMs);
     if (action.kind === 'take') this.#take(action);
-    if (action.kind === 'resolve') this.#resolve(action.which);
+    if (action.kind === 'resolve') this.#resolve(action.index);
     if (action.kind === 'cancel') {
-      const command = this.#commands[action.which % Math.max(1, this.#commands.length)];
+      const command = this.#commands[action.index % Math.max(1, this.#commands.length)];
       if (command === undefined) return;
-      this.#proposals.cancel(command.sequence, 'enough');
-      this.#end(command, outcomeOf(command));
+      this.#proposals.cancel(command.sequence, 'canceled by the test');
+      this.#settle(command, abortOutcomeOf(command));
     }
     if (action.kind === 'requeue') {
       this.#proposals.requeueBelow(ballot(action.round, 1));
@@ -102,7 +103,7 @@ class Pair {
       this.#nowMs += action.ms;
       this.#proposals.expire(this.#nowMs);
       for (const c of this.#commands) {
-        if (c.deadlineMs <= this.#nowMs) this.#end(c, outcomeOf(c));
+        if (c.deadlineMs <= this.#nowMs) this.#settle(c, abortOutcomeOf(c));
       }
     }
     this.#compare();
@@ -110,48 +111,63 @@ class Pair {
 
   close(): void {
     this.#proposals.closeAll(undefined);
-    for (const c of this.#commands) this.#end(c, outcomeOf(c));
+    for (const c of this.#commands) this.#settle(c, abortOutcomeOf(c));
     this.#compare();
   }
 
   #add(bytes: readonly number[], deadlineMs: number): void {
-    const open = this.#commands.filter((c) => c.state !== 'done');
+    const pending = this.#commands.filter((c) => c.state !== 'done');
     const first = this.#commands.length + 1;
-    const span = first + bytes.length - (open[0]?.sequence ?? first);
-    const held = open.reduce((sum, c) => sum + c.bytes, 0);
-    const adds = bytes.reduce((sum, n) => sum + n, 0);
+    const span = first + bytes.length - (pending[0]?.sequence ?? first);
+    const pendingBytes = pending.reduce((sum, c) => sum + c.bytes, 0);
+    const addedBytes = bytes.reduce((sum, n) => sum + n, 0);
     const code = bytes.some((n) => n > limits.commandBytesMax)
       ? 'RSL_COMMAND_TOO_LARGE'
-      : span > limits.pendingCommandsMax || held + adds > limits.pendingBytesMax
+      : span > limits.pendingCommandsMax || pendingBytes + addedBytes > limits.pendingBytesMax
         ? 'RSL_OVERLOADED'
         : undefined;
     const sink: ResultListener = {
-      result: (i) => this.#hear(first + i, 'result'),
-      error: (i, error: RslError) => this.#hear(first + i, error.outcome),
+      result: (i) => this.#onOutcome(first + i, 'result'),
+      error: (i, error: RslError) => this.#onOutcome(first + i, error.outcome),
     };
-    const given = bytes.map((n) => new Uint8Array(n));
-    const adding = () => this.#proposals.add(given, sink, deadlineMs);
+    const commands = bytes.map((n) => new Uint8Array(n));
+    const add = () => this.#proposals.add(commands, sink, deadlineMs);
     if (code !== undefined) {
-      expect(adding).toThrowError(expect.objectContaining({ code }) as Error);
+      expect(add).toThrowError(expect.objectContaining({ code }) as Error);
       return;
     }
-    assert.equal(adding(), first);
+    assert.equal(add(), first);
     for (const [i, n] of bytes.entries()) {
-      const open = { state: 'queued', round: 0, outcome: undefined, told: undefined } as const;
-      this.#commands.push({ ...open, sequence: first + i, bytes: n, deadlineMs });
+      const outcomes = { expectedOutcome: undefined, reportedOutcome: undefined };
+      this.#commands.push({
+        sequence: first + i,
+        bytes: n,
+        deadlineMs,
+        state: 'queued',
+        round: 0,
+        ...outcomes,
+      });
     }
   }
 
-  #hear(sequence: number, told: string): void {
+  #onOutcome(sequence: number, outcome: string): void {
     const command = this.#commands[sequence - 1] as Command;
-    assert.equal(command.told, undefined, `${sequence} hears once`);
-    command.told = told;
+    assert.equal(command.reportedOutcome, undefined, `command ${sequence} was settled twice`);
+    command.reportedOutcome = outcome;
   }
 
-  /** A replica sends in rising ballots only. */
-  #take({ round: of, commands: most, bytes: bytesMax }: Extract<Action, { kind: 'take' }>): void {
-    this.#highest = Math.max(this.#highest, of);
-    const segment = this.#proposals.takeSegment(ballot(this.#highest, 1), most, bytesMax);
+  /** The ballots in which a replica sends never decrease. */
+  #take({
+    round,
+    commands: commandsMax,
+    bytes: bytesMax,
+  }: Extract<Action, { kind: 'take' }>): void {
+    this.#highestRound = Math.max(this.#highestRound, round);
+    const segment = this.#proposals.takeSegment(
+      ballot(this.#highestRound, 1),
+      commandsMax,
+      bytesMax,
+    );
     const queued = this.#commands.filter((c) => c.state === 'queued');
     if (segment === undefined) {
       assert.deepEqual(queued, []);
@@ -160,55 +176,56 @@ class Pair {
     const header = checkSegment(segment);
     expect(header).toMatchObject({ origin: 3, epoch, firstSequence: queued[0]?.sequence });
     expect(header.count).toBeGreaterThan(0);
-    expect(header.count).toBeLessThanOrEqual(most);
+    expect(header.count).toBeLessThanOrEqual(commandsMax);
     if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(bytesMax + 64);
     for (let i = 0; i < header.count; i += 1) {
       const command = this.#commands[header.firstSequence - 1 + i] as Command;
       assert.equal(command.state, 'queued', `${command.sequence}`);
       command.state = 'sent';
-      command.round = this.#highest;
+      command.round = this.#highestRound;
     }
   }
 
-  /** It was executed: that happens only to what was sent, even if its caller waits no more. */
-  #resolve(at: number): void {
+  /** Executes a command that was sent, even if its caller has stopped waiting. */
+  #resolve(sentIndex: number): void {
     const sent = this.#commands.filter((c) => c.round > 0);
-    const command = sent[at % Math.max(1, sent.length)];
+    const command = sent[sentIndex % Math.max(1, sent.length)];
     if (command === undefined || command.state === 'queued') return;
     assert.equal(this.#proposals.isPending(command.sequence), command.state !== 'done');
     this.#proposals.resolve(command.sequence, new Uint8Array(0));
-    this.#end(command, 'result');
+    this.#settle(command, 'result');
   }
 
-  #end(command: Command, outcome: string): void {
+  #settle(command: Command, outcome: string): void {
     if (command.state === 'done') return;
     command.state = 'done';
-    command.outcome = outcome;
+    command.expectedOutcome = outcome;
   }
 
   #compare(): void {
-    const wrong = this.#commands.find((c) => c.told !== c.outcome);
-    assert.equal(wrong, undefined, 'every caller hears the outcome');
-    const open = this.#commands.filter((c) => c.state !== 'done');
-    assert.equal(this.#proposals.pendingCount, open.length);
-    assert.equal(this.#proposals.queuedCount, open.filter((c) => c.state === 'queued').length);
+    const mismatch = this.#commands.find((c) => c.reportedOutcome !== c.expectedOutcome);
+    assert.equal(mismatch, undefined, 'a caller did not receive the expected outcome');
+    const pending = this.#commands.filter((c) => c.state !== 'done');
+    assert.equal(this.#proposals.pendingCount, pending.length);
+    assert.equal(this.#proposals.queuedCount, pending.filter((c) => c.state === 'queued').length);
     assert.equal(
       this.#proposals.pendingBytes,
-      open.reduce((sum, c) => sum + c.bytes, 0),
+      pending.reduce((sum, c) => sum + c.bytes, 0),
     );
   }
 }
 
-const outcomeOf = ({ state }: Command): string => (state === 'sent' ? 'unknown' : 'not-executed');
+const abortOutcomeOf = ({ state }: Command): string =>
+  state === 'sent' ? 'unknown' : 'not-executed';
 
 test(
-  'the ring is a list of commands, each queued, sent or done, and each caller hears once',
+  'the queue behaves like a list of commands and reports each outcome exactly once',
   () => {
     fc.assert(
-      fc.property(actions, (all) => {
-        const pair = new Pair();
-        for (const action of all) pair.run(action);
-        pair.close();
+      fc.property(actions, (history) => {
+        const tester = new QueueTester();
+        for (const action of history) tester.run(action);
+        tester.close();
       }),
       propertyRuns(711, 120),
     );

@@ -1,3 +1,4 @@
+/** Properties of quorums and of how the proposer counts 2b messages. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Acceptor } from '../../src/paxos/acceptor.ts';
@@ -22,28 +23,30 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 const majorityOf = (count: number): number => Math.ceil((count + 1) / 2);
 
 test(
-  'a quorum is more than half of the voters, each counted once, whoever else is there',
+  'a quorum is a majority of distinct voters, regardless of observers and non-members',
   () => {
     const memberships = fc
       .tuple(fc.integer({ min: 1, max: 7 }), fc.nat({ max: 3 }))
       .map(([voters, observers]) => {
-        const all = Array.from({ length: voters + observers }, (_, i) =>
+        const members = Array.from({ length: voters + observers }, (_, i) =>
           member(i + 1, i < voters ? 'voter' : 'observer'),
         );
-        return { voters, membership: group(0, { members: all }) };
+        return { voters, membership: group(0, { members }) };
       });
     const ids = fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 12 });
     const reached = fc.array(fc.nat({ max: 9 }), { minLength: 12, maxLength: 12 });
     fc.assert(
-      fc.property(memberships, ids, reached, ({ voters, membership }, some, through) => {
+      fc.property(memberships, ids, reached, ({ voters, membership }, senders, through) => {
         const quorum = new Quorum(membership);
-        const distinct = [...new Set(some)].filter((id) => id <= voters);
-        expect(quorum.isMetBy(new Set(some))).toBe(distinct.length >= majorityOf(voters));
-        // The highest value that more than half are at or above.
-        const own = through.slice(0, voters);
-        const atLeast = (value: number) => own.filter((t) => t >= value).length;
-        const best = Math.max(...own.filter((value) => atLeast(value) >= majorityOf(voters)));
-        expect(quorum.highestReached((id) => through[id - 1] ?? Infinity)).toBe(best);
+        const distinct = [...new Set(senders)].filter((id) => id <= voters);
+        expect(quorum.isMetBy(new Set(senders))).toBe(distinct.length >= majorityOf(voters));
+        // The highest value that a majority has reached.
+        const voterWatermarks = through.slice(0, voters);
+        const countReaching = (value: number) => voterWatermarks.filter((t) => t >= value).length;
+        const expected = Math.max(
+          ...voterWatermarks.filter((value) => countReaching(value) >= majorityOf(voters)),
+        );
+        expect(quorum.highestReached((id) => through[id - 1] ?? Infinity)).toBe(expected);
       }),
       propertyRuns(131, 1_000),
     );
@@ -51,13 +54,13 @@ test(
   propertyTimeoutMs,
 );
 
-const of = ballot(1, 1);
+const leaderBallot = ballot(1, 1);
 const slotsInFlightMax = 6;
 
-/** Replica 1 of `members`, leading from slot 1 on, and everything that was voted for in 1.1. */
-class Stage {
+/** Replica 1 as the leader in ballot 1.1 from slot 1, and the watermarks that it has received. */
+class LeaderFixture {
   readonly members: number;
-  readonly through = new Map<number, number>();
+  readonly watermarks = new Map<number, number>();
   readonly out = new Outbox();
   readonly executor = new Executor(group(3), 0);
   readonly learner = new Learner(this.executor, new Map(), 1e6);
@@ -80,11 +83,11 @@ class Stage {
       replyValueBytesMax: 1_000,
       learner: this.learner,
     });
-    const parts = { settings, membership, acceptor: this.#acceptor, learner: this.learner };
-    this.proposer = new Proposer({ ...parts, quorum: new Quorum(membership) });
+    const context = { settings, membership, acceptor: this.#acceptor, learner: this.learner };
+    this.proposer = new Proposer({ ...context, quorum: new Quorum(membership) });
     this.proposer.startPhase1(1, 0, this.out);
     for (let id = 1; id <= majorityOf(members); id += 1) {
-      this.proposer.on1b(id, phase1b(of), 0, this.out);
+      this.proposer.on1b(id, phase1b(leaderBallot), 0, this.out);
     }
     this.out.drain();
   }
@@ -97,18 +100,24 @@ class Stage {
       expect(m.slot).toBe(this.proposed);
   }
 
-  /** P5, P6: how far more than half of the voters have everything, and it was proposed. */
+  /** The expected decided prefix: the highest slot that a majority has acknowledged. */
   get decidedThrough(): number {
     let through = 0;
-    const have = (slot: number) => [...this.through.values()].filter((t) => t >= slot).length;
-    while (have(through + 1) >= majorityOf(this.members)) through += 1;
+    const countAcks = (slot: number) =>
+      [...this.watermarks.values()].filter((t) => t >= slot).length;
+    while (countAcks(through + 1) >= majorityOf(this.members)) through += 1;
     return through;
   }
 
-  hear(from: number, through: number): void {
-    const to = Math.min(through, this.proposed);
-    this.through.set(from, Math.max(to, this.through.get(from) ?? 0));
-    this.proposer.on2b(from, { kind: '2b', ballot: of, through: to, payload: 0n }, 0, this.out);
+  receive2b(from: number, through: number): void {
+    const watermark = Math.min(through, this.proposed);
+    this.watermarks.set(from, Math.max(watermark, this.watermarks.get(from) ?? 0));
+    this.proposer.on2b(
+      from,
+      { kind: '2b', ballot: leaderBallot, through: watermark, payload: 0n },
+      0,
+      this.out,
+    );
     this.proposer.countVotes();
     this.learner.dispatchDecided(this.#acceptor.votes, this.out);
     this.#acceptor.forgetDispatched();
@@ -117,7 +126,7 @@ class Stage {
 }
 
 test(
-  'a slot is decided once more than half have said 2b, however often and in whatever order',
+  'a slot is decided once a majority has acknowledged it, despite duplicates and reordering',
   () => {
     const steps = fc.array(
       fc.option(fc.record({ from: fc.integer({ min: 1, max: 5 }), through: fc.nat({ max: 20 }) }), {
@@ -127,14 +136,14 @@ test(
       { maxLength: 60, size: 'max' },
     );
     fc.assert(
-      fc.property(fc.constantFrom(3, 4, 5), steps, (members, all) => {
-        const stage = new Stage(members);
-        for (const step of all) {
-          if (step === undefined) stage.propose();
-          else stage.hear(1 + (step.from % members), step.through);
-          expect(stage.learner.dispatchedThrough).toBe(stage.decidedThrough);
-          const room = slotsInFlightMax - (stage.proposed - stage.decidedThrough);
-          expect(stage.proposer.freeSlots).toBe(room);
+      fc.property(fc.constantFrom(3, 4, 5), steps, (members, sequence) => {
+        const fixture = new LeaderFixture(members);
+        for (const step of sequence) {
+          if (step === undefined) fixture.propose();
+          else fixture.receive2b(1 + (step.from % members), step.through);
+          expect(fixture.learner.dispatchedThrough).toBe(fixture.decidedThrough);
+          const freeSlots = slotsInFlightMax - (fixture.proposed - fixture.decidedThrough);
+          expect(fixture.proposer.freeSlots).toBe(freeSlots);
         }
       }),
       propertyRuns(132, 300),
@@ -144,7 +153,7 @@ test(
 );
 
 test(
-  'a 2b of another ballot counts for nothing',
+  'ignores a 2b for another ballot',
   () => {
     const votes = fc.array(
       fc.record({
@@ -155,15 +164,15 @@ test(
       { maxLength: 20 },
     );
     fc.assert(
-      fc.property(votes, (all) => {
-        const stage = new Stage(3);
-        stage.propose();
-        for (const { from, round, proposer } of all) {
-          const other = ballot(round, proposer);
-          const vote = { kind: '2b', ballot: other, through: 1, payload: 0n } as const;
-          expect(stage.proposer.on2b(from, vote, 0, stage.out)).toBe(false);
-          stage.proposer.countVotes();
-          expect(stage.learner.isDecided(1)).toBe(false);
+      fc.property(votes, (sequence) => {
+        const fixture = new LeaderFixture(3);
+        fixture.propose();
+        for (const { from, round, proposer } of sequence) {
+          const otherBallot = ballot(round, proposer);
+          const vote = { kind: '2b', ballot: otherBallot, through: 1, payload: 0n } as const;
+          expect(fixture.proposer.on2b(from, vote, 0, fixture.out)).toBe(false);
+          fixture.proposer.countVotes();
+          expect(fixture.learner.isDecided(1)).toBe(false);
         }
       }),
       propertyRuns(133, 200),

@@ -1,4 +1,4 @@
-/** Frames as docs/reference/wire-format.md describes them, field by field; no line of it is the codec's. */
+/** Encodes frames as specified in docs/reference/wire-format.md, sharing no code with the codec. */
 import { crc32 } from 'node:zlib';
 import type { Envelope } from '../../src/codec/frame.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
@@ -7,7 +7,7 @@ import type { Value } from '../../src/paxos/value.ts';
 
 const headerBytes = 32;
 
-const numbers: Record<Message['kind'], readonly [channel: number, kind: number]> = {
+const kindCodes: Record<Message['kind'], readonly [channel: number, kind: number]> = {
   '1a': [0, 1],
   '1b': [0, 2],
   '2a': [0, 3],
@@ -27,11 +27,11 @@ const numbers: Record<Message['kind'], readonly [channel: number, kind: number]>
 };
 
 const u8 = (n: number): Buffer => Buffer.from([n]);
-const u16 = (n: number): Buffer => little(BigInt(n), 2);
-const u32 = (n: number): Buffer => little(BigInt(n), 4);
-const u64 = (n: number | bigint): Buffer => little(BigInt(n), 8);
+const u16 = (n: number): Buffer => littleEndian(BigInt(n), 2);
+const u32 = (n: number): Buffer => littleEndian(BigInt(n), 4);
+const u64 = (n: number | bigint): Buffer => littleEndian(BigInt(n), 8);
 
-function little(n: bigint, bytes: number): Buffer {
+function littleEndian(n: bigint, bytes: number): Buffer {
   return Buffer.from(Array.from({ length: bytes }, (_, i) => Number((n >> BigInt(8 * i)) & 255n)));
 }
 
@@ -95,7 +95,7 @@ function valuesOf(m: Message): readonly Uint8Array[] {
 }
 
 export function encodeReferenceFrame(m: Message, envelope: Envelope): Buffer {
-  const [channel, kind] = numbers[m.kind];
+  const [channel, kind] = kindCodes[m.kind];
   const fields = Buffer.concat(fieldsOf(m));
   const values = Buffer.concat(valuesOf(m));
   const headLength = headerBytes + fields.length;
@@ -111,7 +111,7 @@ export function encodeReferenceFrame(m: Message, envelope: Envelope): Buffer {
   return Buffer.concat([front, u32(crc32(rest, crc32(front))), rest, values]);
 }
 
-/** The same frame with the checksum that its head has now. */
+/** Returns a copy of the frame with a valid checksum over its current head. */
 export function recomputeChecksum(frame: Uint8Array): Uint8Array {
   const bytes = Buffer.from(frame);
   if (bytes.length < headerBytes) return bytes;

@@ -1,3 +1,4 @@
+/** Checks safety and eventual progress of a cluster under random interleavings and faults. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Action, arbitraryActions, ActionRunner, type ActionProfile } from './actions.ts';
@@ -5,82 +6,88 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import { ModelCluster } from './model-cluster.ts';
 import type { SettingsOverrides } from '../paxos/fixture.ts';
 
-/** Small enough that every bound is met. */
-const tuning = {
+/** Small enough that runs reach every limit. */
+const smallLimits = {
   limits: { slotsInFlightMax: 3, voteAheadSlotsMax: 4, replyValueBytesMax: 6, cacheBytesMax: 8 },
 };
 
-/** Everything that a failure needs to be understood is in its message. */
-function told<T>(world: ModelCluster, run: () => T): T {
+/** Appends the cluster's trace to any error that `run` throws. */
+function withTrace<T>(cluster: ModelCluster, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    const { trace } = world;
+    const reason = error instanceof Error ? error.message : String(error);
+    const { trace } = cluster;
     const lines = trace.length <= 400 ? trace : [...trace.slice(0, 200), '…', ...trace.slice(-200)];
-    throw new Error(`${why}\n${lines.join('\n')}`, { cause: error });
+    throw new Error(`${reason}\n${lines.join('\n')}`, { cause: error });
   }
 }
 
-function play(mix: ActionProfile, actions: readonly Action[], tuned: SettingsOverrides = tuning) {
-  const world = new ModelCluster(mix.voters, tuned);
-  const director = new ActionRunner(world, mix);
-  told(world, () => {
-    for (const action of actions) director.run(action);
+function runActions(
+  profile: ActionProfile,
+  actions: readonly Action[],
+  overrides: SettingsOverrides = smallLimits,
+) {
+  const cluster = new ModelCluster(profile.voters, overrides);
+  const runner = new ActionRunner(cluster, profile);
+  withTrace(cluster, () => {
+    for (const action of actions) runner.run(action);
   });
-  return { world, director };
+  return { cluster, runner };
 }
 
-/** From now on everything works: everybody runs, nothing is lost, and time passes. */
-function repair(
-  world: ModelCluster,
-  director: ActionRunner,
+/** Restarts every replica and runs without faults until `isDone`, for at most `ms`. */
+function runWithoutFaults(
+  cluster: ModelCluster,
+  runner: ActionRunner,
   ms: number,
   isDone: () => boolean,
 ): void {
-  for (const id of world.nodes.keys()) world.start(id);
-  for (const endMs = world.nowMs + ms; world.nowMs < endMs && !isDone(); ) {
-    world.nowMs += 10;
-    for (const id of world.nodes.keys()) {
-      world.step(id, { kind: 'tick' });
-      world.step(id, { kind: 'turn-end' });
-      director.reportExecuted(id, 0);
+  for (const id of cluster.nodes.keys()) cluster.start(id);
+  for (const endMs = cluster.nowMs + ms; cluster.nowMs < endMs && !isDone(); ) {
+    cluster.nowMs += 10;
+    for (const id of cluster.nodes.keys()) {
+      cluster.step(id, { kind: 'tick' });
+      cluster.step(id, { kind: 'turn-end' });
+      runner.reportExecuted(id, 0);
     }
-    for (let i = 0; i < 1_000 && isBusy(world); i += 1) director.syncAndDeliver(1);
+    for (let i = 0; i < 1_000 && isBusy(cluster); i += 1) runner.syncAndDeliver(1);
   }
 }
 
-const isBusy = (world: ModelCluster): boolean =>
-  world.inFlight.length > 0 || [...world.nodes.values()].some((node) => node.writes.length > 0);
+const isBusy = (cluster: ModelCluster): boolean =>
+  cluster.inFlight.length > 0 || [...cluster.nodes.values()].some((node) => node.writes.length > 0);
 
-const leaderOf = (world: ModelCluster): number | undefined =>
-  [...world.nodes].find(([, { replica }]) => (replica?.view.freeSlots ?? 0) > 0)?.[0];
+const leaderOf = (cluster: ModelCluster): number | undefined =>
+  [...cluster.nodes].find(([, { replica }]) => (replica?.view.freeSlots ?? 0) > 0)?.[0];
 
-/** A leader is found, takes a command, and everybody executes the same. */
-function expectRecovery({ world, director }: ReturnType<typeof play>): void {
+/** Checks that a leader emerges and that every replica executes a newly proposed command. */
+function expectRecovery({ cluster, runner }: ReturnType<typeof runActions>): void {
   const texts: string[] = [];
-  let askedAtMs = -Infinity;
-  const isEverywhere = (): boolean => {
-    const leader = leaderOf(world);
-    // What an earlier leader took may be lost with it, so there is a new one now and then.
-    if (leader !== undefined && world.nowMs - askedAtMs >= 1_000) {
-      texts.push(director.propose(leader));
-      askedAtMs = world.nowMs;
+  let proposedAtMs = -Infinity;
+  const isExecutedEverywhere = (): boolean => {
+    const leader = leaderOf(cluster);
+    // A proposal may be lost with its leader, so propose a new command every second.
+    if (leader !== undefined && cluster.nowMs - proposedAtMs >= 1_000) {
+      texts.push(runner.propose(leader));
+      proposedAtMs = cluster.nowMs;
     }
-    return texts.some((text) => [...world.nodes.values()].every((n) => n.texts.includes(text)));
+    return texts.some((text) => [...cluster.nodes.values()].every((n) => n.texts.includes(text)));
   };
-  told(world, () => {
-    repair(world, director, 20_000, isEverywhere);
-    expect(isEverywhere(), 'a new command is executed by all').toBe(true);
+  withTrace(cluster, () => {
+    runWithoutFaults(cluster, runner, 20_000, isExecutedEverywhere);
+    expect(isExecutedEverywhere(), 'every replica executes a new command').toBe(true);
   });
 }
 
 test(
-  'three replicas never disagree, and go on when everything works again',
+  'three replicas never disagree, and make progress once the faults end',
   () => {
-    const mix: ActionProfile = { voters: 3, actions: 150 };
+    const profile: ActionProfile = { voters: 3, actions: 150 };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      fc.property(arbitraryActions(profile), (actions) =>
+        expectRecovery(runActions(profile, actions)),
+      ),
       propertyRuns(301, 150),
     );
   },
@@ -88,11 +95,13 @@ test(
 );
 
 test(
-  'five replicas never disagree, and go on when everything works again',
+  'five replicas never disagree, and make progress once the faults end',
   () => {
-    const mix: ActionProfile = { voters: 5, actions: 200 };
+    const profile: ActionProfile = { voters: 5, actions: 200 };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      fc.property(arbitraryActions(profile), (actions) =>
+        expectRecovery(runActions(profile, actions)),
+      ),
       propertyRuns(302, 30),
     );
   },
@@ -100,11 +109,13 @@ test(
 );
 
 test(
-  'replicas that depose each other all the time never disagree',
+  'dueling proposers never disagree',
   () => {
-    const mix: ActionProfile = { voters: 3, actions: 250, duels: true };
+    const profile: ActionProfile = { voters: 3, actions: 250, duels: true };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      fc.property(arbitraryActions(profile), (actions) =>
+        expectRecovery(runActions(profile, actions)),
+      ),
       propertyRuns(306, 100),
     );
   },
@@ -112,13 +123,15 @@ test(
 );
 
 test(
-  'replicas with leases never disagree, nor read what is stale, and go on',
+  'replicas with leases never disagree or serve a stale read, and make progress',
   () => {
-    // All have one true clock here; that clocks go wrong is the matter of leases.test.ts.
-    const mix: ActionProfile = { voters: 3, actions: 250, duels: true };
-    const leased = { ...tuning, lease: { durationMs: 250, drift: 0.001 } };
+    // All replicas share one clock here. leases.test.ts covers clock drift.
+    const profile: ActionProfile = { voters: 3, actions: 250, duels: true };
+    const withLease = { ...smallLimits, lease: { durationMs: 250, drift: 0.001 } };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions, leased))),
+      fc.property(arbitraryActions(profile), (actions) =>
+        expectRecovery(runActions(profile, actions, withLease)),
+      ),
       propertyRuns(307, 100),
     );
   },
@@ -126,11 +139,13 @@ test(
 );
 
 test(
-  'a replica that cannot read some of its votes keeps nobody from deciding rightly',
+  'unreadable votes on one replica affect neither safety nor progress',
   () => {
-    const mix: ActionProfile = { voters: 3, actions: 150, losesVotesOf: 2 };
+    const profile: ActionProfile = { voters: 3, actions: 150, losesVotesOf: 2 };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => expectRecovery(play(mix, actions))),
+      fc.property(arbitraryActions(profile), (actions) =>
+        expectRecovery(runActions(profile, actions)),
+      ),
       propertyRuns(303, 60),
     );
   },
@@ -138,14 +153,14 @@ test(
 );
 
 test(
-  'replicas that forget what they have executed never disagree',
+  'replicas that truncate their logs never disagree',
   () => {
-    // Whoever is behind what is kept waits for a snapshot, so not everybody goes on.
-    const mix: ActionProfile = { voters: 3, actions: 150, truncates: true };
+    // Progress is not checked, because a replica that lacks truncated slots needs a snapshot.
+    const profile: ActionProfile = { voters: 3, actions: 150, truncates: true };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => {
-        const { world, director } = play(mix, actions);
-        told(world, () => repair(world, director, 3_000, () => false));
+      fc.property(arbitraryActions(profile), (actions) => {
+        const { cluster, runner } = runActions(profile, actions);
+        withTrace(cluster, () => runWithoutFaults(cluster, runner, 3_000, () => false));
       }),
       propertyRuns(304, 40),
     );
@@ -154,17 +169,17 @@ test(
 );
 
 test(
-  'nothing is executed after a stop, anywhere',
+  'no replica executes anything after a stop',
   () => {
-    const mix: ActionProfile = { voters: 3, actions: 150, stops: true };
+    const profile: ActionProfile = { voters: 3, actions: 150, stops: true };
     fc.assert(
-      fc.property(arbitraryActions(mix), (actions) => {
-        const { world, director } = play(mix, actions);
-        told(world, () => {
-          repair(world, director, 1_000, () => false);
-          for (const { texts } of world.nodes.values()) {
-            const at = texts.indexOf('(stop)');
-            expect(at < 0 || at === texts.length - 1, texts.join(' ')).toBe(true);
+      fc.property(arbitraryActions(profile), (actions) => {
+        const { cluster, runner } = runActions(profile, actions);
+        withTrace(cluster, () => {
+          runWithoutFaults(cluster, runner, 1_000, () => false);
+          for (const { texts } of cluster.nodes.values()) {
+            const stopIndex = texts.indexOf('(stop)');
+            expect(stopIndex < 0 || stopIndex === texts.length - 1, texts.join(' ')).toBe(true);
           }
         });
       }),

@@ -1,3 +1,4 @@
+/** Compares the shared-memory ring with an array. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
@@ -26,48 +27,50 @@ const actions = fc.array(
   { maxLength: 200, size: 'max' },
 );
 
-/** Where counting begins: also just before 2^31 and 2^32, where the words go around. */
-const beginnings = fc.constantFrom(0, 2 ** 31 - 4_096, 2 ** 32 - 4_096);
+/** Initial positions, including just below 2^31 and 2^32, where the 32-bit counters wrap. */
+const startPositions = fc.constantFrom(0, 2 ** 31 - 4_096, 2 ** 32 - 4_096);
 
 test(
-  'a ring is a queue: an array that forgets nothing and wakes who sleeps',
+  'the ring is a lossless FIFO queue that wakes a sleeping reader',
   () => {
     fc.assert(
-      fc.property(actions, beginnings, (all, beginning) => {
+      fc.property(actions, startPositions, (sequence, startPosition) => {
         const memory = allocateRing(4_096);
-        new Int32Array(memory).fill(beginning, 0, 2);
-        let wakes = 0;
-        const writer = new RingWriter(memory, () => void (wakes += 1));
+        new Int32Array(memory).fill(startPosition, 0, 2);
+        let wakeups = 0;
+        const writer = new RingWriter(memory, () => void (wakeups += 1));
         const reader = new RingReader(memory);
         const model: { kind: number; bytes: Uint8Array }[] = [];
-        let number = 0;
-        let wakesExpected = 0;
-        let sleeps = false;
+        let writeCount = 0;
+        let expectedWakeups = 0;
+        let isSleeping = false;
         const read = (): boolean =>
           reader.read((kind, bytes) => {
             const expected = model.shift();
             if (kind !== expected?.kind || Buffer.compare(bytes, expected.bytes) !== 0)
-              throw new Error(`a record of kind ${kind} is not the next one`);
+              throw new Error(`a record of kind ${kind} does not match the next expected record`);
           });
-        for (const action of all) {
+        for (const action of sequence) {
           if (action.kind === 'read') {
-            // What is not yet whole is not there yet.
+            // A large record is not readable until the writer has flushed all of it.
             if (!read() && model.length > 0) writer.flush();
-            sleeps = false;
+            isSleeping = false;
           } else if (action.kind === 'flush') writer.flush();
           else if (action.kind === 'sleep') {
-            wakesExpected = wakes + 1;
-            sleeps = reader.requestWakeup();
+            expectedWakeups = wakeups + 1;
+            isSleeping = reader.requestWakeup();
           } else {
-            number += 1;
-            const parts = action.lengths.map((bytes, i) => new Uint8Array(bytes).fill(number + i));
-            const kind = 1 + (number % 255);
+            writeCount += 1;
+            const parts = action.lengths.map((bytes, i) =>
+              new Uint8Array(bytes).fill(writeCount + i),
+            );
+            const kind = 1 + (writeCount % 255);
             if (writer.tryWrite(kind, parts))
               model.push({ kind, bytes: new Uint8Array(Buffer.concat(parts)) });
-            if (sleeps && writer.usedBytes > 0 && wakes !== wakesExpected)
-              throw new Error(`woken ${wakes} times, not ${wakesExpected}`);
+            if (isSleeping && writer.usedBytes > 0 && wakeups !== expectedWakeups)
+              throw new Error(`expected ${expectedWakeups} wakeups, got ${wakeups}`);
           }
-          if (writer.usedBytes > writer.capacity) throw new Error('more than there is room for');
+          if (writer.usedBytes > writer.capacity) throw new Error('usedBytes exceeds capacity');
         }
         for (let turns = 0; model.length > 0 && turns < 1_000; turns += 1) {
           writer.flush();

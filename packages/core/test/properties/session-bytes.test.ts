@@ -1,3 +1,4 @@
+/** Round-trips and fuzzes the encodings of session tables, control commands and segments. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
@@ -7,31 +8,31 @@ import { SessionTable } from '../../src/sessions/session-table.ts';
 import { decodeSessions, encodeSessions } from '../../src/sessions/session-table-codec.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
-interface Executed {
-  readonly which: number;
+interface ExecutedCommand {
+  readonly sessionIndex: number;
   readonly sequence: number;
-  /** Of its result; undefined: it is not kept. */
+  /** The size of the result, or undefined if the result is not retained. */
   readonly size: number | undefined;
 }
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const ttls = fc.array(fc.integer({ min: 1_000, max: 86_400_000 }), { maxLength: 5 });
-const executed: fc.Arbitrary<readonly Executed[]> = fc.array(
+const executed: fc.Arbitrary<readonly ExecutedCommand[]> = fc.array(
   fc.record({
-    which: fc.nat({ max: 4 }),
+    sessionIndex: fc.nat({ max: 4 }),
     sequence: fc.integer({ min: 1, max: 40 }),
     size: fc.option(fc.nat({ max: 30 }), { nil: undefined }),
   }),
   { maxLength: 12 },
 );
 
-/** The bytes of a table with these sessions, in which so much has executed. */
-const saved = fc.tuple(ttls, executed).map(([opened, all]) => {
+/** An encoded session table with some open sessions and executed commands. */
+const encodedTable = fc.tuple(ttls, executed).map(([sessionTtls, commands]) => {
   const sessions = new SessionTable();
-  for (const [i, ttlMs] of opened.entries()) sessions.open({ slot: 1 + i, offset: 0 }, ttlMs);
-  for (const { which, sequence, size } of all) {
+  for (const [i, ttlMs] of sessionTtls.entries()) sessions.open({ slot: 1 + i, offset: 0 }, ttlMs);
+  for (const { sessionIndex, sequence, size } of commands) {
     sessions.advanceTime(1);
-    const session = sessions.touch({ slot: 1 + which, offset: 0 });
+    const session = sessions.touch({ slot: 1 + sessionIndex, offset: 0 });
     if (session?.statusOf(sequence) !== 'new') continue;
     session.begin(sequence);
     sessions.finish(session, sequence, size === undefined ? size : new Uint8Array(size));
@@ -39,58 +40,59 @@ const saved = fc.tuple(ttls, executed).map(([opened, all]) => {
   return encodeSessions(sessions);
 });
 
-const changes = fc.array(
+const arbitraryEdits = fc.array(
   fc.record({
-    at: fc.nat({ max: 4_000 }),
+    offset: fc.nat({ max: 4_000 }),
     width: fc.constantFrom(1, 4, 8),
     word: fc.oneof(fc.nat({ max: 70 }), fc.nat({ max: 2 ** 32 - 1 })),
   }),
   { maxLength: 3 },
 );
 
-function changed(
+/** Applies the edits, and removes the last `truncation` bytes if that is fewer than three. */
+function corrupt(
   bytes: Uint8Array,
-  all: readonly { readonly at: number; readonly width: number; readonly word: number }[],
-  cut: number,
+  edits: readonly { readonly offset: number; readonly width: number; readonly word: number }[],
+  truncation: number,
 ): Uint8Array {
   const out = Buffer.from(bytes);
-  for (const { at, width, word } of all) {
-    if (width === 1) out[at % out.length] = word & 255;
+  for (const { offset, width, word } of edits) {
+    if (width === 1) out[offset % out.length] = word & 255;
     else if (out.length >= width) {
-      const start = at % (out.length - width + 1);
+      const start = offset % (out.length - width + 1);
       out.writeUInt32LE(word, start);
       if (width === 8) out.writeUInt32LE(word % 3 === 0 ? 0xffff_ffff : 0, start + 4);
     }
   }
-  return Uint8Array.from(cut < 3 ? out.subarray(0, out.length - cut) : out);
+  return Uint8Array.from(truncation < 3 ? out.subarray(0, out.length - truncation) : out);
 }
 
-/** FrameError, or what is read is written as the very same bytes: nobody else has written them. */
-function readsOrRefuses(bytes: Uint8Array, again: (bytes: Uint8Array) => Uint8Array): boolean {
-  let written: Uint8Array;
+/** Returns false if decoding throws a `FrameError`. Otherwise re-encoding must be exact. */
+function checkRoundTrip(bytes: Uint8Array, reencode: (bytes: Uint8Array) => Uint8Array): boolean {
+  let reencoded: Uint8Array;
   try {
-    written = again(bytes);
+    reencoded = reencode(bytes);
   } catch (error) {
     if (error instanceof FrameError) return false;
     throw error;
   }
-  expect(Buffer.from(written).toString('hex')).toBe(Buffer.from(bytes).toString('hex'));
+  expect(Buffer.from(reencoded).toString('hex')).toBe(Buffer.from(bytes).toString('hex'));
   return true;
 }
 
 test(
-  'bytes that no table was saved as are refused as a frame is, and as nothing else',
+  'a corrupt session table either throws a FrameError or re-encodes to the same bytes',
   () => {
     fc.assert(
-      fc.property(saved, changes, fc.nat({ max: 30 }), (bytes, all, cut) => {
-        readsOrRefuses(changed(bytes, all, cut), (b) => encodeSessions(decodeSessions(b)));
+      fc.property(encodedTable, arbitraryEdits, fc.nat({ max: 30 }), (bytes, edits, truncation) => {
+        checkRoundTrip(corrupt(bytes, edits, truncation), (b) => encodeSessions(decodeSessions(b)));
       }),
       propertyRuns(913, 2_000),
     );
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
         bytes[0] = 1;
-        readsOrRefuses(bytes, (b) => encodeSessions(decodeSessions(b)));
+        checkRoundTrip(bytes, (b) => encodeSessions(decodeSessions(b)));
       }),
       propertyRuns(914, 2_000),
     );
@@ -98,38 +100,38 @@ test(
   propertyTimeoutMs,
 );
 
-const name = fc.record({
+const sessionKey = fc.record({
   slot: fc.nat({ max: Number.MAX_SAFE_INTEGER }),
   offset: fc.nat({ max: 2 ** 32 - 1 }),
 });
 const u53 = fc.nat({ max: Number.MAX_SAFE_INTEGER });
-const word = fc.oneof(
-  fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 2 ** 32 - 1 }) }),
-  fc.record({ kind: one('close'), key: name }),
-  fc.record({ kind: one('keep-alive'), key: name, acknowledged: u53 }),
+const control = fc.oneof(
+  fc.record({ kind: literal('open'), ttlMs: fc.nat({ max: 2 ** 32 - 1 }) }),
+  fc.record({ kind: literal('close'), key: sessionKey }),
+  fc.record({ kind: literal('keep-alive'), key: sessionKey, acknowledged: u53 }),
 );
 
-test('a word about a session comes back as it was said', () => {
+test('a session control command round-trips', () => {
   fc.assert(
-    fc.property(word, (said) => {
-      expect(decodeControl(encodeControl(said))).toEqual(said);
+    fc.property(control, (command) => {
+      expect(decodeControl(encodeControl(command))).toEqual(command);
     }),
     propertyRuns(915, 500),
   );
 });
 
-test('bytes that are no word are refused as a frame is', () => {
-  const counts = { read: 0, refused: 0 };
+test('a corrupt control command either throws a FrameError or re-encodes to the same bytes', () => {
+  const counts = { decoded: 0, rejected: 0 };
   fc.assert(
-    fc.property(word, changes, fc.nat({ max: 30 }), (said, all, cut) => {
-      const bytes = changed(encodeControl(said), all, cut);
-      counts[readsOrRefuses(bytes, (b) => encodeControl(decodeControl(b))) ? 'read' : 'refused'] +=
-        1;
+    fc.property(control, arbitraryEdits, fc.nat({ max: 30 }), (command, edits, truncation) => {
+      const bytes = corrupt(encodeControl(command), edits, truncation);
+      const isDecoded = checkRoundTrip(bytes, (b) => encodeControl(decodeControl(b)));
+      counts[isDecoded ? 'decoded' : 'rejected'] += 1;
     }),
     propertyRuns(916, 2_000),
   );
-  expect(counts.read).toBeGreaterThan(100);
-  expect(counts.refused).toBeGreaterThan(100);
+  expect(counts.decoded).toBeGreaterThan(100);
+  expect(counts.rejected).toBeGreaterThan(100);
 });
 
 const commands = fc.array(fc.uint8Array({ maxLength: 20 }), { minLength: 1, maxLength: 4 });
@@ -157,31 +159,31 @@ const segment = fc
   }));
 
 test(
-  'segments come back as they were made, and others are refused as a frame is',
+  'segments round-trip, and corrupt ones either throw a FrameError or parse completely',
   () => {
-    const counts = { read: 0, refused: 0 };
-    const all = fc.array(segment, { minLength: 1, maxLength: 4 });
+    const counts = { decoded: 0, rejected: 0 };
+    const segments = fc.array(segment, { minLength: 1, maxLength: 4 });
     fc.assert(
-      fc.property(all, changes, fc.nat({ max: 30 }), (made, edits, cut) => {
-        const bytes = Buffer.concat(made.map((s) => encodeSegment(s, s.commands)));
+      fc.property(segments, arbitraryEdits, fc.nat({ max: 30 }), (inputs, edits, truncation) => {
+        const bytes = Buffer.concat(inputs.map((s) => encodeSegment(s, s.commands)));
         const headers = checkSegments(bytes);
         expect(headers).toMatchObject(
-          made.map(({ commands: { length: count }, ...rest }) => ({ ...rest, count })),
+          inputs.map(({ commands: { length: count }, ...rest }) => ({ ...rest, count })),
         );
-        const edited = changed(bytes, edits, cut);
+        const corrupted = corrupt(bytes, edits, truncation);
         try {
-          const read = checkSegments(edited);
-          expect(read.reduce((sum, h) => sum + h.bytes, 0)).toBe(edited.length);
-          counts.read += 1;
+          const parsed = checkSegments(corrupted);
+          expect(parsed.reduce((sum, h) => sum + h.bytes, 0)).toBe(corrupted.length);
+          counts.decoded += 1;
         } catch (error) {
           expect(error).toBeInstanceOf(FrameError);
-          counts.refused += 1;
+          counts.rejected += 1;
         }
       }),
       propertyRuns(917, 2_000),
     );
-    expect(counts.read).toBeGreaterThan(100);
-    expect(counts.refused).toBeGreaterThan(100);
+    expect(counts.decoded).toBeGreaterThan(100);
+    expect(counts.rejected).toBeGreaterThan(100);
   },
   propertyTimeoutMs,
 );

@@ -1,3 +1,4 @@
+/** A reference model of the session table that uses only lists and maps, and caches nothing. */
 import type { SequenceStatus } from '../../src/sessions/session-state.ts';
 
 export interface SessionLimits {
@@ -10,68 +11,68 @@ export interface SessionLimits {
   readonly sessionsMax: number;
 }
 
-interface Known {
+interface ModelSession {
   readonly slot: number;
   readonly offset: number;
   readonly ttlMs: number;
   usedMs: number;
   acknowledged: number;
-  /** Above what is acknowledged; undefined: its result is not kept. */
+  /** The results of unacknowledged sequences. A result that is not retained is undefined. */
   readonly executed: Map<number, Uint8Array | undefined>;
 }
 
-/** Rule P9 by the letter: lists and maps, and no ring, heap or running sum. */
 export class SessionsModel {
-  readonly #bounds: SessionLimits;
-  readonly open = new Map<string, Known>();
-  /** Ids of those with results, the one used longest ago first. */
+  readonly #limits: SessionLimits;
+  readonly open = new Map<string, ModelSession>();
+  /** The IDs of the sessions that retain results, least recently used first. */
   resultLru: string[] = [];
   leaderTimeMs = 0;
 
-  constructor(bounds: SessionLimits) {
-    this.#bounds = bounds;
+  constructor(limits: SessionLimits) {
+    this.#limits = limits;
   }
 
   add(slot: number, offset: number, ttlMs: number): boolean {
-    const { sessionTtlMsMax, sessionTtlMsMin, sessionsMax } = this.#bounds;
+    const { sessionTtlMsMax, sessionTtlMsMin, sessionsMax } = this.#limits;
     if (this.open.size >= sessionsMax) return false;
-    const bounded = Math.max(sessionTtlMsMin, Math.min(sessionTtlMsMax, ttlMs));
+    const clampedTtlMs = Math.max(sessionTtlMsMin, Math.min(sessionTtlMsMax, ttlMs));
     const rest = { usedMs: this.leaderTimeMs, acknowledged: 0, executed: new Map() };
-    this.open.set(`${slot}.${offset}`, { slot, offset, ttlMs: bounded, ...rest });
+    this.open.set(`${slot}.${offset}`, { slot, offset, ttlMs: clampedTtlMs, ...rest });
     return true;
   }
 
-  use(id: string): boolean {
-    const known = this.open.get(id);
-    if (known === undefined) return false;
-    known.usedMs = this.leaderTimeMs;
-    if (this.resultLru.includes(id)) this.#toEnd(id);
+  touch(id: string): boolean {
+    const session = this.open.get(id);
+    if (session === undefined) return false;
+    session.usedMs = this.leaderTimeMs;
+    if (this.resultLru.includes(id)) this.#markRecentlyUsed(id);
     return true;
   }
 
   acknowledge(id: string, through: number): void {
-    const known = this.at(id);
-    known.acknowledged = Math.max(known.acknowledged, through);
-    for (const s of known.executed.keys()) if (s <= through) known.executed.delete(s);
+    const session = this.sessionOf(id);
+    session.acknowledged = Math.max(session.acknowledged, through);
+    for (const s of session.executed.keys()) if (s <= through) session.executed.delete(s);
     if (this.bytesOf(id) === 0) this.resultLru = this.resultLru.filter((other) => other !== id);
   }
 
-  sequenceState(id: string, sequence: number): SequenceStatus {
-    const { acknowledged, executed } = this.at(id);
+  statusOf(id: string, sequence: number): SequenceStatus {
+    const { acknowledged, executed } = this.sessionOf(id);
     if (sequence <= acknowledged) return 'gone';
     if (executed.has(sequence)) return executed.get(sequence) === undefined ? 'gone' : 'executed';
-    return sequence > acknowledged + this.#bounds.sessionWindowMax ? 'refused' : 'new';
+    return sequence > acknowledged + this.#limits.sessionWindowMax ? 'refused' : 'new';
   }
 
   finish(id: string, sequence: number, result: Uint8Array | undefined): void {
-    const known = this.at(id);
-    if (sequence > known.acknowledged) known.executed.set(sequence, result);
-    if (this.bytesOf(id) > this.#bounds.sessionResultBytesMax) {
-      this.#forget(id);
+    const session = this.sessionOf(id);
+    if (sequence > session.acknowledged) session.executed.set(sequence, result);
+    if (this.bytesOf(id) > this.#limits.sessionResultBytesMax) {
+      this.#evictResults(id);
       this.resultLru = this.resultLru.filter((other) => other !== id);
     }
     if (this.bytesOf(id) > 0 && !this.resultLru.includes(id)) this.resultLru.push(id);
-    while (this.bytes > this.#bounds.resultBytesMax) this.#forget(this.resultLru.shift() as string);
+    while (this.bytes > this.#limits.resultBytesMax)
+      this.#evictResults(this.resultLru.shift() as string);
   }
 
   close(id: string): boolean {
@@ -83,16 +84,18 @@ export class SessionsModel {
     this.leaderTimeMs += ms;
   }
 
-  /** Ids of those that end now, in the order of their ends. */
+  /** Closes the expired sessions and returns their IDs in order of expiry. */
   expire(): string[] {
-    const late = this.#byEnd().filter(({ usedMs, ttlMs }) => this.leaderTimeMs - usedMs > ttlMs);
-    const ids = late.map(({ slot, offset }) => `${slot}.${offset}`);
+    const expired = this.#sortedByExpiry().filter(
+      ({ usedMs, ttlMs }) => this.leaderTimeMs - usedMs > ttlMs,
+    );
+    const ids = expired.map(({ slot, offset }) => `${slot}.${offset}`);
     for (const id of ids) this.close(id);
     return ids;
   }
 
   get nextExpiryInMs(): number | undefined {
-    const [first] = this.#byEnd();
+    const [first] = this.#sortedByExpiry();
     return first && first.usedMs + first.ttlMs + 1 - this.leaderTimeMs;
   }
 
@@ -101,28 +104,29 @@ export class SessionsModel {
   }
 
   bytesOf(id: string): number {
-    const kept = [...this.at(id).executed.values()].filter((r) => r !== undefined);
-    return kept.reduce((sum, { length }) => sum + length + this.#bounds.resultOverheadBytes, 0);
+    const retained = [...this.sessionOf(id).executed.values()].filter((r) => r !== undefined);
+    return retained.reduce((sum, { length }) => sum + length + this.#limits.resultOverheadBytes, 0);
   }
 
-  at(id: string): Known {
-    const known = this.open.get(id);
-    if (known === undefined) throw new Error(`${id} is not open`);
-    return known;
+  sessionOf(id: string): ModelSession {
+    const session = this.open.get(id);
+    if (session === undefined) throw new Error(`session ${id} is not open`);
+    return session;
   }
 
-  #byEnd(): Known[] {
-    const end = ({ usedMs, ttlMs }: Known): number => usedMs + ttlMs;
-    const named = (a: Known, b: Known): number => a.slot - b.slot || a.offset - b.offset;
-    return [...this.open.values()].sort((a, b) => end(a) - end(b) || named(a, b));
+  #sortedByExpiry(): ModelSession[] {
+    const expiryOf = ({ usedMs, ttlMs }: ModelSession): number => usedMs + ttlMs;
+    const compareKeys = (a: ModelSession, b: ModelSession): number =>
+      a.slot - b.slot || a.offset - b.offset;
+    return [...this.open.values()].sort((a, b) => expiryOf(a) - expiryOf(b) || compareKeys(a, b));
   }
 
-  #forget(id: string): void {
-    const { executed } = this.at(id);
+  #evictResults(id: string): void {
+    const { executed } = this.sessionOf(id);
     for (const s of executed.keys()) executed.set(s, undefined);
   }
 
-  #toEnd(id: string): void {
+  #markRecentlyUsed(id: string): void {
     this.resultLru = [...this.resultLru.filter((other) => other !== id), id];
   }
 }

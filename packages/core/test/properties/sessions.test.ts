@@ -1,3 +1,4 @@
+/** Compares `SessionTable` with a reference model, with and without saving and restoring it. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
@@ -9,7 +10,7 @@ import { decodeSessions, encodeSessions } from '../../src/sessions/session-table
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 import { SessionsModel } from './sessions-model.ts';
 
-// Bounds that a short history reaches. The window is wider than the ring that a session gives back.
+// Limits that a short run reaches. The window exceeds the size above which a ring is shrunk.
 vi.mock('../../src/sessions/session-limits.ts', () => ({
   sessionLimits: {
     sessionsMax: 5,
@@ -24,25 +25,26 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
 
 const { sessionTtlMsMax, sessionWindowMax } = sessionLimits;
 
-/** One part of a slot: sequences of one session, and what its client has acknowledged before. */
-interface Part {
-  readonly which: number;
+/** Consecutive commands of one session within a slot. */
+interface SessionSegment {
+  readonly sessionIndex: number;
+  /** How many more sequences the client acknowledges with this segment. */
   readonly acknowledge: number;
-  /** Above what is acknowledged then. */
+  /** The first sequence, relative to the acknowledged one. */
   readonly from: number;
   readonly sizes: readonly (number | undefined)[];
 }
 
 type Action =
   | { readonly kind: 'open'; readonly ttlMs: number }
-  | { readonly kind: 'keep-alive'; readonly which: number; readonly acknowledge: number }
-  | { readonly kind: 'slot'; readonly parts: readonly Part[] }
-  | { readonly kind: 'close'; readonly which: number }
+  | { readonly kind: 'keep-alive'; readonly sessionIndex: number; readonly acknowledge: number }
+  | { readonly kind: 'slot'; readonly segments: readonly SessionSegment[] }
+  | { readonly kind: 'close'; readonly sessionIndex: number }
   | { readonly kind: 'time'; readonly ms: number }
   | { readonly kind: 'save' };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
-const which = fc.nat({ max: 11 });
+const literal = <K extends string>(kind: K) => fc.constant(kind);
+const sessionIndex = fc.nat({ max: 11 });
 const acknowledge = fc.oneof(
   { weight: 5, arbitrary: fc.constant(0) },
   { weight: 4, arbitrary: fc.integer({ min: 1, max: 12 }) },
@@ -53,8 +55,8 @@ const size = fc.oneof(
   { weight: 1, arbitrary: fc.nat({ max: 1_500 }) },
   { weight: 1, arbitrary: fc.constant(undefined) },
 );
-const part: fc.Arbitrary<Part> = fc.record({
-  which,
+const arbitrarySegment: fc.Arbitrary<SessionSegment> = fc.record({
+  sessionIndex,
   acknowledge,
   from: fc.oneof(
     { weight: 6, arbitrary: fc.integer({ min: -2, max: 14 }) },
@@ -63,70 +65,76 @@ const part: fc.Arbitrary<Part> = fc.record({
   sizes: fc.array(size, { minLength: 1, maxLength: 5 }),
 });
 const weighted = (weight: number, arbitrary: fc.Arbitrary<Action>) => ({ weight, arbitrary });
-const busy = [
-  weighted(3, fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 2 * sessionTtlMsMax }) })),
-  weighted(2, fc.record({ kind: one('keep-alive'), which, acknowledge })),
-  weighted(8, fc.record({ kind: one('slot'), parts: fc.array(part, { maxLength: 4 }) })),
-  weighted(1, fc.record({ kind: one('close'), which })),
-  weighted(3, fc.record({ kind: one('time'), ms: fc.nat({ max: sessionTtlMsMax }) })),
+const commonActions = [
+  weighted(3, fc.record({ kind: literal('open'), ttlMs: fc.nat({ max: 2 * sessionTtlMsMax }) })),
+  weighted(2, fc.record({ kind: literal('keep-alive'), sessionIndex, acknowledge })),
+  weighted(
+    8,
+    fc.record({ kind: literal('slot'), segments: fc.array(arbitrarySegment, { maxLength: 4 }) }),
+  ),
+  weighted(1, fc.record({ kind: literal('close'), sessionIndex })),
+  weighted(3, fc.record({ kind: literal('time'), ms: fc.nat({ max: sessionTtlMsMax }) })),
 ];
-const actions = (...more: { weight: number; arbitrary: fc.Arbitrary<Action> }[]) =>
-  fc.array(fc.oneof(...busy, ...more), { maxLength: 70, size: 'max' });
+const actions = (...extra: { weight: number; arbitrary: fc.Arbitrary<Action> }[]) =>
+  fc.array(fc.oneof(...commonActions, ...extra), { maxLength: 70, size: 'max' });
 
-/** What a history came to; a property that never met a bound has not tested it. */
-const met = { tooMany: 0, executed: 0, gone: 0, refused: 0, new: 0, expired: 0, forgotten: 0 };
+/** How often each case occurred, to prove that the generated runs reach every limit. */
+const coverage = { tooMany: 0, executed: 0, gone: 0, refused: 0, new: 0, expired: 0, evicted: 0 };
 
-/** The table and the model, told the same. */
-class Pair {
+/** Applies each action to the table and to the model, and compares them. */
+class TableTester {
   #sessions = new SessionTable();
   readonly #model = new SessionsModel(sessionLimits);
-  readonly #names: string[] = [];
+  readonly #ids: string[] = [];
 
   run(action: Action): void {
     if (action.kind === 'open') this.#open(action.ttlMs);
-    if (action.kind === 'keep-alive') this.#part({ ...action, from: 1, sizes: [] }, []);
-    if (action.kind === 'slot') this.#slot(action.parts);
+    if (action.kind === 'keep-alive') this.#beginSegment({ ...action, from: 1, sizes: [] }, []);
+    if (action.kind === 'slot') this.#executeSlot(action.segments);
     if (action.kind === 'close') {
-      const id = this.#named(action.which);
+      const id = this.#pickSessionId(action.sessionIndex);
       if (id === undefined) return;
-      assert.equal(this.#sessions.close(nameOf(id)), this.#model.close(id));
+      assert.equal(this.#sessions.close(keyOf(id)), this.#model.close(id));
     }
-    if (action.kind === 'time') this.#time(action.ms);
-    if (action.kind === 'save') this.#save();
+    if (action.kind === 'time') this.#advanceTime(action.ms);
+    if (action.kind === 'save') this.#saveAndRestore();
     this.#compare();
   }
 
   #open(ttlMs: number): void {
-    const name = { slot: 1 + this.#names.length, offset: ttlMs % 3 };
-    const isOpen = this.#model.add(name.slot, name.offset, ttlMs);
-    const session = this.#sessions.open(name, ttlMs);
+    const key = { slot: 1 + this.#ids.length, offset: ttlMs % 3 };
+    const isOpen = this.#model.add(key.slot, key.offset, ttlMs);
+    const session = this.#sessions.open(key, ttlMs);
     assert.equal(session !== undefined, isOpen);
-    if (isOpen) this.#names.push(`${name.slot}.${name.offset}`);
-    else met.tooMany += 1;
+    if (isOpen) this.#ids.push(`${key.slot}.${key.offset}`);
+    else coverage.tooMany += 1;
   }
 
-  #slot(parts: readonly Part[]): void {
-    const begun: (() => void)[] = [];
-    for (const each of parts) this.#part(each, begun);
-    for (const finish of begun) finish();
+  #executeSlot(segments: readonly SessionSegment[]): void {
+    const finishers: (() => void)[] = [];
+    for (const segment of segments) this.#beginSegment(segment, finishers);
+    for (const finish of finishers) finish();
   }
 
-  #part({ which: at, acknowledge: more, from, sizes }: Part, begun: (() => void)[]): void {
-    const id = this.#named(at);
+  #beginSegment(
+    { sessionIndex, acknowledge, from, sizes }: SessionSegment,
+    finishers: (() => void)[],
+  ): void {
+    const id = this.#pickSessionId(sessionIndex);
     if (id === undefined) return;
-    const session = this.#sessions.touch(nameOf(id));
-    assert.equal(session !== undefined, this.#model.use(id));
+    const session = this.#sessions.touch(keyOf(id));
+    assert.equal(session !== undefined, this.#model.touch(id));
     if (session === undefined) return;
-    const through = this.#model.at(id).acknowledged + more;
+    const through = this.#model.sessionOf(id).acknowledged + acknowledge;
     this.#sessions.acknowledge(session, through);
     this.#model.acknowledge(id, through);
     for (const [i, length] of sizes.entries()) {
       const sequence = Math.max(1, through + from) + i;
       const inThisSlot = session.statusOf(sequence) === 'executed' && this.#isBegun(id, sequence);
-      const standing = inThisSlot ? 'executed' : this.#model.sequenceState(id, sequence);
-      same(session.statusOf(sequence), standing, `standing of ${id} ${sequence}`);
-      met[standing] += 1;
-      if (standing === 'new') begun.push(this.#begin(session, sequence, length));
+      const status = inThisSlot ? 'executed' : this.#model.statusOf(id, sequence);
+      assertSame(session.statusOf(sequence), status, `status of ${id} ${sequence}`);
+      coverage[status] += 1;
+      if (status === 'new') finishers.push(this.#begin(session, sequence, length));
     }
   }
 
@@ -146,19 +154,19 @@ class Pair {
       const before = this.#sessions.bytes;
       this.#sessions.finish(session, sequence, result);
       this.#model.finish(session.id, sequence, result);
-      if (this.#sessions.bytes < before) met.forgotten += 1;
+      if (this.#sessions.bytes < before) coverage.evicted += 1;
     };
   }
 
-  #time(ms: number): void {
+  #advanceTime(ms: number): void {
     this.#sessions.advanceTime(ms);
     this.#model.advanceTime(ms);
-    const ended = this.#sessions.expire().map(({ id }) => id);
-    same(ended.join(), this.#model.expire().join(), 'in the order of their ends');
-    met.expired += ended.length;
+    const expired = this.#sessions.expire().map(({ id }) => id);
+    assertSame(expired.join(), this.#model.expire().join(), 'order of expiry');
+    coverage.expired += expired.length;
   }
 
-  #save(): void {
+  #saveAndRestore(): void {
     const bytes = encodeSessions(this.#sessions);
     this.#sessions = decodeSessions(bytes);
     assert.equal(Buffer.from(encodeSessions(this.#sessions)).equals(bytes), true);
@@ -167,72 +175,72 @@ class Pair {
   #compare(): void {
     const sessions = this.#sessions;
     const model = this.#model;
-    same(sessions.count, model.open.size, 'count');
-    same(sessions.leaderTimeMs, model.leaderTimeMs, 'led time');
-    same(sessions.bytes, model.bytes, 'bytes');
-    same(sessions.bytes <= sessionLimits.resultBytesMax, true, 'within resultBytesMax');
-    same(sessions.nextExpiryInMs, model.nextExpiryInMs, 'nextExpiryInMs');
-    same(idsOf(sessions.all()), [...model.open.keys()].join(), 'in the order they were opened');
-    same(idsOf(sessions.sessionsWithResults()), model.resultLru.join(), 'used longest ago first');
-    for (const session of sessions.all()) this.#compareOne(session);
+    assertSame(sessions.count, model.open.size, 'count');
+    assertSame(sessions.leaderTimeMs, model.leaderTimeMs, 'leaderTimeMs');
+    assertSame(sessions.bytes, model.bytes, 'bytes');
+    assertSame(sessions.bytes <= sessionLimits.resultBytesMax, true, 'within resultBytesMax');
+    assertSame(sessions.nextExpiryInMs, model.nextExpiryInMs, 'nextExpiryInMs');
+    assertSame(idsOf(sessions.all()), [...model.open.keys()].join(), 'order of opening');
+    assertSame(idsOf(sessions.sessionsWithResults()), model.resultLru.join(), 'LRU order');
+    for (const session of sessions.all()) this.#compareSession(session);
   }
 
-  #compareOne(session: SessionState): void {
-    const known = this.#model.at(session.id);
-    const { acknowledged, executed } = known;
-    same(session.ttlMs, known.ttlMs, 'ttlMs');
-    same(session.expiresAtMs, known.usedMs + known.ttlMs, 'endMs');
-    same(session.acknowledged, acknowledged, 'acknowledged');
-    same(session.bytes, this.#model.bytesOf(session.id), 'bytes');
-    const around = [...executed.keys()].flatMap((s) => [s - 1, s, s + 1]);
+  #compareSession(session: SessionState): void {
+    const modelSession = this.#model.sessionOf(session.id);
+    const { acknowledged, executed } = modelSession;
+    assertSame(session.ttlMs, modelSession.ttlMs, 'ttlMs');
+    assertSame(session.expiresAtMs, modelSession.usedMs + modelSession.ttlMs, 'expiresAtMs');
+    assertSame(session.acknowledged, acknowledged, 'acknowledged');
+    assertSame(session.bytes, this.#model.bytesOf(session.id), 'bytes');
+    const nearExecuted = [...executed.keys()].flatMap((s) => [s - 1, s, s + 1]);
     const last = acknowledged + sessionWindowMax;
-    for (const s of new Set([acknowledged, acknowledged + 1, ...around, last, last + 1])) {
-      same(session.statusOf(s), this.#model.sequenceState(session.id, s), `standing of ${s}`);
-      same(session.resultOf(s), executed.get(s), `result of ${s}`);
+    for (const s of new Set([acknowledged, acknowledged + 1, ...nearExecuted, last, last + 1])) {
+      assertSame(session.statusOf(s), this.#model.statusOf(session.id, s), `status of ${s}`);
+      assertSame(session.resultOf(s), executed.get(s), `result of ${s}`);
     }
   }
 
-  #named(at: number): string | undefined {
-    // The last few more often: earlier ones have ended.
-    const { length } = this.#names;
-    return length === 0 ? undefined : this.#names[length - 1 - (at % Math.min(length, 6))];
+  #pickSessionId(index: number): string | undefined {
+    // Pick among the last six sessions, because older ones have usually ended.
+    const { length } = this.#ids;
+    return length === 0 ? undefined : this.#ids[length - 1 - (index % Math.min(length, 6))];
   }
 }
 
 const idsOf = (sessions: Iterable<SessionState>): string =>
   [...sessions].map(({ id }) => id).join();
 
-/** One `expect` for each of so many would take most of the time. */
-function same(found: unknown, wanted: unknown, what: string): void {
-  if (found !== wanted) assert.deepEqual(found, wanted, what);
+/** Called too often to use `expect`, which would dominate the run time. */
+function assertSame(actual: unknown, expected: unknown, label: string): void {
+  if (actual !== expected) assert.deepEqual(actual, expected, label);
 }
 
-const nameOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
+const keyOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
 test(
-  'the table is a list of sessions with maps of results, whatever happens in whatever order',
+  'the table behaves like the model under any sequence of operations',
   () => {
     fc.assert(
-      fc.property(actions(), (all) => {
-        const pair = new Pair();
-        for (const action of all) pair.run(action);
+      fc.property(actions(), (history) => {
+        const tester = new TableTester();
+        for (const action of history) tester.run(action);
       }),
       propertyRuns(911, 400),
     );
-    for (const [what, times] of Object.entries(met)) {
-      expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
+    for (const [label, times] of Object.entries(coverage)) {
+      expect(times, `occurrences of case "${label}"`).toBeGreaterThan(20);
     }
   },
   propertyTimeoutMs,
 );
 
 test(
-  'saved and restored at any moment, it goes on as it would have',
+  'the table still behaves like the model if it is saved and restored at any point',
   () => {
     fc.assert(
-      fc.property(actions(weighted(2, fc.record({ kind: one('save') }))), (all) => {
-        const pair = new Pair();
-        for (const action of all) pair.run(action);
+      fc.property(actions(weighted(2, fc.record({ kind: literal('save') }))), (history) => {
+        const tester = new TableTester();
+        for (const action of history) tester.run(action);
       }),
       propertyRuns(912, 300),
     );

@@ -1,3 +1,4 @@
+/** A reference model of slot execution: void batches, group time, sessions and deduplication. */
 import { type Ballot, compareBallots, zeroBallot } from '../../src/paxos/ballot.ts';
 import { type SessionLimits, SessionsModel } from './sessions-model.ts';
 
@@ -6,7 +7,7 @@ export type ModelControlCommand =
   | { readonly kind: 'close'; readonly id: string }
   | { readonly kind: 'keep-alive'; readonly id: string; readonly acknowledged: number };
 
-/** Commands as the model sees them: texts, each with the result that it will have. */
+/** A segment whose commands are plain strings. */
 export type ModelSegment =
   | { readonly kind: 'plain'; readonly commands: readonly string[] }
   | { readonly kind: 'control'; readonly controls: readonly ModelControlCommand[] }
@@ -26,54 +27,53 @@ export interface ModelSlot {
   readonly segments: readonly ModelSegment[];
 }
 
-/** A command that was sent once more: what has become of it is known when the slot is over. */
-interface Repeated {
+/** A duplicate command, whose outcome is known only once the whole slot has executed. */
+interface Duplicate {
   readonly executed: ReadonlyMap<number, Uint8Array | undefined>;
   readonly key: string;
   readonly sequence: number;
 }
 
-/** What every replica makes of a log, as the rules say it (P9, P10). */
 export class SlotModel {
   readonly sessions: SessionsModel;
   readonly #resultOf: (command: string) => string;
-  #sealedIn: Ballot = zeroBallot;
+  #highestBallot: Ballot = zeroBallot;
   timeMs = 0;
-  /** Of all slots: what the state machine is given, in order. */
+  /** Every command passed to the state machine so far, in order. */
   readonly executed: string[] = [];
   readonly ended: string[] = [];
-  /** Of every session that ever was. */
+  /** The ID of every session ever opened. */
   readonly ids: string[] = [];
 
-  constructor(bounds: SessionLimits, resultOf: (command: string) => string) {
-    this.sessions = new SessionsModel(bounds);
+  constructor(limits: SessionLimits, resultOf: (command: string) => string) {
+    this.sessions = new SessionsModel(limits);
     this.#resultOf = resultOf;
   }
 
-  /** What the callers of all commands hear, or undefined if nobody hears anything: it is void. */
+  /** Returns the outcome of each command in the slot, or undefined if the batch is void. */
   run({ slot, ballot, leaderTimeMs, stampMs, segments }: ModelSlot): readonly string[] | undefined {
-    if (compareBallots(ballot, this.#sealedIn) < 0) return undefined;
+    if (compareBallots(ballot, this.#highestBallot) < 0) return undefined;
     const timeMs = Math.max(this.timeMs, stampMs);
     this.sessions.advanceTime(leaderTimeMs);
-    this.#sealedIn = ballot;
+    this.#highestBallot = ballot;
     this.timeMs = timeMs;
-    const one = new OneSlot(this.sessions, slot, this.#resultOf);
-    for (const piece of segments) one.plan(piece);
-    this.executed.push(...one.executed);
-    this.ids.push(...one.opened);
-    const answers = one.finish();
-    const ended = [...one.closed, ...this.sessions.expire()];
+    const execution = new SlotExecution(this.sessions, slot, this.#resultOf);
+    for (const segment of segments) execution.plan(segment);
+    this.executed.push(...execution.executed);
+    this.ids.push(...execution.opened);
+    const outcomes = execution.finish();
+    const ended = [...execution.closed, ...this.sessions.expire()];
     this.ended.push(...ended.map((id) => `${id} at ${slot} ${timeMs}`));
-    return answers;
+    return outcomes;
   }
 }
 
-class OneSlot {
+class SlotExecution {
   readonly #sessions: SessionsModel;
   readonly #slot: number;
   readonly #resultOf: (command: string) => string;
-  readonly #answers: (string | Repeated)[] = [];
-  /** Sequences that execute in this slot, with their results. */
+  readonly #outcomes: (string | Duplicate)[] = [];
+  /** The sequences that execute in this slot, with their results. */
   readonly #begun = new Map<string, { id: string; sequence: number; result: string }>();
   readonly executed: string[] = [];
   readonly opened: string[] = [];
@@ -85,19 +85,19 @@ class OneSlot {
     this.#resultOf = resultOf;
   }
 
-  plan(piece: ModelSegment): void {
-    if (piece.kind === 'plain') {
-      this.executed.push(...piece.commands);
-      this.#answers.push(...piece.commands.map(this.#resultOf));
-    } else if (piece.kind === 'control') {
-      for (const word of piece.controls) this.#answers.push(this.#say(word));
-    } else if (this.#sessions.use(piece.id)) {
-      this.#sessions.acknowledge(piece.id, piece.acknowledged);
-      for (const [i, command] of piece.commands.entries()) {
-        this.#answers.push(this.#planOne(piece.id, piece.first + i, command));
+  plan(segment: ModelSegment): void {
+    if (segment.kind === 'plain') {
+      this.executed.push(...segment.commands);
+      this.#outcomes.push(...segment.commands.map(this.#resultOf));
+    } else if (segment.kind === 'control') {
+      for (const control of segment.controls) this.#outcomes.push(this.#applyControl(control));
+    } else if (this.#sessions.touch(segment.id)) {
+      this.#sessions.acknowledge(segment.id, segment.acknowledged);
+      for (const [i, command] of segment.commands.entries()) {
+        this.#outcomes.push(this.#planCommand(segment.id, segment.first + i, command));
       }
     } else {
-      this.#answers.push(...piece.commands.map(() => 'RSL_SESSION_EXPIRED'));
+      this.#outcomes.push(...segment.commands.map(() => 'RSL_SESSION_EXPIRED'));
     }
   }
 
@@ -105,46 +105,46 @@ class OneSlot {
     for (const { id, sequence, result } of this.#begun.values()) {
       if (this.#sessions.open.has(id)) this.#sessions.finish(id, sequence, Buffer.from(result));
     }
-    return this.#answers.map((answer) =>
-      typeof answer === 'string' ? answer : this.#again(answer),
+    return this.#outcomes.map((outcome) =>
+      typeof outcome === 'string' ? outcome : this.#resolveDuplicate(outcome),
     );
   }
 
-  #say(word: ModelControlCommand): string {
-    if (word.kind === 'open') {
-      const offset = this.#answers.length;
-      if (!this.#sessions.add(this.#slot, offset, word.ttlMs)) return 'RSL_OVERLOADED';
+  #applyControl(control: ModelControlCommand): string {
+    if (control.kind === 'open') {
+      const offset = this.#outcomes.length;
+      if (!this.#sessions.add(this.#slot, offset, control.ttlMs)) return 'RSL_OVERLOADED';
       const id = `${this.#slot}.${offset}`;
       this.opened.push(id);
       return id;
     }
-    if (!this.#sessions.use(word.id)) return 'RSL_SESSION_EXPIRED';
-    if (word.kind === 'keep-alive') this.#sessions.acknowledge(word.id, word.acknowledged);
+    if (!this.#sessions.touch(control.id)) return 'RSL_SESSION_EXPIRED';
+    if (control.kind === 'keep-alive') this.#sessions.acknowledge(control.id, control.acknowledged);
     else {
-      this.#sessions.close(word.id);
-      this.closed.push(word.id);
+      this.#sessions.close(control.id);
+      this.closed.push(control.id);
     }
     return '';
   }
 
-  #planOne(id: string, sequence: number, command: string): string | Repeated {
+  #planCommand(id: string, sequence: number, command: string): string | Duplicate {
     const key = `${id} ${sequence}`;
-    const { acknowledged, executed } = this.#sessions.at(id);
+    const { acknowledged, executed } = this.#sessions.sessionOf(id);
     const isAcknowledged = sequence <= acknowledged;
     if (!isAcknowledged && this.#begun.has(key)) return { executed, key, sequence };
-    const standing = this.#sessions.sequenceState(id, sequence);
-    if (standing === 'gone') return 'RSL_RESULT_GONE';
-    if (standing === 'refused') return 'RSL_OVERLOADED';
-    if (standing === 'executed') return { executed, key, sequence };
+    const status = this.#sessions.statusOf(id, sequence);
+    if (status === 'gone') return 'RSL_RESULT_GONE';
+    if (status === 'refused') return 'RSL_OVERLOADED';
+    if (status === 'executed') return { executed, key, sequence };
     const result = this.#resultOf(command);
     this.#begun.set(key, { id, sequence, result });
     this.executed.push(command);
     return result;
   }
 
-  #again({ executed, key, sequence }: Repeated): string {
-    const kept = executed.get(sequence);
-    if (kept !== undefined) return Buffer.from(kept).toString();
+  #resolveDuplicate({ executed, key, sequence }: Duplicate): string {
+    const retained = executed.get(sequence);
+    if (retained !== undefined) return Buffer.from(retained).toString();
     return this.#begun.get(key)?.result ?? 'RSL_RESULT_GONE';
   }
 }

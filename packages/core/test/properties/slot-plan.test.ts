@@ -1,3 +1,4 @@
+/** Compares the execution of slots that use sessions with a reference model, also on replay. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
@@ -29,7 +30,7 @@ import {
   type ModelControlCommand,
 } from './slot-model.ts';
 
-// Bounds that a short history reaches.
+// Limits that a short run reaches.
 vi.mock('../../src/sessions/session-limits.ts', () => ({
   sessionLimits: {
     sessionsMax: 4,
@@ -42,32 +43,39 @@ vi.mock('../../src/sessions/session-limits.ts', () => ({
   },
 }));
 
-/** Which session: one of the last few that were opened, or one that never was. */
-type Which = number;
-type Part =
+/** Selects one of the last five sessions opened. 6 selects a session that never existed. */
+type SessionIndex = number;
+/** `acknowledge` is how many more sequences the client acknowledges with the segment. */
+type SegmentSpec =
   | { readonly kind: 'plain'; readonly count: number }
   | { readonly kind: 'open'; readonly ttlMs: number }
-  | { readonly kind: 'close'; readonly which: Which }
-  | { readonly kind: 'keep-alive'; readonly which: Which; readonly more: number }
+  | { readonly kind: 'close'; readonly sessionIndex: SessionIndex }
+  | {
+      readonly kind: 'keep-alive';
+      readonly sessionIndex: SessionIndex;
+      readonly acknowledge: number;
+    }
   | {
       readonly kind: 'session';
-      readonly which: Which;
+      readonly sessionIndex: SessionIndex;
+      /** The first sequence, relative to the acknowledged one. */
       readonly from: number;
-      readonly more: number;
+      readonly acknowledge: number;
       readonly sizes: readonly number[];
     };
-interface Filling {
-  /** Added to the highest round there was. */
+interface SlotSpec {
+  /** Relative to the highest round so far. A negative value makes the batch void. */
   readonly round: number;
   readonly ms: number;
   readonly leaderTimeMs: number;
   readonly isNoOp: boolean;
-  readonly parts: readonly { readonly own: boolean; readonly part: Part }[];
+  /** A local segment is proposed through replica 1, so its outcomes are reported there. */
+  readonly segmentSpecs: readonly { readonly isLocal: boolean; readonly spec: SegmentSpec }[];
 }
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
-const which = fc.nat({ max: 6 });
-const more = fc.oneof(
+const literal = <K extends string>(kind: K) => fc.constant(kind);
+const sessionIndex = fc.nat({ max: 6 });
+const acknowledge = fc.oneof(
   { weight: 5, arbitrary: fc.constant(0) },
   { weight: 3, arbitrary: fc.nat({ max: 8 }) },
 );
@@ -75,21 +83,21 @@ const size = fc.oneof(
   { weight: 8, arbitrary: fc.nat({ max: 40 }) },
   { weight: 1, arbitrary: fc.nat({ max: 800 }) },
 );
-const underSession = fc.record({
-  kind: one('session'),
-  which,
-  more,
+const sessionSegment = fc.record({
+  kind: literal('session'),
+  sessionIndex,
+  acknowledge,
   from: fc.integer({ min: -2, max: 24 }),
   sizes: fc.array(size, { minLength: 1, maxLength: 4 }),
 });
-const part = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Part> }[]>(
-  { weight: 9, arbitrary: underSession },
-  { weight: 2, arbitrary: fc.record({ kind: one('plain'), count: fc.nat({ max: 3 }) }) },
-  { weight: 3, arbitrary: fc.record({ kind: one('open'), ttlMs: fc.nat({ max: 300 }) }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('close'), which }) },
-  { weight: 2, arbitrary: fc.record({ kind: one('keep-alive'), which, more }) },
+const segmentSpec = fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<SegmentSpec> }[]>(
+  { weight: 9, arbitrary: sessionSegment },
+  { weight: 2, arbitrary: fc.record({ kind: literal('plain'), count: fc.nat({ max: 3 }) }) },
+  { weight: 3, arbitrary: fc.record({ kind: literal('open'), ttlMs: fc.nat({ max: 300 }) }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('close'), sessionIndex }) },
+  { weight: 2, arbitrary: fc.record({ kind: literal('keep-alive'), sessionIndex, acknowledge }) },
 );
-const filling: fc.Arbitrary<Filling> = fc.record({
+const slotSpec: fc.Arbitrary<SlotSpec> = fc.record({
   round: fc.oneof(
     { weight: 9, arbitrary: fc.constant(0) },
     { weight: 2, arbitrary: fc.integer({ min: -1, max: 1 }) },
@@ -97,17 +105,17 @@ const filling: fc.Arbitrary<Filling> = fc.record({
   ms: fc.integer({ min: -10, max: 80 }),
   leaderTimeMs: fc.nat({ max: 80 }),
   isNoOp: fc.nat({ max: 9 }).map((n) => n === 0),
-  parts: fc.array(fc.record({ own: fc.boolean(), part }), { maxLength: 6 }),
+  segmentSpecs: fc.array(fc.record({ isLocal: fc.boolean(), spec: segmentSpec }), { maxLength: 6 }),
 });
-const fillings = fc.array(filling, { maxLength: 40, size: 'max' });
+const slotSpecs = fc.array(slotSpec, { maxLength: 40, size: 'max' });
 
-/** A command `name/bytes` has a result of at least so many bytes. */
+/** The result of the command `name/size` is at least `size` bytes long. */
 const resultOf = (command: string): string =>
   `did ${command}`.padEnd(Number(command.split('/')[1] ?? 0), '.');
 
-class Recorder implements StateMachine {
+class RecordingMachine implements StateMachine {
   readonly executed: string[] = [];
-  readonly under: (string | undefined)[] = [];
+  readonly sessionIds: (string | undefined)[] = [];
   readonly ended: string[] = [];
   readonly slots = new Set<number>();
 
@@ -116,7 +124,7 @@ class Recorder implements StateMachine {
     for (let i = 0; i < batch.count; i += 1) {
       const text = Buffer.from(batch.bytes.subarray(batch.start(i), batch.end(i))).toString();
       this.executed.push(text);
-      this.under.push(batch.session(i));
+      this.sessionIds.push(batch.session(i));
       results.push(results.isWanted(i) ? Buffer.from(resultOf(text)) : new Uint8Array(0));
     }
   }
@@ -132,198 +140,215 @@ class Recorder implements StateMachine {
   async load(): Promise<void> {}
 }
 
-interface Stage {
-  readonly machine: Recorder;
+interface TestReplica {
+  readonly machine: RecordingMachine;
   readonly proposals: ProposalQueue;
-  readonly execution: StateMachineRunner;
+  readonly runner: StateMachineRunner;
 }
 
-function stage(self: number): Stage {
-  const machine = new Recorder();
+function createReplica(self: number): TestReplica {
+  const machine = new RecordingMachine();
   const proposals = new ProposalQueue({ self, epoch: 7, limits: defaultLimits });
-  return { machine, proposals, execution: new StateMachineRunner(machine, self, proposals) };
+  return { machine, proposals, runner: new StateMachineRunner(machine, self, proposals) };
 }
 
-const met = { told: 0, repeated: 0, void: 0, ended: 0 };
+/** How often each case occurred, to prove that the generated runs cover all of them. */
+const coverage = { reported: 0, resultGone: 0, void: 0, ended: 0 };
 
-/** A log that is written slot by slot, and executed by two replicas and the model. */
+/** Builds a log slot by slot and executes it on two replicas and on the model. */
 class History {
   readonly model = new SlotModel(sessionLimits, resultOf);
-  /** Has the callers. */
-  readonly here = stage(1);
-  readonly there = stage(2);
+  /** The replica through which local segments are proposed. */
+  readonly local = createReplica(1);
+  readonly remote = createReplica(2);
   readonly values: Value[] = [];
   #round = 2;
-  #commands = 0;
-  #sent = 0;
-  #told: (string | undefined)[] = [];
+  #plainCount = 0;
+  #remoteSequence = 0;
+  #reported: (string | undefined)[] = [];
 
-  run({ round, ms, leaderTimeMs, isNoOp, parts }: Filling): void {
+  run({ round, ms, leaderTimeMs, isNoOp, segmentSpecs }: SlotSpec): void {
     const slot = this.values.length + 1;
-    const sealedIn = ballot(Math.max(1, this.#round + round), 1);
-    this.#round = Math.max(this.#round, sealedIn.round);
+    const batchBallot = ballot(Math.max(1, this.#round + round), 1);
+    this.#round = Math.max(this.#round, batchBallot.round);
     const stampMs = Math.max(0, this.model.timeMs + ms);
-    const pieces = isNoOp ? [] : parts.map(({ part: each }) => this.#piece(each));
-    this.#told = [];
+    const modelSegments = isNoOp ? [] : segmentSpecs.map(({ spec }) => this.#toModelSegment(spec));
+    this.#reported = [];
     const segments: Uint8Array[] = [];
-    for (const [i, piece] of pieces.entries()) {
-      if (lengthOf(piece) > 0)
-        segments.push(this.#segment(piece, parts[i]?.own === true, sealedIn));
+    for (const [i, modelSegment] of modelSegments.entries()) {
+      if (lengthOf(modelSegment) > 0)
+        segments.push(
+          this.#encodeSegment(modelSegment, segmentSpecs[i]?.isLocal === true, batchBallot),
+        );
     }
-    const value = isNoOp ? noOp : sealBatch(stampMs, sealedIn, segments, leaderTimeMs);
+    const value = isNoOp ? noOp : sealBatch(stampMs, batchBallot, segments, leaderTimeMs);
     this.values.push(value);
-    for (const { execution } of [this.here, this.there]) execution.execute(slot, value, true);
-    const owners = pieces.flatMap((piece, i) =>
-      new Array<boolean>(lengthOf(piece)).fill(parts[i]?.own === true),
+    for (const { runner } of [this.local, this.remote]) runner.execute(slot, value, true);
+    const isLocalCommand = modelSegments.flatMap((modelSegment, i) =>
+      new Array<boolean>(lengthOf(modelSegment)).fill(segmentSpecs[i]?.isLocal === true),
     );
-    const filled = { slot, ballot: sealedIn, leaderTimeMs, stampMs, segments: pieces };
-    const said = isNoOp ? undefined : this.model.run(filled);
-    if (said === undefined && !isNoOp) met.void += 1;
-    // Of a void batch nobody hears anything.
-    this.#compare(said?.filter((_, i) => owners[i]) ?? this.#told.map(() => undefined));
+    const modelSlot = { slot, ballot: batchBallot, leaderTimeMs, stampMs, segments: modelSegments };
+    const outcomes = isNoOp ? undefined : this.model.run(modelSlot);
+    if (outcomes === undefined && !isNoOp) coverage.void += 1;
+    // A void batch reports no outcomes.
+    this.#compare(
+      outcomes?.filter((_, i) => isLocalCommand[i]) ?? this.#reported.map(() => undefined),
+    );
   }
 
-  #compare(said: readonly (string | undefined)[]): void {
-    met.told += said.length;
-    met.repeated += said.filter((s) => s === 'RSL_RESULT_GONE').length;
-    assert.deepEqual(this.#told, said, 'what the callers hear');
-    assert.deepEqual(this.here.machine.executed, this.model.executed);
-    assert.deepEqual(this.here.machine.ended, this.model.ended);
-    assert.deepEqual(this.there.machine, this.here.machine);
-    assert.equal(hex(this.there), hex(this.here));
+  #compare(expected: readonly (string | undefined)[]): void {
+    coverage.reported += expected.length;
+    coverage.resultGone += expected.filter((s) => s === 'RSL_RESULT_GONE').length;
+    assert.deepEqual(this.#reported, expected, 'outcomes reported to callers');
+    assert.deepEqual(this.local.machine.executed, this.model.executed);
+    assert.deepEqual(this.local.machine.ended, this.model.ended);
+    assert.deepEqual(this.remote.machine, this.local.machine);
+    assert.equal(sessionsHexOf(this.remote), sessionsHexOf(this.local));
     assert.deepEqual(
-      [...this.here.execution.sessions.all()].map(({ id }) => id),
+      [...this.local.runner.sessions.all()].map(({ id }) => id),
       [...this.model.sessions.open.keys()],
     );
-    assert.equal(this.here.execution.timeMs, this.model.timeMs);
-    assert.equal(this.here.execution.sessions.bytes, this.model.sessions.bytes);
+    assert.equal(this.local.runner.timeMs, this.model.timeMs);
+    assert.equal(this.local.runner.sessions.bytes, this.model.sessions.bytes);
   }
 
-  #piece(each: Part): ModelSegment {
-    if (each.kind === 'plain') {
-      return { kind: 'plain', commands: Array.from({ length: each.count }, () => this.#named(20)) };
+  #toModelSegment(spec: SegmentSpec): ModelSegment {
+    if (spec.kind === 'plain') {
+      return {
+        kind: 'plain',
+        commands: Array.from({ length: spec.count }, () => this.#nextPlainCommand(20)),
+      };
     }
-    if (each.kind === 'open') return { kind: 'control', controls: [each] };
-    const id = this.#idOf(each.which);
-    if (each.kind === 'close') return { kind: 'control', controls: [{ kind: 'close', id }] };
-    const known = this.model.sessions.open.get(id);
-    const acknowledged = (known?.acknowledged ?? 0) + each.more;
-    if (each.kind === 'keep-alive')
+    if (spec.kind === 'open') return { kind: 'control', controls: [spec] };
+    const id = this.#idOf(spec.sessionIndex);
+    if (spec.kind === 'close') return { kind: 'control', controls: [{ kind: 'close', id }] };
+    const session = this.model.sessions.open.get(id);
+    const acknowledged = (session?.acknowledged ?? 0) + spec.acknowledge;
+    if (spec.kind === 'keep-alive')
       return { kind: 'control', controls: [{ kind: 'keep-alive', id, acknowledged }] };
-    const first = Math.max(1, acknowledged + each.from);
-    // Each says whose it is, so that one that executes twice is seen.
-    const commands = each.sizes.map((bytes, i) => `${id}:${first + i}/${bytes}`);
+    const first = Math.max(1, acknowledged + spec.from);
+    // Each command names its session and sequence, so that a second execution is detectable.
+    const commands = spec.sizes.map((bytes, i) => `${id}:${first + i}/${bytes}`);
     return { kind: 'session', id, first, acknowledged, commands };
   }
 
-  #named(bytes: number): string {
-    this.#commands += 1;
-    return `plain ${this.#commands}/${bytes}`;
+  #nextPlainCommand(bytes: number): string {
+    this.#plainCount += 1;
+    return `plain ${this.#plainCount}/${bytes}`;
   }
 
-  #idOf(at: Which): string {
+  #idOf(index: SessionIndex): string {
     const { ids } = this.model;
-    if (at === 6 || ids.length === 0) return '900.3';
-    return ids[ids.length - 1 - (at % Math.min(5, ids.length))] as string;
+    if (index === 6 || ids.length === 0) return '900.3';
+    return ids[ids.length - 1 - (index % Math.min(5, ids.length))] as string;
   }
 
-  #segment(piece: ModelSegment, own: boolean, sealedIn: ModelSlot['ballot']): Uint8Array {
+  #encodeSegment(
+    modelSegment: ModelSegment,
+    isLocal: boolean,
+    batchBallot: ModelSlot['ballot'],
+  ): Uint8Array {
     const commands =
-      piece.kind === 'control'
-        ? piece.controls.map((word) => encodeControl(controlOf(word)))
-        : piece.commands.map((text) => Buffer.from(text));
-    if (!own) {
-      this.#sent += 100;
+      modelSegment.kind === 'control'
+        ? modelSegment.controls.map((control) => encodeControl(controlOf(control)))
+        : modelSegment.commands.map((text) => Buffer.from(text));
+    if (!isLocal) {
+      this.#remoteSequence += 100;
       return encodeSegment(
-        { origin: 9, epoch: 7, firstSequence: this.#sent, ...headOf(piece) },
+        {
+          origin: 9,
+          epoch: 7,
+          firstSequence: this.#remoteSequence,
+          ...headerFieldsOf(modelSegment),
+        },
         commands,
       );
     }
-    const told = this.#told;
-    const from = told.length;
-    for (let i = 0; i < commands.length; i += 1) told.push(undefined);
-    const tell = (i: number, text: string): void => {
-      assert.equal(told[from + i], undefined, 'each caller hears once');
-      told[from + i] = text;
+    const reported = this.#reported;
+    const from = reported.length;
+    for (let i = 0; i < commands.length; i += 1) reported.push(undefined);
+    const report = (i: number, text: string): void => {
+      assert.equal(reported[from + i], undefined, 'an outcome was reported twice');
+      reported[from + i] = text;
     };
-    const isOpen = piece.kind === 'control' && piece.controls[0]?.kind === 'open';
+    const isOpen = modelSegment.kind === 'control' && modelSegment.controls[0]?.kind === 'open';
     const textOf = (bytes: Uint8Array): string =>
       isOpen ? sessionIdOf(decodeSessionKey(bytes)) : Buffer.from(bytes).toString();
     const sink = {
-      result: (i: number, bytes: Uint8Array): void => tell(i, textOf(bytes)),
-      error: (i: number, { code }: { code: string }): void => tell(i, code),
+      result: (i: number, bytes: Uint8Array): void => report(i, textOf(bytes)),
+      error: (i: number, { code }: { code: string }): void => report(i, code),
     };
-    const { session } = headOf(piece);
-    const under = piece.kind === 'control' ? controlMarker : session;
-    const { proposals } = this.here;
-    proposals.add(commands, sink, 1e9, under, session?.firstSequence);
-    return proposals.takeSegment(sealedIn, commands.length, 1e6) as Uint8Array;
+    const { session } = headerFieldsOf(modelSegment);
+    const sessionOrMarker = modelSegment.kind === 'control' ? controlMarker : session;
+    const { proposals } = this.local;
+    proposals.add(commands, sink, 1e9, sessionOrMarker, session?.firstSequence);
+    return proposals.takeSegment(batchBallot, commands.length, 1e6) as Uint8Array;
   }
 }
 
-const lengthOf = (piece: ModelSegment): number =>
-  piece.kind === 'control' ? piece.controls.length : piece.commands.length;
-const nameOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
+const lengthOf = (modelSegment: ModelSegment): number =>
+  modelSegment.kind === 'control' ? modelSegment.controls.length : modelSegment.commands.length;
+const keyOf = (id: string): SessionKey => parseSessionId(id) as SessionKey;
 
-function headOf(piece: ModelSegment) {
-  if (piece.kind === 'plain') return {};
-  if (piece.kind === 'control') return { isControl: true };
-  const { acknowledged, first, id } = piece;
-  return { session: { ...nameOf(id), firstSequence: first, acknowledged } };
+function headerFieldsOf(modelSegment: ModelSegment) {
+  if (modelSegment.kind === 'plain') return {};
+  if (modelSegment.kind === 'control') return { isControl: true };
+  const { acknowledged, first, id } = modelSegment;
+  return { session: { ...keyOf(id), firstSequence: first, acknowledged } };
 }
 
-function controlOf(word: ModelControlCommand): Parameters<typeof encodeControl>[0] {
-  if (word.kind === 'open') return word;
-  const { id, ...rest } = word;
-  return { ...rest, key: nameOf(id) } as Parameters<typeof encodeControl>[0];
+function controlOf(control: ModelControlCommand): Parameters<typeof encodeControl>[0] {
+  if (control.kind === 'open') return control;
+  const { id, ...rest } = control;
+  return { ...rest, key: keyOf(id) } as Parameters<typeof encodeControl>[0];
 }
 
-const hex = ({ execution }: Stage): string =>
-  Buffer.from(encodeSessions(execution.sessions)).toString('hex');
+const sessionsHexOf = ({ runner }: TestReplica): string =>
+  Buffer.from(encodeSessions(runner.sessions)).toString('hex');
 
-/** Another replica, which starts with this log. */
-function replayed(values: readonly Value[], reflected = 0): Stage {
-  const again = stage(3);
-  again.execution.begin(0, reflected);
-  for (const [i, value] of values.entries()) again.execution.execute(i + 1, value, false);
-  return again;
+/** Replays the log on a new replica whose state already reflects the first `reflected` slots. */
+function replay(values: readonly Value[], reflected = 0): TestReplica {
+  const replica = createReplica(3);
+  replica.runner.begin(0, reflected);
+  for (const [i, value] of values.entries()) replica.runner.execute(i + 1, value, false);
+  return replica;
 }
 
 test(
-  'each sequence of a session executes at most once, and everybody hears what became of it',
+  'each sequence of a session executes at most once, and callers receive the right outcome',
   () => {
     fc.assert(
-      fc.property(fillings, (all) => {
+      fc.property(slotSpecs, (specs) => {
         const history = new History();
-        for (const each of all) history.run(each);
-        const { executed, under } = history.here.machine;
-        const underSessions = executed.filter((_, i) => under[i] !== undefined);
-        const sequences = underSessions.map((text) => text.split('/')[0]);
-        assert.equal(new Set(sequences).size, sequences.length, 'at most once');
+        for (const spec of specs) history.run(spec);
+        const { executed, sessionIds } = history.local.machine;
+        const sessionCommands = executed.filter((_, i) => sessionIds[i] !== undefined);
+        const sequences = sessionCommands.map((text) => text.split('/')[0]);
+        assert.equal(new Set(sequences).size, sequences.length, 'a sequence executed twice');
         for (const [i, text] of executed.entries()) {
-          assert.equal(under[i], text.startsWith('plain') ? undefined : text.split(':')[0]);
+          assert.equal(sessionIds[i], text.startsWith('plain') ? undefined : text.split(':')[0]);
         }
-        met.ended += history.here.machine.ended.length;
+        coverage.ended += history.local.machine.ended.length;
       }),
       propertyRuns(921, 250),
     );
-    for (const [what, times] of Object.entries(met)) {
-      expect(times, `the histories met: ${what}`).toBeGreaterThan(20);
+    for (const [label, times] of Object.entries(coverage)) {
+      expect(times, `occurrences of case "${label}"`).toBeGreaterThan(20);
     }
   },
   propertyTimeoutMs,
 );
 
 test(
-  'whoever replays the log has the same sessions, and has executed the same',
+  'a replica that replays the log executes the same commands and has the same sessions',
   () => {
     fc.assert(
-      fc.property(fillings, (all) => {
+      fc.property(slotSpecs, (specs) => {
         const history = new History();
-        for (const each of all) history.run(each);
-        const again = replayed(history.values);
-        assert.deepEqual(again.machine, history.here.machine);
-        assert.equal(hex(again), hex(history.here));
+        for (const spec of specs) history.run(spec);
+        const replica = replay(history.values);
+        assert.deepEqual(replica.machine, history.local.machine);
+        assert.equal(sessionsHexOf(replica), sessionsHexOf(history.local));
       }),
       propertyRuns(922, 120),
     );
@@ -332,36 +357,39 @@ test(
 );
 
 test(
-  'whoever starts with a state that reflects some slots executes the same after them',
+  'a replica whose state already reflects some slots executes the same commands after them',
   () => {
-    // It cannot know the results of those slots. That must not decide what executes later.
+    // It does not know the results of those slots, which must not affect what executes later.
     fc.assert(
-      fc.property(fillings, fc.nat({ max: 40 }), (all, reflected) => {
+      fc.property(slotSpecs, fc.nat({ max: 40 }), (specs, reflected) => {
         const history = new History();
-        for (const each of all) history.run(each);
-        const { here, values } = history;
-        const before = replayed(values.slice(0, reflected)).machine;
-        const again = replayed(values, Math.min(reflected, values.length));
-        for (const slot of again.machine.slots) expect(slot).toBeGreaterThan(reflected);
+        for (const spec of specs) history.run(spec);
+        const { local, values } = history;
+        const prefixMachine = replay(values.slice(0, reflected)).machine;
+        const replica = replay(values, Math.min(reflected, values.length));
+        for (const slot of replica.machine.slots) expect(slot).toBeGreaterThan(reflected);
         assert.deepEqual(
-          again.machine.executed,
-          here.machine.executed.slice(before.executed.length),
+          replica.machine.executed,
+          local.machine.executed.slice(prefixMachine.executed.length),
         );
-        assert.deepEqual(again.machine.ended, here.machine.ended.slice(before.ended.length));
-        for (const one of again.execution.sessions.all()) {
-          for (const [sequence, result] of one.executedEntries()) {
-            const standing = result === undefined ? 'gone' : 'executed';
-            assert.equal(one.statusOf(sequence), standing, `${one.id} ${sequence}`);
+        assert.deepEqual(
+          replica.machine.ended,
+          local.machine.ended.slice(prefixMachine.ended.length),
+        );
+        for (const session of replica.runner.sessions.all()) {
+          for (const [sequence, result] of session.executedEntries()) {
+            const status = result === undefined ? 'gone' : 'executed';
+            assert.equal(session.statusOf(sequence), status, `${session.id} ${sequence}`);
           }
         }
-        const standings = ({ execution }: Stage) =>
-          [...execution.sessions.all()].map((s) => [
+        const summarizeSessions = ({ runner }: TestReplica) =>
+          [...runner.sessions.all()].map((s) => [
             s.id,
             s.expiresAtMs,
             s.acknowledged,
             [...s.executedEntries()].map(([sequence]) => sequence),
           ]);
-        assert.deepEqual(standings(again), standings(here));
+        assert.deepEqual(summarizeSessions(replica), summarizeSessions(local));
       }),
       propertyRuns(923, 250),
     );
@@ -369,30 +397,30 @@ test(
   propertyTimeoutMs,
 );
 
-/** What a stream of all slots tells. */
-async function streamed({ execution }: Stage): Promise<string[]> {
+/** Returns every command that a stream from slot 1 yields. */
+async function readStream({ runner }: TestReplica): Promise<string[]> {
   const decode = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
   const options = { clock, decode, from: 1, signal: undefined };
-  const all: string[] = [];
-  if (execution.executedThrough === 0) return all;
-  for await (const { commands, slot } of streamExecutedSlots(execution.executedSlots, options)) {
-    all.push(...commands);
-    if (slot === execution.executedThrough) break;
+  const allCommands: string[] = [];
+  if (runner.executedThrough === 0) return allCommands;
+  for await (const { commands, slot } of streamExecutedSlots(runner.executedSlots, options)) {
+    allCommands.push(...commands);
+    if (slot === runner.executedThrough) break;
   }
-  return all;
+  return allCommands;
 }
 
 test(
-  'a stream tells of each command that was executed, once, also of what the state had before',
+  'a stream yields each executed command once, including those that the state already reflected',
   async () => {
     await fc.assert(
-      fc.asyncProperty(fillings, fc.nat({ max: 40 }), async (all, reflected) => {
+      fc.asyncProperty(slotSpecs, fc.nat({ max: 40 }), async (specs, reflected) => {
         const history = new History();
-        for (const each of all) history.run(each);
-        const { here, model, values } = history;
-        assert.deepEqual(await streamed(here), model.executed);
-        const again = replayed(values, Math.min(reflected, values.length));
-        assert.deepEqual(await streamed(again), model.executed);
+        for (const spec of specs) history.run(spec);
+        const { local, model, values } = history;
+        assert.deepEqual(await readStream(local), model.executed);
+        const replica = replay(values, Math.min(reflected, values.length));
+        assert.deepEqual(await readStream(replica), model.executed);
       }),
       propertyRuns(924, 120),
     );

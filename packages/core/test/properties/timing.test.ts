@@ -1,3 +1,4 @@
+/** Properties of election timeouts and of the leader's retransmission timer. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -9,76 +10,76 @@ import { group } from '../paxos/fixture.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 const timings = { electionTimeoutMsMin: 300, candidateTimeoutMsMin: 200 };
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 
-type Happening =
-  | 'heard'
-  | 'stepped-down'
-  | 'nack'
-  | 'ask'
-  | 'stood'
-  | 'promised'
-  | 'led'
-  | 'granted';
+const eventKinds = [
+  'leader-contact',
+  'stepped-down',
+  'nack',
+  'pre-vote',
+  'campaign',
+  'promised',
+  'elected',
+  'granted',
+] as const;
+type EventKind = (typeof eventKinds)[number];
 
-const happenings = fc.array(
+const events = fc.array(
   fc.record({
-    what: fc.constantFrom<Happening[]>(
-      ...(['heard', 'stepped-down', 'nack', 'ask', 'stood', 'promised', 'led', 'granted'] as const),
-    ),
+    kind: fc.constantFrom<EventKind[]>(...eventKinds),
     ms: fc.nat({ max: 900 }),
     from: fc.integer({ min: 1, max: 7 }),
   }),
   { maxLength: 40, size: 'max' },
 );
 
-/** Bounds of the wait that each happening begins (docs/reference/limits.md; L1, L5, L6). */
-const waits: Readonly<Record<Happening, readonly [msMin: number, msMax: number] | undefined>> = {
-  heard: [300, 600],
+/** The bounds of the timeout that each event starts, from docs/reference/limits.md. */
+const timeouts: Readonly<Record<EventKind, readonly [msMin: number, msMax: number] | undefined>> = {
+  'leader-contact': [300, 600],
   'stepped-down': [300, 600],
   nack: [1, 600],
-  ask: [200, 400],
-  stood: [300, 600 * 2 ** 5],
+  'pre-vote': [200, 400],
+  campaign: [300, 600 * 2 ** 5],
   promised: [300, 600 * 2 ** 5],
-  led: undefined,
+  elected: undefined,
   granted: undefined,
 };
 
 test(
-  'a replica waits as long as the limits say before it stands, and grants when it hears nobody',
+  'election timeouts stay within bounds, and pre-votes are granted only without a leader',
   () => {
     fc.assert(
-      fc.property(happenings, fc.nat({ max: 10_000 }), (all, seed) => {
+      fc.property(events, fc.nat({ max: 10_000 }), (sequence, seed) => {
         let nowMs = 5_000;
         const quorum = new Quorum(group(5));
         const random = new SeededRandom(seed);
         const election = new Election({ quorum, random, timings, nowMs });
-        let heardAtMs = -Infinity;
+        let lastContactMs = -Infinity;
         let grants = new Set<number>();
-        for (const { what, ms, from } of all) {
+        for (const { kind, ms, from } of sequence) {
           nowMs += ms;
-          if (what === 'heard') election.onLeaderContact((heardAtMs = nowMs));
-          if (what === 'stepped-down') election.onSteppedDown(nowMs);
-          if (what === 'nack') election.onNack(nowMs);
-          if (what === 'ask') {
+          if (kind === 'leader-contact') election.onLeaderContact((lastContactMs = nowMs));
+          if (kind === 'stepped-down') election.onSteppedDown(nowMs);
+          if (kind === 'nack') election.onNack(nowMs);
+          if (kind === 'pre-vote') {
             election.startPreVote(1, nowMs);
             grants = new Set([1]);
           }
-          if (what === 'stood') election.onCampaignStarted(nowMs);
-          if (what === 'promised') election.onPromised(nowMs);
-          if (what === 'led') election.onElected();
-          if (what === 'granted') {
+          if (kind === 'campaign') election.onCampaignStarted(nowMs);
+          if (kind === 'promised') election.onPromised(nowMs);
+          if (kind === 'elected') election.onElected();
+          if (kind === 'granted') {
             election.onPreVoteGranted(from);
             grants.add(from);
           }
-          const bounds = waits[what];
+          const bounds = timeouts[kind];
           if (bounds !== undefined) {
-            assert.equal(election.isDue(nowMs + bounds[0] - 1), false, what);
-            assert.equal(election.isDue(nowMs + bounds[1]), true, what);
+            assert.equal(election.isDue(nowMs + bounds[0] - 1), false, kind);
+            assert.equal(election.isDue(nowMs + bounds[1]), true, kind);
           }
-          assert.equal(election.wouldGrantPreVote(nowMs), nowMs - heardAtMs >= 300);
+          assert.equal(election.wouldGrantPreVote(nowMs), nowMs - lastContactMs >= 300);
           const voters = [...grants].filter((id) => id <= 5).length;
-          if (what === 'ask' || what === 'granted')
+          if (kind === 'pre-vote' || kind === 'granted')
             assert.equal(election.hasPreVoteQuorum(), voters >= 3);
         }
       }),
@@ -91,36 +92,36 @@ test(
 type Step =
   | { readonly kind: 'send'; readonly ms: number }
   | { readonly kind: '2b'; readonly ahead: number; readonly ms: number }
-  | { readonly kind: 'look'; readonly ms: number };
+  | { readonly kind: 'poll'; readonly ms: number };
 
 const steps = fc.array(
   fc.oneof<{ weight: number; arbitrary: fc.Arbitrary<Step> }[]>(
-    { weight: 5, arbitrary: fc.record({ kind: one('send'), ms: fc.nat({ max: 60 }) }) },
+    { weight: 5, arbitrary: fc.record({ kind: literal('send'), ms: fc.nat({ max: 60 }) }) },
     {
       weight: 3,
       arbitrary: fc.record({
-        kind: one('2b'),
+        kind: literal('2b'),
         ahead: fc.integer({ min: -3, max: 3 }),
         ms: fc.nat({ max: 60 }),
       }),
     },
-    { weight: 5, arbitrary: fc.record({ kind: one('look'), ms: fc.nat({ max: 2_500 }) }) },
+    { weight: 5, arbitrary: fc.record({ kind: literal('poll'), ms: fc.nat({ max: 2_500 }) }) },
   ),
   { maxLength: 60, size: 'max' },
 );
 
 test(
-  'what a follower has only grows, and what brought nothing is sent again within two seconds',
+  'a follower’s watermark never decreases, and unacknowledged slots are resent within 2 s',
   () => {
     const [base, resendMsMin, resendMsMax] = [4, 200, 2_000];
     fc.assert(
-      fc.property(steps, (all) => {
+      fc.property(steps, (sequence) => {
         const progress = new FollowerProgress(2, base, resendMsMin, 0);
         progress.hasReplied = true;
         let through = base - 1;
         let nowMs = 0;
         let changedAtMs = 0;
-        for (const step of all) {
+        for (const step of sequence) {
           nowMs += step.ms;
           if (step.kind === 'send') {
             if (progress.next === through + 1) changedAtMs = nowMs;
@@ -132,13 +133,15 @@ test(
             if (reported > through) changedAtMs = nowMs;
             through = Math.max(through, reported);
           }
-          if (step.kind === 'look') {
-            const isOwed = progress.next > through + 1;
-            const resends = progress.shouldResend(nowMs);
-            if (nowMs - changedAtMs < resendMsMin || !isOwed) assert.equal(resends, false);
-            if (isOwed && nowMs - changedAtMs >= resendMsMax) assert.equal(resends, true);
-            if (resends) {
-              assert.equal(progress.next, through + 1, 'from the first that is missing');
+          if (step.kind === 'poll') {
+            const hasUnacknowledged = progress.next > through + 1;
+            const shouldResend = progress.shouldResend(nowMs);
+            if (nowMs - changedAtMs < resendMsMin || !hasUnacknowledged)
+              assert.equal(shouldResend, false);
+            if (hasUnacknowledged && nowMs - changedAtMs >= resendMsMax)
+              assert.equal(shouldResend, true);
+            if (shouldResend) {
+              assert.equal(progress.next, through + 1, 'must resend from the first missing slot');
               changedAtMs = nowMs;
             }
           }

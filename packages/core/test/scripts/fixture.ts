@@ -1,3 +1,7 @@
+/**
+ * The simulated group that a script controls. It runs the production engine, protocol and codec
+ * under all of the simulator's checkers, with no faults except those that the script injects.
+ */
 import type { Batch, Limits, Replica, BatchResults, Timings } from '@rsl/core';
 import { DigestMachine } from '../../src/testing/digest-machine.ts';
 import { MemoryDisk } from '../../src/testing/memory-disk.ts';
@@ -9,7 +13,7 @@ import { CheckerSet } from '../../src/simulator/checkers/checker-set.ts';
 import { withCommandId } from '../../src/simulator/recording-state-machine.ts';
 import { FrameRules, kindOf } from './frame-rules.ts';
 
-/** Remembers the texts that it was given; the result of a command is itself. */
+/** Records the text of each command and returns the command as its result. */
 export class TextMachine extends DigestMachine {
   readonly texts: string[] = [];
 
@@ -22,39 +26,35 @@ export class TextMachine extends DigestMachine {
   }
 }
 
-const forMs = 20_000;
+const timeoutMs = 20_000;
 
-/**
- * A group of the production host, protocol and codec on simulated time, in which nothing goes wrong
- * by itself: a script says what does. Every checker of the simulator watches.
- */
 export class ScriptFixture {
   readonly world = new SimWorld();
   readonly rules = new FrameRules();
   readonly processes: readonly SimProcess[];
   readonly diskCopies = new Map<number, MemoryDisk>();
-  /** Of each text that was proposed, what its caller was told. */
+  /** For each proposed text, the outcome that its caller received. */
   readonly outcomes = new Map<string, string>();
   readonly stalled = new Set<number>();
-  readonly #watch: CheckerSet;
+  readonly #checkers: CheckerSet;
   readonly #network: MemoryNetwork;
-  readonly #cuts = new Set<string>();
+  readonly #blockedLinks = new Set<string>();
   readonly #stalledWrites = new Map<number, (() => void)[]>();
   readonly #commands = new Map<string, Uint8Array>();
   #failure: unknown;
 
-  constructor(members: number, limits: Partial<Limits>, timings: Partial<Timings> = {}) {
-    this.#watch = new CheckerSet((error) => this.#fail(error));
+  constructor(memberCount: number, limits: Partial<Limits>, timings: Partial<Timings> = {}) {
+    this.#checkers = new CheckerSet((error) => this.#fail(error));
     this.#network = new MemoryNetwork({
       schedule: (delayMs, run) => this.world.schedule(delayMs, run),
-      deliveryDelays: (from, to, _, frame) => this.#fate(from, to, frame),
-      // What a script has held back arrives, whatever became of its sender.
+      deliveryDelays: (from, to, _, frame) => this.#deliveryDelays(from, to, frame),
+      // A held frame is delivered on release even if its sender has reconnected or restarted.
       deliverAfterReconnect: true,
     });
     this.#network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
-    const ids = Array.from({ length: members }, (_, i) => i + 1);
-    this.processes = ids.map((id) => this.#process(id, ids, { limits, timings }));
-    for (const process of this.processes) this.#watch.attachDisks(process);
+    const ids = Array.from({ length: memberCount }, (_, i) => i + 1);
+    this.processes = ids.map((id) => this.#createProcess(id, ids, { limits, timings }));
+    for (const process of this.processes) this.#checkers.attachDisks(process);
   }
 
   process(id: number): SimProcess {
@@ -65,7 +65,7 @@ export class ScriptFixture {
 
   replica(id: number): Replica {
     const { replica } = this.process(id);
-    if (replica === undefined) throw new Error(`replica ${id} does not run`);
+    if (replica === undefined) throw new Error(`replica ${id} is not running`);
     return replica;
   }
 
@@ -75,13 +75,13 @@ export class ScriptFixture {
 
   async bootstrap(): Promise<void> {
     for (const process of this.processes) process.start();
-    await this.until('all are started', () => this.processes.every((p) => p.replica));
-    let formed = false;
+    await this.until('all replicas have started', () => this.processes.every((p) => p.replica));
+    let isBootstrapped = false;
     const members = this.processes.map(({ id }) => addressOf(id));
     void this.replica(1)
       .bootstrap(members)
-      .then(() => (formed = true));
-    await this.until('the group is formed', () => formed);
+      .then(() => (isBootstrapped = true));
+    await this.until('the group is bootstrapped', () => isBootstrapped);
   }
 
   async wait(ms: number): Promise<void> {
@@ -89,99 +89,99 @@ export class ScriptFixture {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  async until(what: string, done: () => unknown): Promise<void> {
-    const endMs = this.world.nowMs + forMs;
+  async until(condition: string, done: () => unknown): Promise<void> {
+    const endMs = this.world.nowMs + timeoutMs;
     while (!done()) {
-      if (this.world.nowMs > endMs) throw new Error(`not in time: ${what}`);
+      if (this.world.nowMs > endMs) throw new Error(`timed out waiting until ${condition}`);
       await this.wait(5);
     }
   }
 
   propose(id: number, text: string): void {
-    const number = this.#commands.size + 1;
-    const command = withCommandId(number, Buffer.from(text));
+    const commandId = this.#commands.size + 1;
+    const command = withCommandId(commandId, Buffer.from(text));
     this.#commands.set(text, command);
     const process = this.process(id);
     const { incarnation } = process;
-    const { outcomes } = this.#watch;
-    const told = (answer: string, run: () => void): void => {
+    const { outcomes } = this.#checkers;
+    const onOutcome = (outcome: string, run: () => void): void => {
       if (!process.isUp || process.incarnation !== incarnation) return;
-      this.outcomes.set(text, answer);
-      this.#watch.runGuarded(run);
+      this.outcomes.set(text, outcome);
+      this.#checkers.runGuarded(run);
     };
     this.replica(id)
-      .propose(command, { timeoutMs: forMs })
+      .propose(command, { timeoutMs })
       .then(
-        () => told('done', () => outcomes.onResult(number)),
+        () => onOutcome('done', () => outcomes.onResult(commandId)),
         (error: { readonly outcome: 'not-executed' | 'unknown' }) =>
-          told(error.outcome, () => outcomes.onError(number, error.outcome)),
+          onOutcome(error.outcome, () => outcomes.onError(commandId, error.outcome)),
       );
   }
 
-  /** As it stands in a batch. */
+  /** The bytes of the proposed command, as they appear in a batch. */
   bytesOf(text: string): Uint8Array {
     const bytes = this.#commands.get(text);
-    if (bytes === undefined) throw new Error(`nobody has proposed ${text}`);
+    if (bytes === undefined) throw new Error(`"${text}" was never proposed`);
     return bytes;
   }
 
   blockLink(from: number, to: number): void {
-    this.#cuts.add(`${from}>${to}`);
+    this.#blockedLinks.add(`${from}>${to}`);
     this.#network.updateConnections();
   }
 
   healPartitions(): void {
-    this.#cuts.clear();
+    this.#blockedLinks.clear();
     this.#network.updateConnections();
   }
 
   isBlocked(from: number, to: number): boolean {
-    return this.#cuts.has(`${from}>${to}`);
+    return this.#blockedLinks.has(`${from}>${to}`);
   }
 
-  /** Writes that were under way are done now. */
+  /** Completes the stalled writes and lets later ones through. */
   unstall(id: number): void {
     this.stalled.delete(id);
     for (const run of this.#stalledWrites.get(id) ?? []) run();
     this.#stalledWrites.delete(id);
   }
 
-  crash(id: number, survivors: number): void {
-    this.process(id).kill(survivors);
+  crash(id: number, writesKept: number): void {
+    this.process(id).kill(writesKept);
     this.stalled.delete(id);
     this.#stalledWrites.delete(id);
   }
 
   wipe(id: number): void {
     this.crash(id, 0);
-    this.#insert(id, new MemoryDisk());
+    this.#replaceDisk(id, new MemoryDisk());
   }
 
-  /** The medium is as it was when it was copied. */
+  /** Crashes the replica and replaces its disk with the copy taken earlier. */
   rollBackStore(id: number): void {
     const copy = this.diskCopies.get(id);
     if (copy === undefined) throw new Error(`there is no copy of disk ${id}`);
     this.crash(id, 0);
-    this.#insert(id, copy);
+    this.#replaceDisk(id, copy);
   }
 
-  #insert(id: number, disk: MemoryDisk): void {
+  #replaceDisk(id: number, disk: MemoryDisk): void {
     const process = this.process(id);
     process.disk = disk;
-    this.#watch.attachDisks(process);
+    this.#checkers.attachDisks(process);
   }
 
-  #fate(from: number, to: number, frame: Uint8Array): readonly number[] {
+  #deliveryDelays(from: number, to: number, frame: Uint8Array): readonly number[] {
     const sender = this.process(from);
-    this.#watch.onFrame(sender, frame);
+    this.#checkers.onFrame(sender, frame);
     if (this.isBlocked(from, to)) return [];
-    const which = { kind: kindOf(frame), from: `${from}`, to: `${to}` };
+    const route = { kind: kindOf(frame), from: `${from}`, to: `${to}` };
     const bytes = frame.slice();
-    const passes = this.rules.admit(which, () => this.#network.deliver(from, to, bytes));
-    return passes ? [sender.blockedMs + 0.5] : [];
+    const isAdmitted = this.rules.admit(route, () => this.#network.deliver(from, to, bytes));
+    return isAdmitted ? [sender.blockedMs + 0.5] : [];
   }
 
-  #process(
+  #createProcess(
     id: number,
     ids: readonly number[],
     options: { readonly limits: Partial<Limits>; readonly timings: Partial<Timings> },
@@ -195,22 +195,23 @@ export class ScriptFixture {
       peers: ids.filter((other) => other !== id).map(addressOf),
       ...options,
       stateMachine: () => new TextMachine(),
-      scheduleWrite: (run) => this.#write(process, run),
+      scheduleWrite: (run) => this.#scheduleWrite(process, run),
       on: {
-        executed: (executed, commands) => this.#watch.onExecuted(id, executed, commands),
+        executed: (executed, commands) => this.#checkers.onExecuted(id, executed, commands),
         beforeEffect: () => {},
-        stopped: (who, error) => {
+        stopped: (stoppedProcess, error) => {
           const { code } = error as { readonly code?: string };
-          if (![...who.expectedErrorCodes].some((excuse) => excuse === code)) this.#fail(error);
+          if (![...stoppedProcess.expectedErrorCodes].some((expectedCode) => expectedCode === code))
+            this.#fail(error);
         },
         exited: () => {},
-        alarm: (_, what) => this.#fail(new Error(`replica ${id}: ${what}`)),
+        alarm: (_, reason) => this.#fail(new Error(`replica ${id}: ${reason}`)),
       },
     });
     return process;
   }
 
-  #write(process: SimProcess, run: () => void): void {
+  #scheduleWrite(process: SimProcess, run: () => void): void {
     const { id, incarnation } = process;
     const done = (): void => {
       if (!process.isUp || process.incarnation !== incarnation) return;

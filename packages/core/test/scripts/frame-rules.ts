@@ -1,8 +1,9 @@
+/** The rules with which a script holds, drops and releases individual frames. */
 import { channels } from '../../src/codec/frame.ts';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import { engineMessageKinds } from '../../src/codec/engine-codec.ts';
 
-/** Which frames: a kind, from whom, to whom; `*` is any. */
+/** Matches frames by kind, sender and recipient. `*` matches anything. */
 export interface FramePattern {
   readonly kind: string;
   readonly from: string;
@@ -10,12 +11,13 @@ export interface FramePattern {
 }
 
 interface Rule extends FramePattern {
-  readonly fate: 'hold' | 'lose';
-  left: number;
+  readonly action: 'hold' | 'lose';
+  /** How many more frames the rule applies to. */
+  remaining: number;
 }
 
-interface Held extends FramePattern {
-  readonly arrive: () => void;
+interface HeldFrame extends FramePattern {
+  readonly deliver: () => void;
 }
 
 const kindOfCode = new Map(
@@ -25,50 +27,52 @@ const kindOfCode = new Map(
   ]),
 );
 
-/** `2a 1>3`, `* 1>*`: the words of a script. */
-export function parseFramePattern(kind: string, way: string): FramePattern {
-  const [from, to] = way.split('>');
-  const known = kind === '*' || [...kindOfCode.values()].includes(kind);
-  if (!known || from === undefined || to === undefined) throw new Error(`${kind} ${way}: what?`);
+/** Parses script arguments such as `2a 1>3` or `* 1>*`. */
+export function parseFramePattern(kind: string, route: string): FramePattern {
+  const [from, to] = route.split('>');
+  const isKnownKind = kind === '*' || [...kindOfCode.values()].includes(kind);
+  if (!isKnownKind || from === undefined || to === undefined) {
+    throw new Error(`expected a frame pattern such as "2a 1>3", got "${kind} ${route}"`);
+  }
   return { kind, from, to };
 }
 
 export function kindOf(frame: Uint8Array): string {
   const [channel = -1, code] = frame.subarray(2, 4);
   const kind = kindOfCode.get(`${channel}.${code}`);
-  if (kind === undefined) throw new Error(`a frame of channel ${channel}, kind ${code}`);
+  if (kind === undefined) throw new Error(`unknown frame kind ${code} on channel ${channel}`);
   return channel === channels.bootstrap ? 'bootstrap' : kind;
 }
 
-/** What a script does with single frames: holds them back, loses them, lets them go. */
 export class FrameRules {
   #rules: Rule[] = [];
-  #held: Held[] = [];
+  #held: HeldFrame[] = [];
 
-  add(fate: Rule['fate'], which: FramePattern, times = Infinity): void {
-    this.#rules.push({ ...which, fate, left: times });
+  add(action: Rule['action'], pattern: FramePattern, times = Infinity): void {
+    this.#rules.push({ ...pattern, action, remaining: times });
   }
 
-  /** No rule for these any more; what was held goes on, or is lost. */
-  release(which: FramePattern, how: 'deliver' | 'discard'): void {
-    this.#rules = this.#rules.filter((rule) => !isSame(rule, which));
-    const held = this.#held.filter((each) => matches(which, each));
-    if (held.length === 0) throw new Error(`no ${which.kind} ${which.from}>${which.to} is held`);
-    this.#held = this.#held.filter((each) => !matches(which, each));
-    if (how === 'deliver') for (const each of held) each.arrive();
+  /** Removes the rule and delivers or discards the held frames. Throws if none is held. */
+  release(pattern: FramePattern, mode: 'deliver' | 'discard'): void {
+    this.#rules = this.#rules.filter((rule) => !isSame(rule, pattern));
+    const held = this.#held.filter((frame) => matches(pattern, frame));
+    if (held.length === 0)
+      throw new Error(`no ${pattern.kind} ${pattern.from}>${pattern.to} is held`);
+    this.#held = this.#held.filter((frame) => !matches(pattern, frame));
+    if (mode === 'deliver') for (const frame of held) frame.deliver();
   }
 
-  /** Takes rules of exactly these words away, if there are any. */
-  remove(which: FramePattern): void {
-    this.#rules = this.#rules.filter((rule) => !isSame(rule, which));
+  /** Removes any rules with exactly this pattern. */
+  remove(pattern: FramePattern): void {
+    this.#rules = this.#rules.filter((rule) => !isSame(rule, pattern));
   }
 
-  /** True if it goes on at once; else it was lost, or waits for `end`. */
-  admit(frame: FramePattern, arrive: () => void): boolean {
-    const rule = this.#rules.find((each) => each.left > 0 && matches(each, frame));
+  /** Returns true if no rule applies. Otherwise the frame is lost, or held until `release`. */
+  admit(frame: FramePattern, deliver: () => void): boolean {
+    const rule = this.#rules.find((r) => r.remaining > 0 && matches(r, frame));
     if (rule === undefined) return true;
-    rule.left -= 1;
-    if (rule.fate === 'hold') this.#held.push({ ...frame, arrive });
+    rule.remaining -= 1;
+    if (rule.action === 'hold') this.#held.push({ ...frame, deliver });
     return false;
   }
 }
@@ -76,7 +80,10 @@ export class FrameRules {
 const isSame = (a: FramePattern, b: FramePattern): boolean =>
   a.kind === b.kind && a.from === b.from && a.to === b.to;
 
-const fits = (pattern: string, text: string): boolean => pattern === '*' || pattern === text;
+const matchesField = (pattern: string, text: string): boolean =>
+  pattern === '*' || pattern === text;
 
 const matches = (pattern: FramePattern, frame: FramePattern): boolean =>
-  fits(pattern.kind, frame.kind) && fits(pattern.from, frame.from) && fits(pattern.to, frame.to);
+  matchesField(pattern.kind, frame.kind) &&
+  matchesField(pattern.from, frame.from) &&
+  matchesField(pattern.to, frame.to);

@@ -1,3 +1,4 @@
+/** Runs `.script` files, which describe a failure scenario with one action per line. */
 import assert from 'node:assert/strict';
 import { defaultLimits, defaultTimings, type Limits, type Timings } from '@rsl/core';
 import { type RslErrorCode, StorageError } from '../../src/errors/errors.ts';
@@ -6,157 +7,162 @@ import { Simulation } from '../../src/simulator/simulation.ts';
 import { parseFramePattern } from './frame-rules.ts';
 import { ScriptFixture } from './fixture.ts';
 
-/** One line of a script: what is done, or what must be true by then. */
-type Action = (stage: ScriptFixture, words: readonly string[]) => void | Promise<void>;
+/** Executes one line of a script, which either does something or asserts something. */
+type Action = (fixture: ScriptFixture, args: readonly string[]) => void | Promise<void>;
 
-const numberIn = (word: string | undefined): number => {
-  const number = Number(word);
-  if (!Number.isInteger(number)) throw new Error(`a number, not ${word}`);
+const parseInteger = (arg: string | undefined): number => {
+  const number = Number(arg);
+  if (!Number.isInteger(number)) throw new Error(`expected an integer, got ${arg}`);
   return number;
 };
 
-const others = (stage: ScriptFixture, id: number): number[] =>
-  stage.processes.map((process) => process.id).filter((other) => other !== id);
+const otherIds = (fixture: ScriptFixture, id: number): number[] =>
+  fixture.processes.map((process) => process.id).filter((other) => other !== id);
 
-/** The replica leads, and nobody else may: what others ask before they stand gets lost. */
-const lead: Action = async (stage, [word]) => {
-  const id = numberIn(word);
-  for (const { id: each } of stage.processes) {
-    const which = parseFramePattern('pre-vote', `${each}>*`);
-    stage.rules.remove(which);
-    if (each !== id) stage.rules.add('lose', which);
+/** `lead ID`: starts dropping all other replicas' pre-votes and waits until this one leads. */
+const lead: Action = async (fixture, [arg]) => {
+  const id = parseInteger(arg);
+  for (const process of fixture.processes) {
+    const pattern = parseFramePattern('pre-vote', `${process.id}>*`);
+    fixture.rules.remove(pattern);
+    if (process.id !== id) fixture.rules.add('lose', pattern);
   }
-  await stage.until(`${id} leads`, () => stage.process(id).isLeader);
-  await stage.wait(20);
+  await fixture.until(`replica ${id} leads`, () => fixture.process(id).isLeader);
+  await fixture.wait(20);
 };
 
-/** `cut 1>2` one way; `cut 1` from all others, both ways. */
-const cut: Action = (stage, [word = '']) => {
-  const [from, to] = word.split('>').map(numberIn);
-  if (from === undefined) throw new Error('cut whom?');
-  if (to !== undefined) return stage.blockLink(from, to);
-  for (const other of others(stage, from)) {
-    stage.blockLink(from, other);
-    stage.blockLink(other, from);
+/** `partition 1>2` blocks one direction. `partition 1` isolates replica 1 in both directions. */
+const partition: Action = (fixture, [arg = '']) => {
+  const [from, to] = arg.split('>').map(parseInteger);
+  if (from === undefined) throw new Error('expected a replica ID or a link such as 1>2');
+  if (to !== undefined) return fixture.blockLink(from, to);
+  for (const other of otherIds(fixture, from)) {
+    fixture.blockLink(from, other);
+    fixture.blockLink(other, from);
   }
 };
 
-const fail: Action = (stage, [word, survivors = '0']) => {
-  const process = stage.process(numberIn(word));
+/** `fail ID [N]`: makes the disk fail. `N` of the failing appends still reach the disk. */
+const fail: Action = (fixture, [arg, writesKept = '0']) => {
+  const process = fixture.process(parseInteger(arg));
   process.expectedErrorCodes.add('RSL_STORAGE_FAILED');
-  process.disk.appendsKeptOnFailure = numberIn(survivors);
-  process.disk.failure = new StorageError('RSL_STORAGE_FAILED', 'the script says so');
+  process.disk.appendsKeptOnFailure = parseInteger(writesKept);
+  process.disk.failure = new StorageError('RSL_STORAGE_FAILED', 'failure injected by the script');
 };
 
-/** The newest vote of a slot that the disk does not know to be decided loses its value. */
-const damage: Action = (stage, [word, slot]) => {
-  const { disk, isUp } = stage.process(numberIn(word));
-  assert.equal(isUp, false, 'a disk is damaged while nobody has it open');
-  const last = slot === undefined ? disk.lastSlot : numberIn(slot);
-  assert.ok(disk.damage(last), `there is no vote in slot ${last}`);
+/** `damage ID [SLOT]`: makes the value of a vote unreadable, by default in the last slot. */
+const damage: Action = (fixture, [arg, slot]) => {
+  const { disk, isUp } = fixture.process(parseInteger(arg));
+  assert.equal(isUp, false, 'crash the replica before damaging its disk');
+  const damagedSlot = slot === undefined ? disk.lastSlot : parseInteger(slot);
+  assert.ok(disk.damage(damagedSlot), `there is no vote in slot ${damagedSlot}`);
 };
 
-const start: Action = async (stage, [word]) => {
-  const process = stage.process(numberIn(word));
+const start: Action = async (fixture, [arg]) => {
+  const process = fixture.process(parseInteger(arg));
   process.disk.failure = undefined;
   process.start();
-  await stage.until('it runs', () => process.replica);
+  await fixture.until('the replica is running', () => process.replica);
 };
 
-const answered: Action = (stage, [text = '', answer = 'done']) =>
-  stage.until(`${text} is ${answer}`, () => stage.outcomes.get(text) === answer);
+const outcome: Action = (fixture, [text = '', expected = 'done']) =>
+  fixture.until(
+    `the outcome of ${text} is ${expected}`,
+    () => fixture.outcomes.get(text) === expected,
+  );
 
-const voted: Action = (stage, [word, text = '']) =>
-  stage.until(`${word} has voted for ${text}`, () => {
-    const { disk } = stage.process(numberIn(word));
-    const bytes = Buffer.from(stage.bytesOf(text));
+const voted: Action = (fixture, [arg, text = '']) =>
+  fixture.until(`replica ${arg} has voted for ${text}`, () => {
+    const { disk } = fixture.process(parseInteger(arg));
+    const bytes = Buffer.from(fixture.bytesOf(text));
     return [...disk.values.values()].some(({ value }) => Buffer.from(value.bytes).includes(bytes));
   });
 
-const executed: Action = (stage, [word, ...texts]) => {
-  const id = numberIn(word);
-  return stage.until(
-    `${id} has executed ${texts.join(' ')}, not ${stage.texts(id).join(' ')}`,
-    () => {
-      return stage.texts(id).join(' ') === texts.join(' ');
-    },
+const executed: Action = (fixture, [arg, ...texts]) => {
+  const id = parseInteger(arg);
+  return fixture.until(
+    `replica ${id} has executed [${texts.join(' ')}] instead of [${fixture.texts(id).join(' ')}]`,
+    () => fixture.texts(id).join(' ') === texts.join(' '),
   );
 };
 
-/** A linearizable read here sees these, in this order. */
-const read: Action = async (stage, [word, ...texts]) => {
-  const id = numberIn(word);
-  let seen: string | undefined;
-  const reading = stage.replica(id).barrier('linearizable', { timeoutMs: 15_000 });
-  void reading.then(() => (seen = stage.texts(id).join(' ')));
-  await stage.until('the read is served', () => seen !== undefined);
-  assert.equal(seen, texts.join(' '));
+/** `read ID TEXT…`: a linearizable read must observe exactly these commands, in this order. */
+const read: Action = async (fixture, [arg, ...texts]) => {
+  const id = parseInteger(arg);
+  let observed: string | undefined;
+  const barrier = fixture.replica(id).barrier('linearizable', { timeoutMs: 15_000 });
+  void barrier.then(() => (observed = fixture.texts(id).join(' ')));
+  await fixture.until('the read is served', () => observed !== undefined);
+  assert.equal(observed, texts.join(' '));
 };
 
-/** A linearizable read is refused, or not answered, as long as it takes. */
-const unread: Action = async (stage, [word]) => {
-  const reading = stage.replica(numberIn(word)).barrier('linearizable', { timeoutMs: 3_000 });
-  let ended = '';
-  reading.then(
-    () => (ended = 'served'),
-    () => (ended = 'refused'),
+/** `read-fails ID`: a linearizable read must fail or time out. */
+const readFails: Action = async (fixture, [arg]) => {
+  const barrier = fixture.replica(parseInteger(arg)).barrier('linearizable', { timeoutMs: 3_000 });
+  let result = '';
+  barrier.then(
+    () => (result = 'served'),
+    () => (result = 'failed'),
   );
-  await stage.until('the read ends', () => ended !== '');
-  assert.equal(ended, 'refused');
+  await fixture.until('the read ends', () => result !== '');
+  assert.equal(result, 'failed');
 };
 
-const noLeader: Action = async (stage, [word]) => {
-  for (let ms = 0; ms < numberIn(word); ms += 50) {
-    await stage.wait(50);
-    const leader = stage.processes.find((process) => process.isLeader);
-    assert.equal(leader?.id, undefined, 'nobody may lead now');
+const noLeader: Action = async (fixture, [arg]) => {
+  for (let ms = 0; ms < parseInteger(arg); ms += 50) {
+    await fixture.wait(50);
+    const leader = fixture.processes.find((process) => process.isLeader);
+    assert.equal(leader?.id, undefined, 'expected no leader');
   }
 };
 
-const state: Action = (stage, [word, expected]) => {
-  const { replica } = stage.process(numberIn(word));
+const state: Action = (fixture, [arg, expected]) => {
+  const { replica } = fixture.process(parseInteger(arg));
   assert.equal(replica === undefined ? 'down' : replica.status().state, expected);
 };
 
-const isAsleep = (stage: ScriptFixture, word: string): boolean =>
-  stage.process(numberIn(word)).replica?.status().isQuiescent === true;
+const isQuiescent = (fixture: ScriptFixture, arg: string): boolean =>
+  fixture.process(parseInteger(arg)).replica?.status().isQuiescent === true;
 
-/** All of these, at the same time. */
-const asleep: Action = (stage, words) =>
-  stage.until(`${words.join(' ')} sleep`, () => words.every((word) => isAsleep(stage, word)));
-
-/** None of these, now. */
-const awake: Action = (stage, words) =>
-  assert.deepEqual(
-    words.filter((word) => isAsleep(stage, word)),
-    [],
-    'they should be awake',
+/** `quiescent ID…`: waits until all of these replicas are quiescent at the same time. */
+const quiescent: Action = (fixture, args) =>
+  fixture.until(`replicas ${args.join(' ')} are quiescent`, () =>
+    args.every((arg) => isQuiescent(fixture, arg)),
   );
 
-/** For so long nothing happens at all: no frame, no tick, no timer. */
-const silence: Action = async (stage, [word]) => {
-  // Ticks that were called off by whoever fell asleep are still in the queue, and do nothing.
-  await stage.wait(100);
-  const { steps } = stage.world;
-  await stage.wait(numberIn(word));
-  assert.equal(stage.world.steps, steps, 'something happens');
+/** `awake ID…`: none of these replicas may be quiescent. */
+const awake: Action = (fixture, args) =>
+  assert.deepEqual(
+    args.filter((arg) => isQuiescent(fixture, arg)),
+    [],
+    'expected these replicas to be awake',
+  );
+
+/** `no-events MS`: no frame, tick or timer may occur for this long. */
+const noEvents: Action = async (fixture, [arg]) => {
+  // Let the ticks that were canceled on quiescence drain from the event queue.
+  await fixture.wait(100);
+  const { steps } = fixture.world;
+  await fixture.wait(parseInteger(arg));
+  assert.equal(fixture.world.steps, steps, 'expected no simulator events');
 };
 
 const unknownAction: Action = () => {
-  throw new Error('there is no such action');
+  throw new Error('unknown action');
 };
 
-const ballots = new WeakMap<ScriptFixture, string>();
-const ballotNow = (stage: ScriptFixture): string => {
-  const leader = stage.processes.find((process) => process.isLeader)?.replica;
+const notedBallots = new WeakMap<ScriptFixture, string>();
+const currentBallot = (fixture: ScriptFixture): string => {
+  const leader = fixture.processes.find((process) => process.isLeader)?.replica;
   return JSON.stringify(leader?.status().ballot);
 };
 
-const sameBallot: Action = (stage) => assert.equal(ballotNow(stage), ballots.get(stage));
+const sameBallot: Action = (fixture) =>
+  assert.equal(currentBallot(fixture), notedBallots.get(fixture));
 
-/** A saved seed: what was found by chance stays found. */
-const simulate: Action = async (_, words) => {
-  const { machine: _machine, ...options } = JSON.parse(words.join(' ')) as {
+/** `simulate JSON`: reruns a saved simulator seed as a regression test. */
+const simulate: Action = async (_, args) => {
+  const { machine: _machine, ...options } = JSON.parse(args.join(' ')) as {
     readonly seed: number;
     readonly machine?: string;
     readonly faults?: Partial<Record<FaultKind, 0 | 1 | 2 | 3>>;
@@ -166,90 +172,93 @@ const simulate: Action = async (_, words) => {
 
 const actions: Readonly<Record<string, Action>> = {
   lead,
-  partition: cut,
-  heal: (stage) => stage.healPartitions(),
-  hold: (stage, [kind = '', way = '', times = 'Infinity']) =>
-    stage.rules.add('hold', parseFramePattern(kind, way), Number(times)),
-  lose: (stage, [kind = '', way = '', times = 'Infinity']) =>
-    stage.rules.add('lose', parseFramePattern(kind, way), Number(times)),
-  pass: (stage, [kind = '', way = '']) => stage.rules.remove(parseFramePattern(kind, way)),
-  deliver: (stage, [kind = '', way = '']) =>
-    stage.rules.release(parseFramePattern(kind, way), 'deliver'),
-  discard: (stage, [kind = '', way = '']) =>
-    stage.rules.release(parseFramePattern(kind, way), 'discard'),
-  propose: (stage, [id, text = '']) => stage.propose(numberIn(id), text),
-  wait: (stage, [ms]) => stage.wait(numberIn(ms)),
-  crash: (stage, [id, survivors = '0']) => stage.crash(numberIn(id), numberIn(survivors)),
+  partition,
+  heal: (fixture) => fixture.healPartitions(),
+  hold: (fixture, [kind = '', route = '', times = 'Infinity']) =>
+    fixture.rules.add('hold', parseFramePattern(kind, route), Number(times)),
+  lose: (fixture, [kind = '', route = '', times = 'Infinity']) =>
+    fixture.rules.add('lose', parseFramePattern(kind, route), Number(times)),
+  pass: (fixture, [kind = '', route = '']) => fixture.rules.remove(parseFramePattern(kind, route)),
+  deliver: (fixture, [kind = '', route = '']) =>
+    fixture.rules.release(parseFramePattern(kind, route), 'deliver'),
+  discard: (fixture, [kind = '', route = '']) =>
+    fixture.rules.release(parseFramePattern(kind, route), 'discard'),
+  propose: (fixture, [id, text = '']) => fixture.propose(parseInteger(id), text),
+  wait: (fixture, [ms]) => fixture.wait(parseInteger(ms)),
+  crash: (fixture, [id, writesKept = '0']) =>
+    fixture.crash(parseInteger(id), parseInteger(writesKept)),
   start,
-  pause: (stage, [id, ms]) => stage.process(numberIn(id)).pause(numberIn(ms)),
-  clock: (stage, [id, rate]) => {
-    stage.process(numberIn(id)).machineClock.rate = Number(rate);
+  pause: (fixture, [id, ms]) => fixture.process(parseInteger(id)).pause(parseInteger(ms)),
+  clock: (fixture, [id, rate]) => {
+    fixture.process(parseInteger(id)).machineClock.rate = Number(rate);
   },
-  stall: (stage, [id]) => void stage.stalled.add(numberIn(id)),
-  unstall: (stage, [id]) => stage.unstall(numberIn(id)),
+  stall: (fixture, [id]) => void fixture.stalled.add(parseInteger(id)),
+  unstall: (fixture, [id]) => fixture.unstall(parseInteger(id)),
   fail,
   damage,
-  wipe: (stage, [id]) => stage.wipe(numberIn(id)),
-  copy: (stage, [id]) =>
-    void stage.diskCopies.set(numberIn(id), stage.process(numberIn(id)).disk.copy()),
-  'roll-back': (stage, [id]) => stage.rollBackStore(numberIn(id)),
-  stops: async (stage, [id, code = '']) => {
-    const process = stage.process(numberIn(id));
+  wipe: (fixture, [id]) => fixture.wipe(parseInteger(id)),
+  copy: (fixture, [id]) =>
+    void fixture.diskCopies.set(parseInteger(id), fixture.process(parseInteger(id)).disk.copy()),
+  'roll-back': (fixture, [id]) => fixture.rollBackStore(parseInteger(id)),
+  stops: async (fixture, [id, code = '']) => {
+    const process = fixture.process(parseInteger(id));
     process.expectedErrorCodes.add(code as RslErrorCode);
-    await stage.until(`it stops with ${code}`, () => !process.isUp);
+    await fixture.until(`the replica stops with ${code}`, () => !process.isUp);
   },
-  outcome: answered,
-  'no-outcome': (stage, [text = '']) => assert.equal(stage.outcomes.get(text), undefined),
+  outcome,
+  'no-outcome': (fixture, [text = '']) => assert.equal(fixture.outcomes.get(text), undefined),
   voted,
   executed,
-  quiescent: asleep,
+  quiescent,
   awake,
-  'no-events': silence,
+  'no-events': noEvents,
   read,
-  'read-fails': unread,
+  'read-fails': readFails,
   'no-leader': noLeader,
   state,
-  'note-ballot': (stage) => void ballots.set(stage, ballotNow(stage)),
+  'note-ballot': (fixture) => void notedBallots.set(fixture, currentBallot(fixture)),
   'same-ballot': sameBallot,
   simulate,
 };
 
 /**
- * Comments are no actions. The first action may be `replicas N`, with limits and timings as
- * `name=number`.
+ * Runs a script. `#` starts a comment. The first action may be `replicas N`, followed by any limits
+ * and timings as `name=number`.
  */
 export async function runScript(script: string): Promise<void> {
   const lines = script
     .split('\n')
     .map((line) => line.split('#')[0]?.trim() ?? '')
     .filter((line) => line !== '');
-  const isGroup = lines[0]?.startsWith('replicas ') ?? false;
+  const hasHeader = lines[0]?.startsWith('replicas ') ?? false;
   const [, members = '3', ...settings] =
-    (isGroup ? lines.shift() : 'replicas 3')?.split(/\s+/) ?? [];
-  const stage = new ScriptFixture(
-    numberIn(members),
-    amongst<Limits>(defaultLimits, settings),
-    amongst<Timings>(defaultTimings, settings),
+    (hasHeader ? lines.shift() : 'replicas 3')?.split(/\s+/) ?? [];
+  const fixture = new ScriptFixture(
+    parseInteger(members),
+    pickSettings<Limits>(defaultLimits, settings),
+    pickSettings<Timings>(defaultTimings, settings),
   );
-  if (!lines.every((line) => line.startsWith('simulate '))) await stage.bootstrap();
+  if (!lines.every((line) => line.startsWith('simulate '))) await fixture.bootstrap();
   for (const line of lines) {
-    const [name = '', ...words] = line.split(/\s+/);
+    const [name = '', ...args] = line.split(/\s+/);
     const action = actions[name] ?? unknownAction;
     try {
-      await action(stage, words);
+      await action(fixture, args);
     } catch (error) {
       throw new Error(`${line}: ${(error as Error).message}`, { cause: error });
     }
   }
-  await stage.wait(100);
+  await fixture.wait(100);
 }
 
-/** Those of the settings that have a default here. */
-function amongst<T extends object>(defaults: T, settings: readonly string[]): Partial<T> {
-  const all = settings.map((each) => each.split('='));
-  for (const [name = ''] of all) {
-    assert.ok(name in defaultLimits || name in defaultTimings, `nothing is called ${name}`);
+/** Parses the `name=number` settings whose names are keys of `defaults`. */
+function pickSettings<T extends object>(defaults: T, settings: readonly string[]): Partial<T> {
+  const pairs = settings.map((setting) => setting.split('='));
+  for (const [name = ''] of pairs) {
+    assert.ok(name in defaultLimits || name in defaultTimings, `unknown limit or timing ${name}`);
   }
-  const own = all.filter(([name = '']) => name in defaults);
-  return Object.fromEntries(own.map(([name, number]) => [name, numberIn(number)])) as Partial<T>;
+  const matching = pairs.filter(([name = '']) => name in defaults);
+  return Object.fromEntries(
+    matching.map(([name, number]) => [name, parseInteger(number)]),
+  ) as Partial<T>;
 }

@@ -1,4 +1,4 @@
-/** A caller on a thread of its own, whose engine counts in shared memory while it lives. */
+/** Starts a replica from a worker thread. Its engine thread increments a shared counter. */
 import { setEnvironmentData, workerData } from 'node:worker_threads';
 import { startReplica } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
@@ -8,10 +8,10 @@ setEnvironmentData('ticks', workerData);
 const module = new URL('./ticking-transport.ts', import.meta.url).href;
 const remote = { module, name: 'tickingTransport', options: undefined };
 await startReplica({
-  group: 'lonely',
+  group: 'single',
   self: 1,
   isolation: 'thread',
   stateMachine: new DigestMachine(),
   log: singleNodeLog(),
-  transport: { open: () => Promise.reject(new Error('not here')), remote },
+  transport: { open: () => Promise.reject(new Error('must be opened remotely')), remote },
 });

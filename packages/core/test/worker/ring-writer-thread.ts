@@ -1,4 +1,4 @@
-/** Writes records as fast as there is room: number i is (7,919 i) modulo 3,000 bytes of i. */
+/** Writes to a ring at full speed. Record i has (7,919 × i) mod 3,000 bytes of value i mod 256. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { RingWriter } from '../../src/worker/ring.ts';
 

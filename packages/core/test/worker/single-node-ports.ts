@@ -1,25 +1,25 @@
-/** Ports for a group of one, which can be opened on another thread. */
+/** Ports for a single-replica group that can be opened on another thread. */
 import type { Port } from '@rsl/core';
 import type { LogStore, Transport } from '@rsl/core/protocol';
 import { memoryLog } from '@rsl/core/testing';
 
-const here = (name: string, options: unknown) => ({
+const remoteExport = (name: string, options: unknown) => ({
   remote: { module: import.meta.url, name, options },
 });
 
-/** Forgets everything with its thread. */
+/** An in-memory log, which is lost when its thread exits. */
 export function singleNodeLog(): Port<LogStore> {
-  return { ...memoryLog(), ...here('singleNodeLog', undefined) };
+  return { ...memoryLog(), ...remoteExport('singleNodeLog', undefined) };
 }
 
-/** What goes wrong with it, and when. */
+/** `open` fails to open. `exit` and `throw` kill the thread 300 ms after the engine starts. */
 export type TransportFault = 'none' | 'open' | 'exit' | 'throw';
 
-/** Nobody is there. With a fault it cannot be opened, or ends its thread after a while. */
+/** A transport without peers, with an optional injected fault. */
 export function singleNodeTransport(fault: TransportFault = 'none'): Port<Transport> {
   return {
     open: async () => {
-      if (fault === 'open') throw new Error('no such network');
+      if (fault === 'open') throw new Error('injected open failure');
       const endpoint = { setPeers() {}, send: () => false, queuedBytes: () => 0, close() {} };
       return {
         address: 'nowhere',
@@ -27,13 +27,13 @@ export function singleNodeTransport(fault: TransportFault = 'none'): Port<Transp
           if (fault === 'exit') setTimeout(() => process.exit(7), 300);
           if (fault === 'throw')
             setTimeout(() => {
-              throw new Error('the network has exploded');
+              throw new Error('injected transport failure');
             }, 300);
           return endpoint;
         },
         close: async () => undefined,
       };
     },
-    ...here('singleNodeTransport', fault),
+    ...remoteExport('singleNodeTransport', fault),
   };
 }

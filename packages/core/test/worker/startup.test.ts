@@ -1,3 +1,4 @@
+/** Tests that a worker engine connects to its peers only after the application is ready. */
 import type { Port, Replica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import {
@@ -17,88 +18,93 @@ afterEach(() => replica?.close());
 
 const members = [{ id: 1, addresses: { memory: 'nowhere' } }];
 
-/** Nobody is there; counts who takes part. */
-function countingTransport(joined: { count: number }): Port<Transport> {
+/** A transport without peers that counts how often the engine opens an endpoint. */
+function countingTransport(endpoints: { count: number }): Port<Transport> {
   return {
     open: async (context) => {
       const inner = await singleNodeTransport().open(context);
-      const open: Transport['open'] = (...given) => {
-        joined.count += 1;
-        return inner.open(...given);
+      const open: Transport['open'] = (...args) => {
+        endpoints.count += 1;
+        return inner.open(...args);
       };
       return { address: inner.address, open, close: () => inner.close() };
     },
   };
 }
 
-/** Opens when it is let to. */
-class SlowToOpen extends DigestMachine {
-  letGo: () => void = () => undefined;
+/** Its `open` stays pending until the test calls `finishOpen`. */
+class SlowOpeningMachine extends DigestMachine {
+  finishOpen: () => void = () => undefined;
 
   open(): Promise<number> {
-    return new Promise((resolve) => (this.letGo = () => resolve(0)));
+    return new Promise((resolve) => (this.finishOpen = () => resolve(0)));
   }
 }
 
-test('an engine takes part once its application takes slots, and not before', async () => {
-  // What it released meanwhile would be lost between the two.
-  const joined = { count: 0 };
-  const stateMachine = new SlowToOpen();
+test('the engine does not connect until the state machine has opened', async () => {
+  // Slots that it dispatched any earlier would be lost, because nothing reads them yet.
+  const endpoints = { count: 0 };
+  const stateMachine = new SlowOpeningMachine();
   let ticks = 0;
   const timer = setInterval(() => (ticks += 1), 10);
   const starting = startReplicaWithInProcessWorker({
-    group: 'lonely',
+    group: 'single',
     self: 1,
     stateMachine,
     log: memoryLog(),
-    transport: countingTransport(joined),
+    transport: countingTransport(endpoints),
   });
-  await until('the engine has ticked for a while', () => ticks > 20);
+  await until('about 200 ms have passed', () => ticks > 20);
   clearInterval(timer);
-  expect(joined.count).toBe(0);
-  stateMachine.letGo();
+  expect(endpoints.count).toBe(0);
+  stateMachine.finishOpen();
   replica = await starting;
-  expect(joined.count).toBe(1);
+  expect(endpoints.count).toBe(1);
 });
 
-/** A group of one with some decided slots, of which its log knows. */
-async function decidedOn(disk: MemoryDisk) {
-  // The log says soon what is decided.
+/** Fills `disk` with the decided slots of a single replica. Returns the options to restart it. */
+async function populateLog(disk: MemoryDisk) {
+  // With a pipeline depth of 1, decided-through records are written sooner.
   const limits = { slotsInFlightMax: 1 };
-  const given = { group: 'lonely', self: 1, limits, log: memoryLog({ disk }) };
+  const options = { group: 'single', self: 1, limits, log: memoryLog({ disk }) };
   const transport = singleNodeTransport();
   const first = await startReplicaWithInProcessWorker({
-    ...given,
+    ...options,
     transport,
     stateMachine: new DigestMachine(),
   });
   await first.bootstrap(members);
   for (const command of ['a', 'b', 'c']) await first.propose(bytesOf(command));
   await first.close();
-  return given;
+  return options;
 }
 
-test('an engine takes part once the log was executed, and not before', async () => {
-  const given = await decidedOn(new MemoryDisk());
-  const joined = { count: 0 };
-  const replayed: number[] = [];
-  const stateMachine = new DigestMachine(() => void replayed.push(joined.count));
-  const transport = countingTransport(joined);
-  replica = await startReplicaWithInProcessWorker({ ...given, transport, stateMachine });
-  expect(replayed.length).toBeGreaterThan(0);
-  expect(new Set(replayed)).toEqual(new Set([0]));
-  expect(joined.count).toBe(1);
+test('the engine does not connect until the log has been replayed', async () => {
+  const options = await populateLog(new MemoryDisk());
+  const endpoints = { count: 0 };
+  const endpointsAtReplay: number[] = [];
+  const stateMachine = new DigestMachine(() => void endpointsAtReplay.push(endpoints.count));
+  const transport = countingTransport(endpoints);
+  replica = await startReplicaWithInProcessWorker({ ...options, transport, stateMachine });
+  expect(endpointsAtReplay.length).toBeGreaterThan(0);
+  expect(new Set(endpointsAtReplay)).toEqual(new Set([0]));
+  expect(endpoints.count).toBe(1);
 });
 
-test('a start ends with the reason why the log cannot be executed', async () => {
-  const given = { ...(await decidedOn(new MemoryDisk())), transport: singleNodeTransport() };
+test('startup rejects with the state machine error if replay fails', async () => {
+  const options = { ...(await populateLog(new MemoryDisk())), transport: singleNodeTransport() };
   const stateMachine = new DigestMachine(() => {
     throw new Error('broken');
   });
-  await expect(startReplicaWithInProcessWorker({ ...given, stateMachine })).rejects.toMatchObject({
-    code: 'RSL_STATE_MACHINE_FAILED',
+  await expect(startReplicaWithInProcessWorker({ ...options, stateMachine })).rejects.toMatchObject(
+    {
+      code: 'RSL_STATE_MACHINE_FAILED',
+    },
+  );
+  // The failed start has released the log.
+  replica = await startReplicaWithInProcessWorker({
+    ...options,
+    stateMachine: new DigestMachine(),
   });
-  // Nothing stays open.
-  replica = await startReplicaWithInProcessWorker({ ...given, stateMachine: new DigestMachine() });
   expect(replica.status().executedThrough).toBeGreaterThan(0);
 });

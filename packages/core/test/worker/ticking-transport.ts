@@ -1,11 +1,12 @@
+/** Lets a test observe from outside whether an engine thread is still running. */
 import { getEnvironmentData } from 'node:worker_threads';
 import type { Port } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { singleNodeTransport } from './single-node-ports.ts';
 
-/** Counts while its thread lives. */
+/** Increments the shared `ticks` counter every 10 ms until its thread exits. */
 export function tickingTransport(): Port<Transport> {
-  const words = new Int32Array(getEnvironmentData('ticks') as SharedArrayBuffer);
-  setInterval(() => Atomics.add(words, 0, 1), 10);
+  const tickCount = new Int32Array(getEnvironmentData('ticks') as SharedArrayBuffer);
+  setInterval(() => Atomics.add(tickCount, 0, 1), 10);
   return singleNodeTransport();
 }

@@ -1,6 +1,6 @@
 /**
- * The few system calls that change the directory. Everything that is written goes through here,
- * so that a test can record it and make the images that a crash may leave at every step.
+ * The system calls that modify a log directory. All writes go through this interface, so that tests
+ * can record them and construct every disk state that a crash could leave.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,28 +10,28 @@ import { headerWithOrigin } from './header-origin.ts';
 
 export interface FileSystem {
   /**
-   * A file to write to; every write is durable when it returns (unless `sync` is 'none'). With
-   * `isDirect` it goes past the page cache, and takes only whole blocks of aligned memory.
+   * Opens a file for writing. Each write is durable when it returns, unless `sync` is 'none'. With
+   * `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
    */
-  open(this: void, file: string, how: 'create' | 'existing', isDirect?: boolean): number;
-  /** All of `bytes`, at `position`. */
+  open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
+  /** Writes all of `bytes`. */
   write(this: void, fd: number, bytes: Uint8Array, position: number): void;
   close(this: void, fd: number): void;
   rename(this: void, from: string, to: string): void;
   remove(this: void, file: string): void;
-  /** Makes creations, renames and removals in `directory` durable. */
+  /** Makes creations, renames and deletions in `directory` durable. */
   syncDirectory(this: void, directory: string): void;
 }
 
 export type Durability = 'durable' | 'none';
 
-/** O_DSYNC: one call writes and syncs, and an error is the error of this very write. */
+/** Uses O_DSYNC, so that one call both writes and syncs, and any error belongs to that write. */
 export function createFileSystem(durability: Durability): FileSystem {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
-  const durable = durability === 'durable' ? O_DSYNC : 0;
+  const syncFlag = durability === 'durable' ? O_DSYNC : 0;
   return {
-    open(file, how, isDirect = false) {
-      const flags = O_RDWR | durable | (how === 'create' ? O_CREAT | O_EXCL : 0);
+    open(file, mode, isDirect = false) {
+      const flags = O_RDWR | syncFlag | (mode === 'create' ? O_CREAT | O_EXCL : 0);
       return fs.openSync(file, flags | (isDirect ? directFlag : 0), 0o600);
     },
     write: writeFully,
@@ -50,11 +50,11 @@ export function createFileSystem(durability: Durability): FileSystem {
   };
 }
 
-/** A short write is no failure: the rest follows, and shows why if there is a reason. */
+/** Continues after a short write; if something is wrong, the next call reports the cause. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let done = 0; done < bytes.length; ) {
     const written = fs.writeSync(fd, bytes, done, bytes.length - done, position + done);
-    if (written === 0) throw Object.assign(new Error('nothing was written'), { code: 'EIO' });
+    if (written === 0) throw Object.assign(new Error('write returned 0 bytes'), { code: 'EIO' });
     done += written;
   }
 }
@@ -62,7 +62,7 @@ export function writeFully(fd: number, bytes: Uint8Array, position: number): voi
 export const zeroFillStepBytes = 256 * 1024;
 let zeros: Uint8Array | undefined;
 
-/** Fills [from, to) with zeros, a step at a time. */
+/** Fills [from, to) with zeros, yielding after each step. */
 export function* zeroFillSteps(
   files: FileSystem,
   fd: number,
@@ -70,14 +70,14 @@ export function* zeroFillSteps(
   to: number,
 ): Generator<void> {
   zeros ??= allocateAlignedBytes(zeroFillStepBytes);
-  for (let at = from; at < to; at += zeroFillStepBytes) {
-    files.write(fd, zeros.subarray(0, Math.min(zeroFillStepBytes, to - at)), at);
+  for (let offset = from; offset < to; offset += zeroFillStepBytes) {
+    files.write(fd, zeros.subarray(0, Math.min(zeroFillStepBytes, to - offset)), offset);
     yield;
   }
 }
 
-/** A file of `bytes` zeros, allocated on the medium; takes its name when it is complete. */
-interface Prepare {
+/** Allocates `draft` by writing `bytes` zeros, then renames it to `file`. */
+interface PrepareTask {
   readonly kind: 'prepare';
   readonly draft: string;
   readonly file: string;
@@ -85,24 +85,24 @@ interface Prepare {
   readonly isDirect?: boolean;
 }
 
-/** What the writer does besides writing groups. */
+/** The writer's file operations other than appending. */
 export type FileTask =
-  | Prepare
-  /** The spare gets a header, and only then the name of a segment. */
+  | PrepareTask
+  /** Writes the segment header into a spare, and only then gives it the segment's name. */
   | {
       readonly kind: 'activate';
       readonly spare: string;
       readonly file: string;
       readonly header: Uint8Array;
     }
-  /** A small file, whole; it is not there under its own name before it is renamed. */
+  /** Writes a small draft file, to be followed by a `rename`. */
   | { readonly kind: 'write'; readonly file: string; readonly bytes: Uint8Array }
-  /** Durable, and in place of what had the name before. */
+  /** Durably replaces `to`. */
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
-  /** A segment that is no longer needed becomes a spare, or goes. */
+  /** Recycles an obsolete segment as `spare`, or deletes it if `spare` is undefined. */
   | { readonly kind: 'retire'; readonly file: string; readonly spare: string | undefined };
 
-/** Yields wherever a group may be written first. */
+/** Runs a task, yielding wherever an append may be written in between. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   switch (task.kind) {
     case 'prepare':
@@ -120,7 +120,7 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
       return;
     }
     case 'write':
-      return writeAnew(files, task.file, task.bytes);
+      return writeNewFile(files, task.file, task.bytes);
     case 'rename':
       files.rename(task.from, task.to);
       files.syncDirectory(path.dirname(task.to));
@@ -133,8 +133,11 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   }
 }
 
-function* prepare(files: FileSystem, { bytes, draft, file, isDirect }: Prepare): Generator<void> {
-  refuseIfFull(path.dirname(file), bytes);
+function* prepare(
+  files: FileSystem,
+  { bytes, draft, file, isDirect }: PrepareTask,
+): Generator<void> {
+  checkFreeSpace(path.dirname(file), bytes);
   files.remove(draft);
   const fd = files.open(draft, 'create', isDirect);
   try {
@@ -145,22 +148,22 @@ function* prepare(files: FileSystem, { bytes, draft, file, isDirect }: Prepare):
     }
     files.rename(draft, file);
   } catch (error) {
-    // What was taken of a full medium is given back.
+    // Release the space, because the disk may be full.
     files.remove(draft);
     throw error;
   }
 }
 
-/** Who sees beforehand that there is no room does not take the last of it from others. */
-function refuseIfFull(directory: string, bytes: number): void {
+/** Fails early instead of using up the last free space that other processes may need. */
+function checkFreeSpace(directory: string, bytes: number): void {
   const { bavail, bsize, blocks } = fs.statfsSync(directory);
-  // Some file systems do not say.
+  // Some file systems do not report their size.
   if (blocks === 0 || bavail * bsize >= bytes) return;
-  const message = `ENOSPC: ${bytes} bytes are needed, and ${bavail * bsize} are free`;
+  const message = `ENOSPC: need ${bytes} bytes, but only ${bavail * bsize} are free`;
   throw Object.assign(new Error(message), { code: 'ENOSPC' });
 }
 
-function writeAnew(files: FileSystem, file: string, bytes: Uint8Array): void {
+function writeNewFile(files: FileSystem, file: string, bytes: Uint8Array): void {
   files.remove(file);
   const fd = files.open(file, 'create');
   try {

@@ -1,12 +1,10 @@
-/**
- * Which file it is that a segment was made in stands in its header (S2a).
- */
+/** The segment header fields that identify the physical file, used to detect copies. */
 import { crc32 } from 'node:zlib';
-// The writer thread loads this file, and the package's index would bring all of core with it.
+// The writer thread loads this file, and the index of @rsl/storage would pull in all of @rsl/core.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
 import type { FileOrigin } from '@rsl/storage/file-origin';
 
-/** Where in a segment's header. */
+/** Byte offsets in the segment header. */
 const deviceAt = 56;
 const inodeAt = 64;
 const birthAt = 72;
@@ -17,7 +15,7 @@ export function writeOrigin({ view }: ByteView, { device, inode, birthNs }: File
   view.setBigUint64(birthAt, birthNs, true);
 }
 
-/** The same segment header, with its checksum, of this file. */
+/** Returns a copy of a segment header with `origin` set and the checksum updated. */
 export function headerWithOrigin(block: Uint8Array, origin: FileOrigin): Uint8Array {
   const memory = byteViewOf(Uint8Array.from(block));
   writeOrigin(memory, origin);

@@ -1,61 +1,48 @@
 /**
- * The bytes of an append group and of its records. All integers are little-endian; u64 holds a
- * safe integer. A group begins at a multiple of 64 bytes:
+ * The encoding of an append group, the records that one append stores atomically. Integers are
+ * little-endian, and a u64 holds a safe integer. A group starts at a multiple of 64 bytes:
  *
- *   group header, 64 bytes             record header, 32 bytes, one for each record
+ *   group header, 64 bytes             record header, 32 bytes, one per record
  *    0 u32 magic "RSLg"                  0 u8  kind (1 … 13, in the order of `kinds`)
  *    4 u32 checksum of bytes 8 … 63      1 u8  flags (1: copied forward)
  *    8 u64 number: 1, 2, 3 …             2 u16 ballot: proposer
- *   16 u32 mark: segment                 4 u32 ballot: configuration  (start: nonce, low 32 bits)
- *   20 u32 mark: offset                  8 u32 ballot: round          (start: nonce, high 16 bits)
+ *   16 u32 syncedSegment                 4 u32 ballot: configuration  (start: nonce, low 32 bits)
+ *   20 u32 syncedOffset                  8 u32 ballot: round          (start: nonce, high 16 bits)
  *   24 u64 firstSlot                    12 u32 length of the value
- *   32 u32 count of records             16 u32 CRC-32 of the value
- *   36 u32 CRC-32 of record headers     20 u32 owner; 0 in a log of one replica group
- *   40 u32 length of the whole group    24 u64 slot          (start: count; lease: ms)
- *   44 u32 flags (1: carry)
- *   48 u32 oldestNeededSegment                    then the values, one after the other, then zeros up to
- *   52 u32 offset of this group        the length of the group
+ *   32 u32 record count                 16 u32 CRC-32 of the value
+ *   36 u32 CRC-32 of record headers     20 u32 owner; 0 unless the log is shared
+ *   40 u32 length of the whole group    24 u64 slot                   (start: count; lease: ms)
+ *   44 u32 flags (1: carry-over)
+ *   48 u32 oldestNeededSegment         The values follow the record headers, and zeros pad
+ *   52 u32 offset of this group        the group to its length.
  *   56 u64 0
  *
- * The mark is the end of what was synced before this group was written. The header's checksum
- * goes on from the segment's seed (store, salt, sequence), and so vouches for the group's place: a
- * misdirected write or the former life of a recycled segment does not verify. Records and values
- * have checksums of their own, so that a record whose value is lost can still be told (S3).
+ * The header's checksum is seeded per segment and covers the offset, so a misdirected write or
+ * stale data in a recycled file fails it. Record headers and values have separate checksums, so a
+ * record can still be identified when its value is lost.
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
-import {
-  type Ballot,
-  type LogRecord,
-  membershipFromJson,
-  membershipToJson,
-  type Slot,
-} from '@rsl/core/protocol';
-import {
-  decodeStoreVersions,
-  encodeStoreVersions,
-  getUint53,
-  type ByteView,
-  roundUp,
-  setUint53,
-} from '@rsl/storage';
+import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
+import type { ByteView } from '@rsl/storage';
+import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
-/** Every write begins at a multiple of this and fills it: a synced block is not written again. */
+/** Writes are aligned and padded to whole blocks, so a synced block is never rewritten. */
 export const blockBytes = 4096;
 export const groupAlignment = 64;
 export const groupHeaderBytes = 64;
 export const recordHeaderBytes = 32;
 
 const groupMagic = 0x67_4c_53_52;
-const carryFlag = 1;
+const carryOverFlag = 1;
 const copiedFlag = 1;
 const two32 = 2 ** 32;
-const noBytes = new Uint8Array(0);
 
-/** What a log stores; the last ones only a log that many replica groups share. */
 export type FileRecord = LogRecord | SharedRecord;
 
+/** The order is part of the format: a record stores its kind's index plus 1. */
 const kinds: readonly FileRecord['kind'][] = [
   'promise',
   'vote',
@@ -75,17 +62,18 @@ const kinds: readonly FileRecord['kind'][] = [
 export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
-/** Of the last record that is the caller's; those above are the log's own. */
+/** The highest LogRecord kind. Higher kinds are internal to shared logs. */
 export const leaseKind = 9;
 
 export interface GroupHeader {
   readonly number: number;
+  /** Everything before this segment and offset was synced before this group was written. */
   readonly syncedSegment: number;
   readonly syncedOffset: number;
   readonly firstSlot: Slot;
-  /** Segments below are no longer needed once this group is durable. */
+  /** Older segments can be reclaimed once this group is durable. */
   readonly oldestNeededSegment: number;
-  /** True for the first group of a segment: it repeats what must outlive older segments. */
+  /** True for a segment's first group, which repeats the state that outlives older segments. */
   readonly isCarryOver: boolean;
   readonly offset: number;
 }
@@ -96,14 +84,14 @@ export interface StoredGroupHeader extends GroupHeader {
   readonly length: number;
 }
 
-/** What `encodeGroup` writes after the headers: computed once, before there is room. */
+/** A group with serialized values and a known size, ready for `encodeGroup`. */
 export interface EncodedGroup {
   readonly records: readonly FileRecord[];
-  /** Whose they are: of all, or of each. */
+  /** One owner number for all records, or one per record. */
   readonly owners: number | readonly number[];
-  /** They were stored before, and stand in for segments that leave. */
+  /** True if the records are copied forward from an older segment. */
   readonly copied: boolean;
-  /** In the order of `records`; empty where a kind has no value. */
+  /** One per record; empty for kinds without a value. */
   readonly values: readonly Uint8Array[];
   readonly bytes: number;
 }
@@ -113,38 +101,24 @@ export function buildAppendGroup(
   owners: number | readonly number[] = 0,
   copied = false,
 ): EncodedGroup {
-  const values = records.map(valueBytes);
+  const values = records.map(serializeValue);
   let bytes = groupHeaderBytes + records.length * recordHeaderBytes;
   for (const value of values) bytes += value.length;
   return { records, owners, copied, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-function valueBytes(record: FileRecord): Uint8Array {
-  switch (record.kind) {
-    case 'vote':
-      return record.vote.value.bytes;
-    case 'decided':
-      return record.value.bytes;
-    case 'configuration':
-    case 'bootstrap':
-      return membershipToJson(record.membership);
-    case 'store-versions':
-      return encodeStoreVersions(record.storeVersions);
-    case 'owner':
-      return encodeOwner(record.owner);
-    default:
-      return noBytes;
-  }
-}
+/** Of the shared-log kinds only `owner` has a value; `valueBytesOf` returns none for the rest. */
+const serializeValue = (record: FileRecord): Uint8Array =>
+  record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
-/** Writes a group at `at`, all but the header's length and checksum, which `sealGroup` adds. */
+/** Writes a group at `at`, except for the length and header checksum, which `sealGroup` adds. */
 export function encodeGroup(
-  to: ByteView,
+  target: ByteView,
   at: number,
   group: EncodedGroup,
-  head: GroupHeader,
+  header: GroupHeader,
 ): void {
-  const { view, bytes } = to;
+  const { view, bytes } = target;
   const headersEnd = at + groupHeaderBytes + group.records.length * recordHeaderBytes;
   let recordAt = at + groupHeaderBytes;
   let valueAt = headersEnd;
@@ -162,26 +136,30 @@ export function encodeGroup(
 
   bytes.fill(0, at, at + groupHeaderBytes);
   view.setUint32(at, groupMagic, true);
-  setUint53(view, at + 8, head.number);
-  view.setUint32(at + 16, head.syncedSegment, true);
-  view.setUint32(at + 20, head.syncedOffset, true);
-  setUint53(view, at + 24, head.firstSlot);
+  setUint53(view, at + 8, header.number);
+  view.setUint32(at + 16, header.syncedSegment, true);
+  view.setUint32(at + 20, header.syncedOffset, true);
+  setUint53(view, at + 24, header.firstSlot);
   view.setUint32(at + 32, group.records.length, true);
   view.setUint32(at + 36, crc32(bytes.subarray(at + groupHeaderBytes, headersEnd)), true);
-  view.setUint32(at + 44, head.isCarryOver ? carryFlag : 0, true);
-  view.setUint32(at + 48, head.oldestNeededSegment, true);
-  view.setUint32(at + 52, head.offset, true);
+  view.setUint32(at + 44, header.isCarryOver ? carryOverFlag : 0, true);
+  view.setUint32(at + 48, header.oldestNeededSegment, true);
+  view.setUint32(at + 52, header.offset, true);
 }
 
-/** The last group of a write is made longer, up to the end of the block. */
-export function sealGroup(to: ByteView, at: number, length: number, seed: number): void {
-  to.view.setUint32(at + 40, length, true);
-  to.view.setUint32(at + 4, crc32(to.bytes.subarray(at + 8, at + groupHeaderBytes), seed), true);
+/** Sets the length and header checksum. `length` may include padding to the end of a block. */
+export function sealGroup(target: ByteView, at: number, length: number, seed: number): void {
+  target.view.setUint32(at + 40, length, true);
+  target.view.setUint32(
+    at + 4,
+    crc32(target.bytes.subarray(at + 8, at + groupHeaderBytes), seed),
+    true,
+  );
 }
 
 function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uint8Array): void {
   view.setUint32(at, kinds.indexOf(record.kind) + 1, true);
-  setBallot(view, at, noBallot);
+  setBallot(view, at, zeroBallot);
   view.setUint32(at + 12, value.length, true);
   let slot = 0;
   let checksum = 0;
@@ -208,7 +186,7 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
       slot = record.slot;
       break;
     case 'start':
-      requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2 a nonce has 48 bits');
+      requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2 a nonce fits 48 bits');
       view.setUint32(at + 4, record.nonce % two32, true);
       view.setUint32(at + 8, Math.floor(record.nonce / two32), true);
       slot = record.count;
@@ -224,19 +202,17 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
   setUint53(view, at + 24, slot);
 }
 
-const noBallot: Ballot = { configuration: 0, round: 0, proposer: 0 };
-
 function setBallot(view: DataView, at: number, ballot: Ballot): void {
   requires(
     () => ballot.configuration < two32 && ballot.round < two32 && ballot.proposer < 65_536,
-    'file-4 a ballot fits its field',
+    'file-4 a ballot fits its header fields',
   );
   view.setUint16(at + 2, ballot.proposer, true);
   view.setUint32(at + 4, ballot.configuration, true);
   view.setUint32(at + 8, ballot.round, true);
 }
 
-/** The header at `at` if it verifies as one that was written at `offset` of the segment. */
+/** Returns the header at `at` if it is valid and was written at `offset` of this segment. */
 export function readGroupHeader(
   { bytes, view }: ByteView,
   at: number,
@@ -254,24 +230,24 @@ export function readGroupHeader(
     count: view.getUint32(at + 32, true),
     recordsChecksum: view.getUint32(at + 36, true),
     length: view.getUint32(at + 40, true),
-    isCarryOver: (view.getUint32(at + 44, true) & carryFlag) !== 0,
+    isCarryOver: (view.getUint32(at + 44, true) & carryOverFlag) !== 0,
     oldestNeededSegment: view.getUint32(at + 48, true),
     offset: view.getUint32(at + 52, true),
   };
   const fits = groupHeaderBytes + header.count * recordHeaderBytes <= header.length;
-  const sound = header.offset === offset && header.length % groupAlignment === 0 && fits;
-  return sound && header.number > 0 && header.firstSlot > 0 ? header : undefined;
+  const isValid = header.offset === offset && header.length % groupAlignment === 0 && fits;
+  return isValid && header.number > 0 && header.firstSlot > 0 ? header : undefined;
 }
 
-/** Is the magic number there? A quick look before `readGroupHeader`. */
+/** A cheap filter for use before `readGroupHeader`. */
 export const hasGroupMagic = (view: DataView, at: number): boolean =>
   view.getUint32(at, true) === groupMagic;
 
-/** A record as stored: where it is, not what it holds. */
+/** A parsed record header. */
 export interface StoredRecord {
   kind: number;
   slot: Slot;
-  /** In the memory that was given, and of the header. */
+  /** Offsets of the header and the value in the buffer that the record was read from. */
   at: number;
   valueAt: number;
   length: number;
@@ -281,8 +257,8 @@ export interface StoredRecord {
 }
 
 /**
- * Visits the records of a group whose header verified; false at the first thing that is not as
- * it was written. The object given to `visit` is reused.
+ * Visits the records of a group with a valid header, reusing one object for all of them. Returns
+ * false as soon as a record header is corrupt or `visit` returns false. Does not check values.
  */
 export function forEachRecord(
   { bytes, view }: ByteView,
@@ -333,10 +309,7 @@ export const ballotAt = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + 2, true),
 });
 
-/**
- * Undefined if a value cannot be parsed, and for what is the log's own. Bytes of values are a view
- * of the memory given.
- */
+/** Returns undefined for an unparsable value or a shared-log kind. Slot values are not copied. */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,

@@ -1,16 +1,15 @@
 /**
- * One file of the log: a header of one block, then append groups. Little-endian:
+ * The header in the first block of a segment file. Append groups follow it. Little-endian:
  *
- *    0 u32 magic "RSLs"               28 u32 writeBytesMax: no write of several groups was longer
+ *    0 u32 magic "RSLs"               28 u32 writeBytesMax: the limit for a multi-group write
  *    4 u32 checksum of bytes 8 … 4095 32 u64 size of the file
- *    8 u32 format version, 1          40 u64 number of its first group
- *   12 u32 sequence: 1, 2, 3 …        48 u64 end of the segment before it; 0 for the first
- *   16 8 bytes store                  56 u64 device, 64 u64 inode, 72 u64 birth time: which file
- *   24 u32 salt, drawn at random         this is (see origin.ts); 0 where it is not known
- *                                     80 zeros
+ *    8 u32 format version, 1          40 u64 number of the first group
+ *   12 u32 sequence: 1, 2, 3 …        48 u64 end of the previous segment; 0 in the first
+ *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
+ *   24 u32 random salt                80 zeros
  *
- * The header is written when everything in the segment before it is durable, so it is a mark for
- * that segment: what does not verify below the end that it names is damage, never a torn tail.
+ * The header is written only after the previous segment is fully durable. Invalid data before
+ * `previousEnd` is therefore corruption, never a torn tail.
  */
 import { crc32 } from 'node:zlib';
 import type { StoreId } from '@rsl/core/protocol';
@@ -24,13 +23,13 @@ const segmentMagic = 0x73_4c_53_52;
 export interface SegmentHeader {
   readonly sequence: number;
   readonly store: StoreId;
-  /** Never leaves the store: nobody outside can make bytes that verify as a group. */
+  /** Never sent anywhere, so a client cannot craft a value that passes as an append group. */
   readonly salt: number;
   readonly writeBytesMax: number;
   readonly size: number;
   readonly firstGroupNumber: number;
   readonly previousEnd: number;
-  /** Of the file that the header was written to; set when that is known. */
+  /** Filled in when the header is written to a file. */
   readonly origin: FileOrigin;
 }
 
@@ -51,17 +50,17 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   return bytes;
 }
 
-/** The header, or in words why it is none. */
+/** Returns the header, or a description of why it is invalid. */
 export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
   if (block.length < blockBytes) return 'the file is too short for a segment header';
   const memory = byteViewOf(block);
   const { bytes, view } = memory;
-  if (view.getUint32(0, true) !== segmentMagic) return 'this is no segment header';
+  if (view.getUint32(0, true) !== segmentMagic) return 'not a segment file (bad magic number)';
   if (view.getUint32(4, true) !== crc32(bytes.subarray(8, blockBytes))) {
     return 'the segment header fails its checksum';
   }
   const version = view.getUint32(8, true);
-  if (version !== formatVersion) return `format version ${version}, not ${formatVersion}`;
+  if (version !== formatVersion) return `expected format version ${formatVersion}, got ${version}`;
   return {
     sequence: view.getUint32(12, true),
     store: Buffer.from(bytes.subarray(16, 24)).toString('hex'),
@@ -74,7 +73,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
   };
 }
 
-/** What the checksum of every group of the segment goes on from. */
+/** Returns the initial value for the header checksum of every group in the segment. */
 export function checksumSeedOf({ store, salt, sequence }: SegmentHeader): number {
   const { bytes, view } = byteViewOf(new Uint8Array(16));
   bytes.set(Buffer.from(store, 'hex'), 0);

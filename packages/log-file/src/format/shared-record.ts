@@ -1,29 +1,26 @@
-/**
- * What a log that many replica groups share stores besides their records: who they are, where the
- * log of each begins, and which of their values were lost in segments that have left.
- */
+/** The bookkeeping records that only a shared log contains: owners, truncations and lost values. */
 import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 
-/** In the identity of the directory, where another one names its group. No replica has this id. */
+/** Marks a directory's identity as that of a shared log. No real replica has ID 0. */
 export const sharedIdentity = { group: 'many groups', self: 0 };
 
-/** One replica of one group: whose records are under one number in this log. */
+/** Describes an owner: one replica of one replica group that stores records in a shared log. */
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** Another one than before: what was stored until here is of a former life (S2). */
+  /** A change of store ID starts a new incarnation at this point of the log. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** Number of the last append group with records of its own (S2a). */
+  /** The number of the last append group that this owner appended. */
   readonly position: number;
-  /** The files were copied since the store was made or renewed (S2a). */
+  /** True if the files were copied after the store was created or last renewed. */
   readonly copied: boolean;
 }
 
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** A vote was stored in a segment that has left, and could not be read (S3). */
+  /** Preserves the ballot of an unreadable vote after its segment is reclaimed. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 
@@ -35,7 +32,7 @@ export const lostDecidedKind = 13;
 export const encodeOwner = (entry: OwnerEntry): Uint8Array =>
   Buffer.from(JSON.stringify(entry), 'utf8');
 
-/** Undefined for what is none. */
+/** Returns undefined if the bytes are malformed. */
 export function decodeOwner(bytes: Uint8Array): OwnerEntry | undefined {
   let parsed: unknown;
   try {

@@ -1,6 +1,6 @@
 /**
- * The decided values of a log, in the order of their slots, read without changing a byte: twice
- * from front to back, so that memory holds where values are, and not the values.
+ * Reads a log's decided values in slot order, without modifying it. The log is scanned twice, so
+ * that memory only has to hold the locations of the values.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
@@ -14,21 +14,21 @@ import type {
   LogReport,
 } from './report.ts';
 
-/** Values that wait for those of lower slots. */
+/** The limit for values that are buffered because a lower slot is stored after them. */
 const waitingBytesMax = 256 * 1024 * 1024;
 
-/** Nothing of it is needed. */
+/** Options for `decidedLog`. */
 export interface DecidedLogOptions {
-  /** Whose slots, in a log of many groups: RSL_INVALID_OPTION unless it is given there. */
+  /** The replica group to read. Required if the log holds several: `RSL_INVALID_OPTION`. */
   readonly group?: string;
 }
 
-type Take = (slot: Slot, value: Value) => void | Promise<void>;
+type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
 
 /**
- * What is known to be decided in a log's directory, for `replay` of `@rsl/snapshot/offline`.
- * Rejects as `inspectLog` does; RSL_LOG_CORRUPT if anything in it is damaged: what cannot be read
- * may be a later vote, so that nothing before it is certain.
+ * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
+ * Rejects like `inspectLog`, and with `RSL_LOG_CORRUPT` if there is any damage, because an
+ * unreadable record might supersede an earlier vote.
  */
 export async function decidedLog(
   directory: string,
@@ -38,11 +38,11 @@ export async function decidedLog(
   return new FileDecidedLog(directory, store, locations, knownThrough);
 }
 
-/** Where the values are, and through which slot they are known to be decided. */
 export interface ValueScanResult {
   readonly identity: LogReport['identity'];
   readonly store: InspectedStore;
   readonly locations: DecidedLocations;
+  /** Every slot up to this one is known to be decided. */
   readonly knownThrough: Slot;
 }
 
@@ -53,12 +53,12 @@ export async function scanValues(
 ): Promise<ValueScanResult> {
   const locations = new DecidedLocations();
   const { damage, identity, stores } = await inspectLog(directory, {
-    visit: (found) => {
-      eachValue(found, group, ({ kind, slot }, offset) =>
-        locations.add(slot, found.file, offset, kind === 'decided'),
+    visit: (appendGroup) => {
+      forEachSlotValue(appendGroup, group, ({ kind, slot }, offset) =>
+        locations.add(slot, appendGroup.file, offset, kind === 'decided'),
       );
-      for (const one of found.records) {
-        if (group === undefined || one.group === group) visit(one.record);
+      for (const entry of appendGroup.records) {
+        if (group === undefined || entry.group === group) visit(entry.record);
       }
     },
   });
@@ -66,33 +66,33 @@ export async function scanValues(
   if (damaged !== undefined) {
     throw new CorruptionError(damaged.file, damaged.offset, damaged.problem);
   }
-  const store = storeOf(directory, stores, group);
+  const store = selectStore(directory, stores, group);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.isLearned(knownThrough + 1)) knownThrough += 1;
   return { identity, store, locations, knownThrough };
 }
 
-function storeOf(
+function selectStore(
   directory: string,
   stores: readonly InspectedStore[],
   group: string | undefined,
 ): InspectedStore {
-  const [store, other] = stores.filter((one) => group === undefined || one.group === group);
+  const [store, other] = stores.filter((entry) => group === undefined || entry.group === group);
   if (store !== undefined && other === undefined) return store;
-  const names = stores.map((one) => one.group).join(', ');
-  throw new InvalidOptionError('group', `${directory} has these groups: ${names}; give one`);
+  const names = stores.map((entry) => entry.group).join(', ');
+  throw new InvalidOptionError('group', `specify one of the groups in ${directory}: ${names}`);
 }
 
-/** In the order they were stored. */
-function eachValue(
+/** Visits the slot values of one replica group, or of all if it is undefined, in log order. */
+function forEachSlotValue(
   { records }: InspectedGroup,
-  wanted: string | undefined,
-  run: (value: InspectedValue, offset: number) => void,
+  replicaGroup: string | undefined,
+  visit: (value: InspectedValue, offset: number) => void,
 ): void {
   for (const { group, offset, record } of records) {
-    if (wanted !== undefined && group !== wanted) continue;
+    if (replicaGroup !== undefined && group !== replicaGroup) continue;
     if (record.kind === 'vote' || record.kind === 'decided') {
-      if ('bytes' in record) run(record, offset);
+      if ('bytes' in record) visit(record, offset);
     }
   }
 }
@@ -101,12 +101,17 @@ export class FileDecidedLog implements DecidedLog {
   readonly location: string;
   readonly decidedThrough: Slot;
   readonly #store: InspectedStore;
-  readonly #places: DecidedLocations;
+  readonly #locations: DecidedLocations;
 
-  constructor(directory: string, store: InspectedStore, places: DecidedLocations, through: Slot) {
+  constructor(
+    directory: string,
+    store: InspectedStore,
+    locations: DecidedLocations,
+    through: Slot,
+  ) {
     this.location = directory;
     this.#store = store;
-    this.#places = places;
+    this.#locations = locations;
     this.decidedThrough = through;
   }
 
@@ -130,42 +135,41 @@ export class FileDecidedLog implements DecidedLog {
     return this.#store.firstSlot;
   }
 
-  async read(from: Slot, to: Slot, take: Take): Promise<void> {
+  async read(from: Slot, to: Slot, consume: ValueConsumer): Promise<void> {
     if (from < this.firstSlot) throw new LogTruncatedError(from, this.firstSlot);
     if (to > this.decidedThrough) {
-      throw new InvalidOptionError(
-        'to',
-        `slot ${to} is not known to be decided in ${this.location}`,
-      );
+      const problem = `slot ${to} is not known to be decided in ${this.location}`;
+      throw new InvalidOptionError('to', problem);
     }
-    const order = new InOrder(from, to, take);
+    const buffer = new ReorderBuffer(from, to, consume);
     await inspectLog(this.location, {
-      visit: async (found) => {
-        eachValue(found, this.name, (value, offset) => {
+      visit: async (appendGroup) => {
+        forEachSlotValue(appendGroup, this.name, (value, offset) => {
           const { slot } = value;
           if (slot < from || slot > to) return;
-          if (this.#places.isNewest(slot, found.file, offset)) order.add(value, found.file, offset);
+          if (this.#locations.isNewest(slot, appendGroup.file, offset))
+            buffer.add(value, appendGroup.file, offset);
         });
-        await order.give();
+        await buffer.flush();
       },
     });
-    // It was there at first: whoever uses the log has cut it.
-    if (order.next <= to) throw new LogTruncatedError(order.next, order.next + 1);
+    // The first scan found this slot, so a running replica must have truncated it since.
+    if (buffer.next <= to) throw new LogTruncatedError(buffer.next, buffer.next + 1);
   }
 }
 
-/** Values come as they were stored, and go on by slot. */
-class InOrder {
+/** Accepts values in log order and emits them in slot order. */
+class ReorderBuffer {
   next: Slot;
   readonly #to: Slot;
-  readonly #take: Take;
-  readonly #waiting = new Map<Slot, Value>();
+  readonly #consume: ValueConsumer;
+  readonly #buffered = new Map<Slot, Value>();
   #bytes = 0;
 
-  constructor(from: Slot, to: Slot, take: Take) {
+  constructor(from: Slot, to: Slot, consume: ValueConsumer) {
     this.next = from;
     this.#to = to;
-    this.#take = take;
+    this.#consume = consume;
   }
 
   add({ checksum, slot, value }: InspectedValue, file: string, offset: number): void {
@@ -174,19 +178,19 @@ class InOrder {
     }
     this.#bytes += value.length;
     if (this.#bytes > waitingBytesMax) {
-      const what = `more than ${waitingBytesMax} bytes of values wait for slot ${this.next}`;
-      throw new OverloadedError('waitingBytesMax', what);
+      const problem = `buffered over ${waitingBytesMax} bytes before finding slot ${this.next}`;
+      throw new OverloadedError('waitingBytesMax', problem);
     }
-    this.#waiting.set(slot, { bytes: Uint8Array.from(value), checksum });
+    this.#buffered.set(slot, { bytes: Uint8Array.from(value), checksum });
   }
 
-  async give(): Promise<void> {
+  async flush(): Promise<void> {
     for (; this.next <= this.#to; this.next += 1) {
-      const value = this.#waiting.get(this.next);
+      const value = this.#buffered.get(this.next);
       if (value === undefined) return;
-      this.#waiting.delete(this.next);
+      this.#buffered.delete(this.next);
       this.#bytes -= value.bytes.length;
-      await this.#take(this.next, value);
+      await this.#consume(this.next, value);
     }
   }
 }

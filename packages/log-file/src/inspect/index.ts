@@ -1,5 +1,5 @@
 /**
- * Looking into a log's directory without changing a byte of it.
+ * Reads and verifies a log directory without modifying it.
  *
  * ```ts
  * import { inspectLog } from '@rsl/log-file/inspect';

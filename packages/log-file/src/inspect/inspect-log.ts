@@ -1,7 +1,6 @@
 /**
- * Looking into a log's directory, also while a replica uses it. Files are opened for reading only,
- * and no lock is taken: not a byte, not a name and not a time of change is touched. What opening
- * would refuse is listed instead, and reading goes on behind it.
+ * Inspects a log directory read-only and without the lock, so it also works while a replica runs.
+ * Damage that would stop a replica from opening the log is listed, and the scan continues past it.
  */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
@@ -14,97 +13,95 @@ import {
   parseIdentity,
   segmentFile,
 } from '../format/directory.ts';
+import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { formatVersion } from '../format/segment-header.ts';
-import { DamageList } from './damage-list.ts';
-import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
+import { scanSegments } from './scan-segments.ts';
 import type { InspectLogOptions, LogReport } from './report.ts';
 import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
 
-/** A listing may be taken while names change. */
+/** A listing that races with a rename can show a false gap, so it is retried. */
 const listingsMax = 5;
 
 /**
- * What is in a log's directory: its identity, its segments, what each replica has stored, and
- * whatever is not as it was written. Memory does not grow with the log: it holds one group of
- * records, and what was lost.
+ * Reports a log's identity, its segments, each replica's stored state, and any damage. Memory use
+ * does not grow with the log: only one append group and the lost slots are held at a time.
  *
- * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if it may not be
- * read, `RSL_WRONG_STORE` if it has a format that is not known here.
+ * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
+ * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
  */
 export async function inspectLog(
   directory: string,
   { visit }: InspectLogOptions = {},
 ): Promise<LogReport> {
-  const damages = new DamageList();
-  return reading(directory, async () => {
+  const damage = new DamageList();
+  return withReadErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
-    const contents = listed(directory);
-    const identity = identityIn(directory, contents, damages);
-    const isUnfinished = !contents.hasIdentity && isNew(directory, contents);
-    if (!contents.hasIdentity && !isUnfinished) {
-      damages.add(identityFile(directory), 0, 'it is missing, but there are segments');
+    const listing = listLog(directory);
+    const identity = inspectIdentity(directory, listing, damage);
+    const isUnfinished = !listing.hasIdentity && isUnfinishedStore(directory, listing);
+    if (!listing.hasIdentity && !isUnfinished) {
+      damage.add(identityFile(directory), 0, 'the identity file is missing');
     }
-    if (contents.segments.length === 0) {
-      damages.add(segmentFile(directory, 1), 0, 'there is no segment');
+    if (listing.segments.length === 0) {
+      damage.add(segmentFile(directory, 1), 0, 'the log has no segments');
     }
-    const listSegments = () => listed(directory).segments;
-    const read = await scanSegments({ directory, listSegments, identity, visit }, damages);
+    const listSegments = () => listLog(directory).segments;
+    const scan = await scanSegments({ directory, listSegments, identity, visit }, damage);
     return {
       directory,
       usedBy,
       mayHaveLostWrites: mayHaveLostWrites(directory),
       identity,
-      isShared: identity === undefined ? read.isShared : isSharedIdentity(identity),
-      ...segmentsOf(read),
-      spares: { files: contents.spares.length, bytes: bytesOf(contents.spares) },
-      damage: damages.list,
-      damageCount: damages.count,
+      isShared: identity === undefined ? scan.isShared : isSharedIdentity(identity),
+      segments: scan.segments,
+      stores: scan.stores,
+      tail: scan.tail,
+      spares: { files: listing.spares.length, bytes: totalBytesOf(listing.spares) },
+      damage: damage.list,
+      damageCount: damage.count,
     };
   });
 }
 
-const segmentsOf = ({ segments, stores, tail }: SegmentScanResult) => ({ segments, stores, tail });
-
-async function reading<T>(directory: string, run: () => Promise<T>): Promise<T> {
+async function withReadErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') {
-      throw new InvalidOptionError('directory', `${directory} is no directory (${message})`);
+      throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
     }
     if (code !== 'EACCES' && code !== 'EPERM') throw cause;
-    const what = `${directory}: the process may not read it; check owner and mode (${message})`;
-    throw new StorageError('RSL_STORAGE_UNUSABLE', what, { cause });
+    const problem = `${directory}: permission denied; check owner and mode (${message})`;
+    throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
   }
 }
 
-/** Looks again while a segment seems to be missing between others. */
-function listed(directory: string): DirectoryListing {
-  let contents = listDirectory(directory);
-  for (let listings = 1; listings < listingsMax && hasGap(contents); listings++) {
-    contents = listDirectory(directory);
+function listLog(directory: string): DirectoryListing {
+  let listing = listDirectory(directory);
+  for (let listings = 1; listings < listingsMax && hasGap(listing); listings++) {
+    listing = listDirectory(directory);
   }
-  const { hasIdentity, segments } = contents;
-  if (hasIdentity || segments.length > 0) return contents;
-  const what = `there is no log in ${directory}; give the directory that the log was given`;
-  throw new InvalidOptionError('directory', `${what} (of rsl-server: DATA/log)`);
+  const { hasIdentity, segments } = listing;
+  if (hasIdentity || segments.length > 0) return listing;
+  const advice = "pass the log's directory (for rsl-server, DATA/log)";
+  throw new InvalidOptionError('directory', `no log in ${directory}; ${advice}`);
 }
 
 const hasGap = ({ segments }: DirectoryListing): boolean =>
   segments.some((sequence, i) => sequence !== (segments[0] as number) + i);
 
-/** Making a store was cut off, or is under way: its identity comes last. */
-const isNew = (directory: string, { segments }: DirectoryListing): boolean =>
+/** True if store creation, which writes the identity last, was interrupted or is in progress. */
+const isUnfinishedStore = (directory: string, { segments }: DirectoryListing): boolean =>
   segments.length === 1 && segments[0] === 1 && isEmptySegment(segmentFile(directory, 1));
 
-function identityIn(
+function inspectIdentity(
   directory: string,
   { hasIdentity }: DirectoryListing,
-  damages: DamageList,
+  damage: DamageList,
 ): StoreIdentity | undefined {
   if (!hasIdentity) return undefined;
   const file = identityFile(directory);
@@ -112,19 +109,19 @@ function identityIn(
   try {
     text = fs.readFileSync(file, 'utf8');
   } catch (error) {
-    recordReadError(error, file, 0, damages);
+    recordReadError(error, file, 0, damage);
     return undefined;
   }
   const identity = parseIdentity(text);
-  if (identity === undefined) damages.add(file, 0, 'this is no identity of a store');
+  if (identity === undefined) damage.add(file, 0, 'invalid identity file');
   else if (identity.format !== formatVersion) {
-    const what = `${directory} has format ${identity.format}, not ${formatVersion}`;
-    const advice = 'look into it with the version of @rsl/log-file that wrote it';
-    throw new StorageError('RSL_WRONG_STORE', `${what}; ${advice}`);
+    const problem = `${directory} has format ${identity.format}, not ${formatVersion}`;
+    const advice = 'inspect it with the version of @rsl/log-file that wrote it';
+    throw new StorageError('RSL_WRONG_STORE', `${problem}; ${advice}`);
   }
   return identity;
 }
 
-/** Of those that are still there. */
-const bytesOf = (files: readonly string[]): number =>
+/** Files that were deleted in the meantime count as 0. */
+const totalBytesOf = (files: readonly string[]): number =>
   files.reduce((sum, file) => sum + (fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0), 0);

@@ -1,6 +1,6 @@
-/** Takes in the groups of a log, whosever they are, and tells what is in them. */
+/** Decodes append groups for inspection, and feeds each record into its owner's summary. */
 import type { LogRecord, Slot, StoreId } from '@rsl/core/protocol';
-import type { ByteView } from '@rsl/storage';
+import type { ByteView, DamageList } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
 import { ballotOf } from '../read/log-state.ts';
 import {
@@ -18,52 +18,57 @@ import {
   firstSlotKind,
   lostDecidedKind,
   lostVoteKind,
+  type OwnerEntry,
   ownerKind,
   sharedIdentity,
   type SharedRecord,
 } from '../format/shared-record.ts';
-import type { DamageList } from './damage-list.ts';
 import { StoreSummary, type LostSlots } from './store-summary.ts';
 import type { InspectedGroup, InspectedRecord, InspectedStore } from './report.ts';
 
-/** By owner; nothing at first. */
+/** Empty on the first pass. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
-const nothingWanted: LostSlots = new Set();
+const noLostSlots: LostSlots = new Set();
 
-/** The owner of every record in a log of one group. */
-const onlyOwner = 0;
+/** The owner number of every record in a single replica's log. */
+const soleOwner = 0;
 
 export class RecordCollector {
-  readonly #damages: DamageList;
-  readonly #wanted: LostSlotsByOwner;
+  readonly #damage: DamageList;
+  readonly #lostSlots: LostSlotsByOwner;
   readonly #owners = new Map<number, StoreSummary>();
   readonly #identity: StoreIdentity | undefined;
-  /** What the last group says about segments that may be gone. */
+  /** As recorded by the last group. */
   oldestNeededSegment = 1;
 
-  constructor(identity: StoreIdentity | undefined, damages: DamageList, wanted: LostSlotsByOwner) {
+  constructor(
+    identity: StoreIdentity | undefined,
+    damage: DamageList,
+    lostSlots: LostSlotsByOwner,
+  ) {
     this.#identity = identity;
-    this.#damages = damages;
-    this.#wanted = wanted;
+    this.#damage = damage;
+    this.#lostSlots = lostSlots;
   }
 
-  /** Without an identity the records say it. */
+  /** Inferred from the records if there is no identity. */
   get isShared(): boolean {
-    if (this.#identity === undefined) return [...this.#owners.keys()].some((n) => n !== onlyOwner);
+    if (this.#identity === undefined) return [...this.#owners.keys()].some((n) => n !== soleOwner);
     return isSharedIdentity(this.#identity);
   }
 
-  /** Of a log of one group: its segments are of one life each. */
+  /** In a single replica's log, a segment with a new store ID starts a new incarnation. */
   beginSegment({ header: { store } }: Segment): void {
-    const known = this.#owners.get(onlyOwner);
-    if (known !== undefined) known.renew(store);
-    else if (this.#identity !== undefined && !this.isShared) this.#addOnly(this.#identity, store);
+    const existing = this.#owners.get(soleOwner);
+    if (existing !== undefined) existing.renew(store);
+    else if (this.#identity !== undefined && !this.isShared)
+      this.#addSoleOwner(this.#identity, store);
   }
 
-  /** Everything is read. */
+  /** Applies a renewal that no segment reflects yet. Call after the last segment. */
   finish(): void {
-    if (this.#identity !== undefined) this.#owners.get(onlyOwner)?.renew(this.#identity.store);
+    if (this.#identity !== undefined) this.#owners.get(soleOwner)?.renew(this.#identity.store);
   }
 
   applyGroup(
@@ -80,122 +85,127 @@ export class RecordCollector {
       const offset = header.offset + stored.at - at;
       const isLost = lost.has(stored.at);
       if (isLost) {
-        const what = `the value of slot ${stored.slot} fails its checksum`;
-        this.#damages.add(file, header.offset + stored.valueAt - at, what);
+        const problem = `the value of slot ${stored.slot} fails its checksum`;
+        this.#damage.add(file, header.offset + stored.valueAt - at, problem);
       }
-      const record = this.#takeRecord(segment, stored, memory, header, isLost);
-      const findings = this.#owners.get(stored.owner);
-      if (record === undefined || findings === undefined) {
-        this.#damages.add(file, offset, 'a record cannot be read');
-      } else records.push({ record, group: findings.group, offset, copied: stored.copied });
+      const record = this.#applyRecord(segment, stored, memory, header, isLost);
+      const summary = this.#owners.get(stored.owner);
+      if (record === undefined || summary === undefined) {
+        this.#damage.add(file, offset, 'malformed record');
+      } else records.push({ record, group: summary.group, offset, copied: stored.copied });
       return true;
     });
-    this.#takeHeader(header);
+    this.#applyHeader(header);
     return { file, offset: header.offset, number: header.number, records };
   }
 
   toReports(): InspectedStore[] {
-    return [...this.#owners.values()].map((findings) => findings.toReport());
+    return [...this.#owners.values()].map((summary) => summary.toReport());
   }
 
   lostSlotsByOwner(): Map<number, ReadonlySet<Slot>> {
-    const all = [...this.#owners].map(([number, found]) => [number, new Set(found.lostSlots)]);
-    return new Map((all as [number, Set<Slot>][]).filter(([, slots]) => slots.size > 0));
+    const all = [...this.#owners].map(
+      ([owner, { lostSlots }]) => [owner, new Set(lostSlots)] as const,
+    );
+    return new Map(all.filter(([, slots]) => slots.size > 0));
   }
 
-  #findings(owner: number, entry: ConstructorParameters<typeof StoreSummary>[0]): StoreSummary {
-    return new StoreSummary(entry, this.#wanted.get(owner) ?? nothingWanted);
+  #createSummary(owner: number, entry: OwnerEntry): StoreSummary {
+    return new StoreSummary(entry, this.#lostSlots.get(owner) ?? noLostSlots);
   }
 
-  /** A mark stores nothing, and a carry only what was stored before. */
-  #takeHeader({ isCarryOver, count, firstSlot, number }: StoredGroupHeader): void {
-    const only = this.#owners.get(onlyOwner);
-    if (only === undefined) return;
-    only.applyTruncation(firstSlot);
-    if (isCarryOver) only.position = Math.max(only.position, number - 1);
-    else if (count > 0) only.position = number;
+  /** Sync markers and carry-over groups add no new records, as in `LogState`. */
+  #applyHeader({ isCarryOver, count, firstSlot, number }: StoredGroupHeader): void {
+    const summary = this.#owners.get(soleOwner);
+    if (summary === undefined) return;
+    summary.applyTruncation(firstSlot);
+    if (isCarryOver) summary.position = Math.max(summary.position, number - 1);
+    else if (count > 0) summary.position = number;
   }
 
-  /** Undefined if it is malformed, or of nobody. */
-  #takeRecord(
+  /** Returns undefined if the record is malformed or its owner is unknown. */
+  #applyRecord(
     segment: Segment,
     stored: StoredRecord,
     memory: ByteView,
     header: StoredGroupHeader,
     isLost: boolean,
   ): InspectedRecord['record'] | undefined {
-    if (stored.kind === ownerKind) return this.#takeOwner(stored, memory);
-    if (this.#identity === undefined && this.#owners.size === 0 && stored.owner === onlyOwner) {
-      // With the identity the names of group and replica are lost.
-      this.#addOnly({ group: '', replica: 0 }, segment.header.store);
+    if (stored.kind === ownerKind) return this.#applyOwnerRecord(stored, memory);
+    if (this.#identity === undefined && this.#owners.size === 0 && stored.owner === soleOwner) {
+      // Only the identity file names the group and the replica.
+      this.#addSoleOwner({ group: '', replica: 0 }, segment.header.store);
     }
-    const findings = this.#owners.get(stored.owner);
-    if (findings === undefined) return undefined;
+    const summary = this.#owners.get(stored.owner);
+    if (summary === undefined) return undefined;
     if (stored.kind <= leaseKind && !header.isCarryOver && !stored.copied) {
-      findings.position = header.number;
+      summary.position = header.number;
     }
-    if (isSlotRecord(stored)) return takeValue(findings, stored, memory, isLost);
+    if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isLost);
     if (stored.kind > leaseKind) {
-      return stored.owner === onlyOwner ? undefined : takeShared(findings, stored, memory);
+      return stored.owner === soleOwner ? undefined : applySharedRecord(summary, stored, memory);
     }
-    const record = decodeRecord(memory, stored) as OfNoSlot | undefined;
-    if (record !== undefined) findings.applyControlRecord(record);
+    const record = decodeRecord(memory, stored) as ControlRecord | undefined;
+    if (record !== undefined) summary.applyControlRecord(record);
     return record;
   }
 
-  #takeOwner(
+  #applyOwnerRecord(
     { owner: number, valueAt, length }: StoredRecord,
     memory: ByteView,
   ): SharedRecord | undefined {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
-    if (entry === undefined || number === onlyOwner) return undefined;
-    const known = this.#owners.get(number);
-    if (known === undefined) this.#owners.set(number, this.#findings(number, entry));
-    else if (known.group !== entry.group || known.replica !== entry.replica) return undefined;
-    else known.applyEntry(entry);
+    if (entry === undefined || number === soleOwner) return undefined;
+    const existing = this.#owners.get(number);
+    if (existing === undefined) this.#owners.set(number, this.#createSummary(number, entry));
+    else if (existing.group !== entry.group || existing.replica !== entry.replica) return undefined;
+    else existing.applyEntry(entry);
     return { kind: 'owner', owner: entry };
   }
 
-  #addOnly({ group, replica }: Pick<StoreIdentity, 'group' | 'replica'>, store: StoreId): void {
+  #addSoleOwner(
+    { group, replica }: Pick<StoreIdentity, 'group' | 'replica'>,
+    store: StoreId,
+  ): void {
     const entry = { group, replica, store, firstSlot: 1, position: 0, copied: false };
-    this.#owners.set(onlyOwner, this.#findings(onlyOwner, entry));
+    this.#owners.set(soleOwner, this.#createSummary(soleOwner, entry));
   }
 }
 
-type OfNoSlot = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
+type ControlRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
 export const isSharedIdentity = ({ group, replica }: StoreIdentity): boolean =>
   group === sharedIdentity.group && replica === sharedIdentity.self;
 
-function takeValue(
-  findings: StoreSummary,
+function applySlotRecord(
+  summary: StoreSummary,
   stored: StoredRecord,
   memory: ByteView,
   isLost: boolean,
 ): InspectedRecord['record'] {
   const { slot, valueAt, length: bytes, checksum } = stored;
   const ballot = ballotOf(stored, memory);
-  findings.applyValue(slot, ballot, stored.copied, isLost);
+  summary.applyValue(slot, ballot, stored.copied, isLost);
   const value = isLost ? undefined : memory.bytes.subarray(valueAt, valueAt + bytes);
   return { kind: ballot === undefined ? 'decided' : 'vote', slot, ballot, bytes, checksum, value };
 }
 
-function takeShared(
-  findings: StoreSummary,
+function applySharedRecord(
+  summary: StoreSummary,
   { at, kind, slot }: StoredRecord,
   memory: ByteView,
 ): SharedRecord | undefined {
   switch (kind) {
     case firstSlotKind:
-      findings.applyTruncation(slot);
+      summary.applyTruncation(slot);
       return { kind: 'first-slot', slot };
     case lostVoteKind: {
       const ballot = ballotAt(memory.view, at);
-      findings.applyLostValue(slot, ballot);
+      summary.applyLostValue(slot, ballot);
       return { kind: 'lost-vote', slot, ballot };
     }
     case lostDecidedKind:
-      findings.applyLostValue(slot, undefined);
+      summary.applyLostValue(slot, undefined);
       return { kind: 'lost-decided', slot };
     default:
       return undefined;

@@ -1,4 +1,4 @@
-/** What looking into a log's directory finds. Plain objects, but for the bytes of values. */
+/** The result types of `inspectLog`. They are plain data, apart from the bytes of values. */
 import type {
   Ballot,
   LogRecord,
@@ -12,126 +12,127 @@ import type { CopyStatus } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
 import type { SharedRecord } from '../format/shared-record.ts';
 
-/** Something that is not as it was written. */
+/** A part of the log that is corrupt, unreadable or missing. */
 export interface Damage {
   readonly file: string;
-  /** In bytes; 0 for a file that is missing. */
+  /** The byte offset in `file`; 0 for a missing file. */
   readonly offset: number;
   readonly problem: string;
 }
 
-/** One file of the log. */
+/** One segment file. */
 export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
-  /** Undefined if its header cannot be read, or is that of another segment. */
+  /** Undefined if the header is unreadable or belongs to another segment. */
   readonly store: StoreId | undefined;
-  /** Of the file. */
+  /** The file size. */
   readonly bytes: number;
-  /** Up to where there are groups of records; 0 if its header cannot be read. */
+  /** The end offset of the last append group; 0 if the header is unreadable. */
   readonly usedBytes: number;
+  /** The number of append groups. */
   readonly groups: number;
-  /** The file is not the one that the segment was made in. */
+  /** Whether the file differs from the one that the segment was written to. */
   readonly copied: CopyStatus;
-  /** The log needed it no more, and gave it up while it was read: perhaps not all of it was. */
+  /** True if a running replica reclaimed it during the scan, which may then be incomplete. */
   readonly wasRemoved: boolean;
 }
 
-/** What one replica has stored; of a shared log there are many. */
+/** The stored state of one replica. A shared log has one per replica group. */
 export interface InspectedStore {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** Slots below are forgotten, though some may still be in the files. */
+  /** Lower slots are truncated, although their records may still be in the files. */
   readonly firstSlot: Slot;
-  /** 0 if there is none. */
+  /** 0 if no slot is stored. */
   readonly lastSlot: Slot;
-  /** 0 if nothing is known to be decided. */
+  /** 0 if no slot is known to be decided. */
   readonly decidedThrough: Slot;
   /** The highest ballot promised or voted in. */
   readonly promise: Ballot | undefined;
   readonly configuration: Membership | undefined;
   readonly bootstrap: Membership | undefined;
-  /** The last one. */
+  /** The most recent start record. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
   readonly storeVersions: readonly StoreVersion[];
-  /** The longest lease it may have granted, in milliseconds. */
+  /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
-  /** Number of the last group of records that is its own. */
+  /** The number of the last append group that this replica appended. */
   readonly position: number;
-  /** The files were copied since it was made; only of a shared log. */
+  /** True if the files were copied since the store was created or renewed. Shared logs only. */
   readonly copied: boolean;
-  /** Records in the files, those of forgotten slots too. */
+  /** The numbers of vote and decided records in the files, including truncated slots. */
   readonly votes: number;
   readonly decided: number;
-  /** Slots whose value is lost and that nothing stands in for, with the ballot of the vote (S3). */
+  /** The slots with a lost value that no other record replaces, each with its vote's ballot. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
 }
 
-/** The end of the log: where the next write goes. */
+/** The end of the log, where the next write goes. */
 export interface LogTail {
   readonly file: string;
   readonly offset: number;
   /**
-   * Part of a write is there, which nobody was told is durable: a crash has cut it off, or it is
-   * under way. The next start drops it. It is no damage.
+   * True if an unacknowledged write is partly present, because it is in progress or a crash
+   * interrupted it. This is not damage, and the next start discards it.
    */
   readonly torn: boolean;
 }
 
-/** Everything about a log but its records. */
+/** Describes a log, except for its individual records. */
 export interface LogReport {
   readonly directory: string;
-  /** Who has it open, in words: then this is a view of a moment, taken while it changed. */
+  /** Describes the process that has the log open, if any. The log may have changed meanwhile. */
   readonly usedBy: string | undefined;
   /**
-   * It was not synced when the machine stopped, or a sync of it has failed: no damage, and whatever
-   * is here was stored, but votes may be missing. Opening it is refused with RSL_LOG_UNSYNCED.
+   * True if the machine stopped before the log was synced, or a sync failed. The stored records are
+   * valid, but votes may be missing, so opening the log fails with `RSL_LOG_UNSYNCED`.
    */
   readonly mayHaveLostWrites: boolean;
-  /** Undefined if it is missing or damaged, or the store was not finished when it was made. */
+  /** Undefined if the identity file is missing or damaged, or store creation did not finish. */
   readonly identity: StoreIdentity | undefined;
-  /** It is the log of many groups. */
+  /** True for a log created by `sharedFileLog`. */
   readonly isShared: boolean;
   readonly segments: readonly InspectedSegment[];
-  /** Files that are ready to become a segment. */
+  /** Preallocated files that are ready to become segments. */
   readonly spares: { readonly files: number; readonly bytes: number };
-  /** Undefined if there is no segment that can be read. */
+  /** Undefined if the last segment is missing or unreadable. */
   readonly tail: LogTail | undefined;
-  /** One, or of a shared log one for each group. */
+  /** One entry, or one per replica group in a shared log. */
   readonly stores: readonly InspectedStore[];
-  /** The first thousand, in the order they were found. */
+  /** The first 1,000 findings, in the order they were found. */
   readonly damage: readonly Damage[];
-  /** How many there are altogether. */
+  /** The total number of findings. */
   readonly damageCount: number;
 }
 
-/** The value of a slot, as it is stored. */
+/** A stored vote or decided value. */
 export interface InspectedValue {
   readonly kind: 'vote' | 'decided';
   readonly slot: Slot;
-  /** Of a vote. */
+  /** Undefined for a decided value. */
   readonly ballot: Ballot | undefined;
   readonly bytes: number;
   readonly checksum: number;
-  /** Undefined if it fails its checksum. A view that is good until the visit is over. */
+  /** Undefined if the checksum fails. A view that is valid only until the visit ends. */
   readonly value: Uint8Array | undefined;
 }
 
-type OfNoSlot = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
+type ControlRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
-/** A record, and where it is. */
+/** A record and its location. */
 export interface InspectedRecord {
-  readonly record: InspectedValue | OfNoSlot | SharedRecord;
-  /** Of the replica group whose it is. */
+  readonly record: InspectedValue | ControlRecord | SharedRecord;
+  /** The name of the replica group that owns the record. */
   readonly group: string;
-  /** In the file, of the record's header. */
+  /** The byte offset of the record's header in the file. */
   readonly offset: number;
-  /** It was stored before, and was copied forward (shared logs). */
+  /** True if compaction copied the record from an older segment. Shared logs only. */
   readonly copied: boolean;
 }
 
-/** Records that were stored together. */
+/** An append group: records that were stored atomically. */
 export interface InspectedGroup {
   readonly file: string;
   readonly offset: number;
@@ -139,11 +140,11 @@ export interface InspectedGroup {
   readonly records: readonly InspectedRecord[];
 }
 
-/** Nothing of it is needed. */
+/** Options for `inspectLog`. */
 export interface InspectLogOptions {
   /**
-   * Visits what verifies, in the order it was stored; what a segment repeats of those before it is
-   * left out. Reading goes on when what it gives is resolved.
+   * Called for each valid append group in log order, except for carry-over groups that repeat
+   * earlier segments. If it returns a promise, the scan waits for it.
    */
   readonly visit?: (group: InspectedGroup) => void | Promise<void>;
 }

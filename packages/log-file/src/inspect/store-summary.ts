@@ -1,10 +1,10 @@
-/** What one replica has stored, as far as it can be read: a LogState that needs no index. */
+/** Summarizes one replica's stored state for inspection, like LogState but without an index. */
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { RetainedRecords, LostValues } from '@rsl/storage';
 import type { OwnerEntry } from '../format/shared-record.ts';
 import type { InspectedStore } from './report.ts';
 
-/** Slots of which a value is lost. What holds one of them may come before the loss. */
+/** The slots in which the first pass found a lost value. */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
@@ -14,27 +14,27 @@ export class StoreSummary {
   firstSlot: Slot;
   position: number;
   #copied: boolean;
-  readonly #kept = new RetainedRecords();
+  readonly #retained = new RetainedRecords();
   readonly #lost = new LostValues();
-  readonly #wanted: LostSlots;
-  /** Of wanted slots what is there: the ballots of votes, undefined for decided values. */
-  readonly #held = new Map<Slot, (Ballot | undefined)[]>();
+  readonly #watchedSlots: LostSlots;
+  /** The intact records of the watched slots: a ballot per vote, undefined per decided value. */
+  readonly #intact = new Map<Slot, (Ballot | undefined)[]>();
   #votes = 0;
   #decided = 0;
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
 
-  constructor(entry: OwnerEntry, wanted: LostSlots) {
+  constructor(entry: OwnerEntry, watchedSlots: LostSlots) {
     this.group = entry.group;
     this.replica = entry.replica;
     this.store = entry.store;
     this.firstSlot = entry.firstSlot;
     this.position = entry.position;
     this.#copied = entry.copied;
-    this.#wanted = wanted;
+    this.#watchedSlots = watchedSlots;
   }
 
-  /** What is copied forward has raised the promise when it was appended, or is of a former life. */
+  /** A copy does not raise the promise: the original did, or belongs to a former incarnation. */
   applyValue(slot: Slot, ballot: Ballot | undefined, isCopy: boolean, isLost: boolean): void {
     if (ballot === undefined) {
       this.#decided += 1;
@@ -42,19 +42,19 @@ export class StoreSummary {
     } else {
       this.#votes += 1;
       this.#voteMax = Math.max(this.#voteMax, slot);
-      if (!isCopy) this.#kept.raisePromise(ballot);
+      if (!isCopy) this.#retained.raisePromise(ballot);
     }
     if (isLost) this.#lost.markLost(slot, ballot);
-    else this.#hold(slot, ballot);
+    else this.#recordIntact(slot, ballot);
   }
 
-  #hold(slot: Slot, ballot: Ballot | undefined): void {
+  #recordIntact(slot: Slot, ballot: Ballot | undefined): void {
     this.#lost.markPresent(slot, ballot);
-    if (!this.#wanted.has(slot)) return;
-    this.#held.set(slot, [...(this.#held.get(slot) ?? []), ballot]);
+    if (!this.#watchedSlots.has(slot)) return;
+    this.#intact.set(slot, [...(this.#intact.get(slot) ?? []), ballot]);
   }
 
-  /** A segment that has left had a value that could not be read. */
+  /** Applies a lost-vote or lost-decided record. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined): void {
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else this.#voteMax = Math.max(this.#voteMax, slot);
@@ -62,10 +62,10 @@ export class StoreSummary {
   }
 
   applyControlRecord(record: LogRecord): void {
-    this.#kept.apply(record);
+    this.#retained.apply(record);
   }
 
-  /** Says anew who this is. */
+  /** Applies an owner record. */
   applyEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
     this.renew(store);
     this.#copied = copied;
@@ -77,47 +77,47 @@ export class StoreSummary {
     this.firstSlot = Math.max(this.firstSlot, before);
   }
 
-  /** Under another name: of what was stored so far only what is decided counts (S2). */
+  /** A new store ID discards the promise and the undecided votes. */
   renew(store: StoreId): void {
     if (store === this.store) return;
     this.store = store;
-    const { decidedThrough } = this.#kept;
+    const { decidedThrough } = this.#retained;
     this.#voteMax = Math.min(this.#voteMax, decidedThrough);
-    this.#kept.clearPromise();
+    this.#retained.clearPromise();
     this.#lost.dropVotesAbove(decidedThrough);
-    for (const [slot, held] of this.#held) {
-      if (slot > decidedThrough) this.#held.set(slot, held.filter(isDecided));
+    for (const [slot, ballots] of this.#intact) {
+      if (slot > decidedThrough) this.#intact.set(slot, ballots.filter(isDecided));
     }
   }
 
-  /** What was lost and was not stored again later; what was stored before is not known of. */
+  /** The slots whose lost value no later record replaces. An earlier record still might. */
   get lostSlots(): Iterable<Slot> {
     return this.#lost.damagedSlots(0).keys();
   }
 
   toReport(): InspectedStore {
-    for (const [slot, held] of this.#held) {
-      for (const ballot of held) this.#lost.markPresent(slot, ballot);
+    for (const [slot, ballots] of this.#intact) {
+      for (const ballot of ballots) this.#lost.markPresent(slot, ballot);
     }
     const { group, replica, store, firstSlot, position } = this;
     const max = Math.max(this.#voteMax, this.#decidedMax);
-    const kept = this.#kept.records();
-    const last = <K extends LogRecord['kind']>(kind: K) =>
-      kept.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
-    const start = last('start');
+    const retained = this.#retained.records();
+    const findRecord = <K extends LogRecord['kind']>(kind: K) =>
+      retained.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
+    const start = findRecord('start');
     return {
       group,
       replica,
       store,
       firstSlot,
       lastSlot: max >= firstSlot ? max : 0,
-      decidedThrough: this.#kept.decidedThrough,
-      promise: this.#kept.promise,
-      configuration: last('configuration')?.membership,
-      bootstrap: last('bootstrap')?.membership,
+      decidedThrough: this.#retained.decidedThrough,
+      promise: this.#retained.promise,
+      configuration: findRecord('configuration')?.membership,
+      bootstrap: findRecord('bootstrap')?.membership,
       start: start && { count: start.count, nonce: start.nonce },
-      storeVersions: last('store-versions')?.storeVersions ?? [],
-      leaseMs: last('lease')?.leaseMs ?? 0,
+      storeVersions: findRecord('store-versions')?.storeVersions ?? [],
+      leaseMs: findRecord('lease')?.leaseMs ?? 0,
       position,
       copied: this.#copied,
       votes: this.#votes,

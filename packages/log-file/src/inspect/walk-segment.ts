@@ -1,106 +1,110 @@
 /**
- * One segment from front to back, also behind what is damaged: the next header that verifies is
- * gone on from. What does not verify is read a second time before it is called damage: who looks
- * into a log that is in use may have met a write half way.
+ * Scans one segment for inspection, and resumes at the next valid header after damage. Invalid data
+ * is read twice before it is reported, because the first read may have raced with a write.
  */
 import { CorruptionError } from '@rsl/core';
+import type { DamageList } from '@rsl/storage';
 import { blockBytes, type StoredGroupHeader } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import type { SegmentHeader } from '../format/segment-header.ts';
 import { type GroupScanResult, SegmentReader, type GroupVisitor } from '../read/segment-reader.ts';
 import { AppendReader, type LoadedGroup } from '../read/append-reader.ts';
-import type { DamageList } from './damage-list.ts';
 
 export interface WalkResult {
-  /** Behind the last group that verifies. */
+  /** The end offset of the last valid group. */
   readonly end: number;
-  /** Part of another write is there. */
+  /** True if part of a later write is present. */
   readonly torn: boolean;
 }
 
-/** `next` is the header of the segment behind it, if there is one that can be read. */
+/** `next` is the following segment's header, if that segment exists and is readable. */
 export async function walkSegment(
   segment: Segment,
   next: SegmentHeader | undefined,
   visit: GroupVisitor,
-  damages: DamageList,
+  damage: DamageList,
 ): Promise<WalkResult> {
-  const walker = new Walker(segment, next, visit, damages);
+  const walker = new SegmentWalker(segment, next, visit, damage);
   try {
     return await walker.run();
   } catch (error) {
-    recordReadError(error, segment.file, walker.at, damages);
-    return { end: walker.at, torn: false };
+    recordReadError(error, segment.file, walker.offset, damage);
+    return { end: walker.offset, torn: false };
   }
 }
 
-/** What the medium does not give is damage; what the process may not see is not. */
+/** Records an I/O error as damage. Rethrows errors that do not indicate a bad disk. */
 export function recordReadError(
   error: unknown,
   file: string,
   offset: number,
-  damages: DamageList,
+  damage: DamageList,
 ): void {
   const { code, message } = error as NodeJS.ErrnoException;
   if (error instanceof CorruptionError) {
-    damages.add(file, error.offset, 'it reads differently the second time');
+    damage.add(file, error.offset, 'the data changed between two reads');
   } else if (code === undefined || /^(RSL_|ERR_|EACCES|EPERM|EMFILE|ENFILE|EPIPE)/.test(code)) {
     throw error;
-  } else damages.add(file, offset, message);
+  } else damage.add(file, offset, message);
 }
 
-class Walker {
+class SegmentWalker {
   readonly #segment: Segment;
   readonly #next: SegmentHeader | undefined;
   readonly #visit: GroupVisitor;
-  readonly #damages: DamageList;
-  #number: number;
-  /** Behind the last group that was visited, or where the next one is. */
-  at = blockBytes;
+  readonly #damage: DamageList;
+  #groupNumber: number;
+  /** Where the scan continues. */
+  offset = blockBytes;
 
   constructor(
     segment: Segment,
     next: SegmentHeader | undefined,
     visit: GroupVisitor,
-    damages: DamageList,
+    damage: DamageList,
   ) {
     this.#segment = segment;
     this.#next = next;
     this.#visit = visit;
-    this.#damages = damages;
-    this.#number = segment.header.firstGroupNumber;
+    this.#damage = damage;
+    this.#groupNumber = segment.header.firstGroupNumber;
   }
 
   async run(): Promise<WalkResult> {
     const reader = await SegmentReader.open(this.#segment);
     try {
-      for (let doubted = 0; ; ) {
-        const good = await this.#groups(reader);
-        const problem = await this.#problem(reader, good);
-        if (problem === undefined) return { end: good.end, torn: await this.#isTorn(reader, good) };
-        if (doubted !== good.end && !this.#damages.isFull) {
-          doubted = good.end;
+      for (let retriedAt = 0; ; ) {
+        const scan = await this.#scan(reader);
+        const problem = await this.#findProblem(reader, scan);
+        if (problem === undefined) return { end: scan.end, torn: await this.#isTorn(reader, scan) };
+        if (retriedAt !== scan.end && !this.#damage.isFull) {
+          retriedAt = scan.end;
           reader.discardBuffer();
           continue;
         }
-        this.#damages.add(this.#segment.file, good.offset, problem);
-        if (!(await this.#goOn(reader, good))) return { end: good.end, torn: false };
+        this.#damage.add(this.#segment.file, scan.offset, problem);
+        if (!(await this.#skipDamage(reader, scan))) return { end: scan.end, torn: false };
       }
     } finally {
       await reader.close();
     }
   }
 
-  async #groups(reader: SegmentReader): Promise<GroupScanResult> {
+  async #scan(reader: SegmentReader): Promise<GroupScanResult> {
     const visit: GroupVisitor = (memory, at, header, lost) => {
-      this.at = header.offset + header.length;
-      if (lost.size === 0 || this.#damages.isFull) return this.#visit(memory, at, header, lost);
-      const again = this.#readAgain(header);
-      return this.#visit(again.memory, again.at, again.header, again.lost);
+      this.offset = header.offset + header.length;
+      if (lost.size === 0 || this.#damage.isFull) return this.#visit(memory, at, header, lost);
+      const reread = this.#readAgain(header);
+      return this.#visit(reread.memory, reread.at, reread.header, reread.lost);
     };
-    const good = await reader.scanGroups(this.at, this.#number, visit, this.#next?.previousEnd);
-    this.#number = good.nextGroupNumber;
-    return good;
+    const scan = await reader.scanGroups(
+      this.offset,
+      this.#groupNumber,
+      visit,
+      this.#next?.previousEnd,
+    );
+    this.#groupNumber = scan.nextGroupNumber;
+    return scan;
   }
 
   #readAgain({ offset }: StoredGroupHeader): LoadedGroup {
@@ -112,37 +116,32 @@ class Walker {
     }
   }
 
-  /** Why that the groups end there is damage; undefined if it is not. */
-  async #problem(reader: SegmentReader, good: GroupScanResult): Promise<string | undefined> {
+  /** Describes the damage at the point where the scan stopped; undefined for a regular end. */
+  async #findProblem(reader: SegmentReader, scan: GroupScanResult): Promise<string | undefined> {
     const next = this.#next;
     if (next === undefined) {
-      const synced = await reader.findSyncedExtent(good.end, good.nextGroupNumber);
-      if (synced.through <= good.end) return undefined;
-      return `${good.problem}, but the group at byte ${synced.markerOffset} says that it was synced`;
+      const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
+      if (synced.through <= scan.end) return undefined;
+      const proof = `the group at byte ${synced.markerOffset} shows that it was synced`;
+      return `${scan.problem}, but ${proof}`;
     }
-    if (good.end < next.previousEnd) return good.problem;
-    if (good.end === next.previousEnd && good.nextGroupNumber === next.firstGroupNumber)
-      return undefined;
-    return `the next segment says that it ends at byte ${next.previousEnd}, with group ${
-      next.firstGroupNumber - 1
-    }`;
+    const { previousEnd, firstGroupNumber } = next;
+    if (scan.end < previousEnd) return scan.problem;
+    if (scan.end === previousEnd && scan.nextGroupNumber === firstGroupNumber) return undefined;
+    return `the next segment expects the end at byte ${previousEnd}, group ${firstGroupNumber - 1}`;
   }
 
-  /** At the next group behind the bad one. */
-  async #goOn(reader: SegmentReader, good: GroupScanResult): Promise<boolean> {
-    const found = await reader.findNextGroup(good.end, good.nextGroupNumber + 1);
-    if (found === undefined) return false;
-    this.at = found.offset;
-    this.#number = found.number;
+  /** Moves to the next valid group after the damaged one. Returns false if there is none. */
+  async #skipDamage(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
+    const header = await reader.findNextGroup(scan.end, scan.nextGroupNumber + 1);
+    if (header === undefined) return false;
+    this.offset = header.offset;
+    this.#groupNumber = header.number;
     return true;
   }
 
-  async #isTorn(
-    reader: SegmentReader,
-    { end, nextGroupNumber }: GroupScanResult,
-  ): Promise<boolean> {
-    return (
-      this.#next === undefined && (await reader.findNextGroup(end, nextGroupNumber)) !== undefined
-    );
+  async #isTorn(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
+    if (this.#next !== undefined) return false;
+    return (await reader.findNextGroup(scan.end, scan.nextGroupNumber)) !== undefined;
   }
 }

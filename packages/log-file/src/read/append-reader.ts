@@ -1,6 +1,6 @@
 /**
- * Reads single groups of a segment, of which it is known where they are. They are small and many,
- * and mostly in the page cache: the calling thread reads them, which is ten times as quick.
+ * Reads individual append groups at known offsets. The reads are small, numerous and usually served
+ * from the page cache, so they are synchronous, which is ten times faster.
  */
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
@@ -9,25 +9,25 @@ import { groupHeaderBytes, readGroupHeader, type StoredGroupHeader } from '../fo
 import type { Segment } from './segment.ts';
 import { findGroupDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
 
-/** Appends that are near are read together. */
+/** Read-ahead, so that nearby groups share one read. */
 const readBytesMin = 16 * 1024;
 
-/** Until the next one is asked for. */
+/** Valid until the next call of `readGroupAt`. */
 export interface LoadedGroup {
   readonly memory: ByteView;
   readonly at: number;
   readonly header: StoredGroupHeader;
-  /** Where in `memory` the headers of the records are whose values are lost (S3). */
+  /** Offsets in `memory` of the record headers whose values are lost. */
   readonly lost: ReadonlySet<number>;
 }
 
 export class AppendReader {
   readonly segment: Segment;
-  /** The caller counts them. */
+  /** The number of file reads since the caller last reset it. */
   readCount = 0;
   readonly #fd: number;
   #memory: ByteView = byteViewOf(new Uint8Array(readBytesMin));
-  /** What of the file is in memory. */
+  /** The range of the file that is in `#memory`. */
   #from = 0;
   #to = 0;
 
@@ -36,36 +36,36 @@ export class AppendReader {
     this.#fd = fs.openSync(segment.file, 'r');
   }
 
-  /** The group at `offset`, which was good once: values of slots may be lost since. */
+  /** Reads a group that was valid earlier. Tolerates lost slot values, but no other damage. */
   readGroupAt(offset: number): LoadedGroup {
-    this.#hold(offset, groupHeaderBytes);
+    this.#load(offset, groupHeaderBytes);
     const { seed, file } = this.segment;
     const header = readGroupHeader(this.#memory, offset - this.#from, offset, seed);
-    if (header === undefined) throw new CorruptionError(file, offset, 'no group verifies here');
-    this.#hold(offset, header.length);
+    if (header === undefined) throw new CorruptionError(file, offset, 'no valid append group');
+    this.#load(offset, header.length);
     const at = offset - this.#from;
-    const bad = findGroupDamage(this.#memory, at, header);
-    if (bad === undefined) return { memory: this.#memory, at, header, lost: noLostValues };
-    if (bad.lost === undefined) throw new CorruptionError(file, offset + bad.offset, bad.problem);
-    return { memory: this.#memory, at, header, lost: shiftOffsets(bad.lost, at) };
+    const damage = findGroupDamage(this.#memory, at, header);
+    if (damage === undefined) return { memory: this.#memory, at, header, lost: noLostValues };
+    if (!damage.lost) throw new CorruptionError(file, offset + damage.offset, damage.problem);
+    return { memory: this.#memory, at, header, lost: shiftOffsets(damage.lost, at) };
   }
 
   close(): void {
     fs.closeSync(this.#fd);
   }
 
-  #hold(offset: number, bytes: number): void {
+  #load(offset: number, bytes: number): void {
     if (this.#from <= offset && offset + bytes <= this.#to) return;
     const { size, file } = this.segment;
-    const wanted = Math.min(Math.max(bytes, readBytesMin), size - offset);
-    if (this.#memory.bytes.length < wanted) this.#memory = byteViewOf(new Uint8Array(wanted));
+    const length = Math.min(Math.max(bytes, readBytesMin), size - offset);
+    if (this.#memory.bytes.length < length) this.#memory = byteViewOf(new Uint8Array(length));
     this.#from = offset;
     this.#to = offset;
-    while (this.#to < offset + wanted) {
+    while (this.#to < offset + length) {
       const at = this.#to - offset;
-      const read = fs.readSync(this.#fd, this.#memory.bytes, at, wanted - at, this.#to);
-      if (read === 0) throw new CorruptionError(file, this.#to, 'it ends here');
-      this.#to += read;
+      const bytesRead = fs.readSync(this.#fd, this.#memory.bytes, at, length - at, this.#to);
+      if (bytesRead === 0) throw new CorruptionError(file, this.#to, 'unexpected end of file');
+      this.#to += bytesRead;
     }
     this.readCount += 1;
   }

@@ -1,4 +1,4 @@
-/** Reading values by slot, beside the writer and never through it. */
+/** Reads values by slot, directly from the segment files and independently of the writer. */
 import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, LogTruncatedError } from '@rsl/core';
@@ -6,21 +6,21 @@ import type { Slot, StoredValue } from '@rsl/core/protocol';
 import type { ValueLocation } from '@rsl/storage';
 import { forEachValue, type LogState } from './log-state.ts';
 import { blockBytes } from '../format/record.ts';
-import type { Segment } from './segment.ts';
+import { type Segment, withPinnedSegments } from './segment.ts';
 import { SegmentReader, type GroupVisitor } from './segment-reader.ts';
 import { SlotTable } from './slot-table.ts';
 
-/** Values that are no further apart are read together. */
+/** Values at most this far apart share one read. */
 const gapBytesMax = 16 * 1024;
-const pieceBytesMax = 4 * 1024 * 1024;
+const chunkBytesMax = 4 * 1024 * 1024;
 
 export interface LocatedValue {
   readonly segment: Segment;
   readonly location: ValueLocation;
 }
 
-/** Consecutive in one file. */
-interface Piece {
+/** Values in one file that are fetched with a single read. */
+interface Chunk {
   readonly segment: Segment;
   readonly values: ValueLocation[];
   end: number;
@@ -37,17 +37,10 @@ export class LogReader {
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     const { firstSlot } = this.#state;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
-    // A segment that is being read is neither removed nor recycled.
     const segments = [...this.#state.segments];
-    for (const segment of segments) segment.readers += 1;
-    try {
-      const found = await this.#find(segments, from, to, bytesMax);
-      const values: StoredValue[] = [];
-      for (const piece of coalesceReads(found)) values.push(...(await readChunk(piece)));
-      return values;
-    } finally {
-      for (const segment of segments) segment.readers -= 1;
-    }
+    return withPinnedSegments(segments, async () =>
+      readValues(await this.#find(segments, from, to, bytesMax)),
+    );
   }
 
   async #find(
@@ -56,25 +49,25 @@ export class LogReader {
     to: Slot,
     bytesMax: number,
   ): Promise<LocatedValue[]> {
-    const found: LocatedValue[] = [];
+    const located: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
-      // An older vote never stands in for a lost one (S3).
+      // An older vote must never be returned in place of a lost one.
       if (this.#state.lost.isDamaged(slot)) {
         const file = segments.find((segment) => segment.coversSlot(slot))?.file ?? '';
         throw new CorruptionError(file, 0, `the value of slot ${slot} is lost`);
       }
-      const newest = this.#newest(segments, slot) ?? (await this.#loadAndFind(segments, slot));
+      const newest = this.#findCached(segments, slot) ?? (await this.#loadAndFind(segments, slot));
       if (newest === 'nothing') break;
       bytes += newest.location.length;
-      if (found.length > 0 && bytes > bytesMax) break;
-      found.push(newest);
+      if (located.length > 0 && bytes > bytesMax) break;
+      located.push(newest);
     }
-    return found;
+    return located;
   }
 
-  /** Undefined if a table is missing that may have it. A decided value wins over any vote (P11). */
-  #newest(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
+  /** A decided value beats any vote. Returns undefined if a required table is not cached. */
+  #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
     let vote: LocatedValue | undefined;
     for (let i = segments.length - 1; i >= 0; i--) {
       const segment = segments[i] as Segment;
@@ -94,7 +87,7 @@ export class LogReader {
     for (let i = segments.length - 1; i >= 0; i--) {
       const segment = segments[i] as Segment;
       if (!segment.coversSlot(slot)) continue;
-      const table = await this.#table(segment);
+      const table = await this.#getTable(segment);
       const location = table.find(slot);
       if (location === undefined || !this.#state.isValueValid(segment, slot, location.ballot))
         continue;
@@ -104,7 +97,7 @@ export class LogReader {
     return vote ?? 'nothing';
   }
 
-  async #table(segment: Segment): Promise<SlotTable> {
+  async #getTable(segment: Segment): Promise<SlotTable> {
     while (segment.table === undefined) {
       let loading = this.#loading.get(segment);
       if (loading === undefined) {
@@ -119,7 +112,7 @@ export class LogReader {
   }
 }
 
-/** A segment without a table is not written to any more. */
+/** Only closed segments lack a table, so the file does not change during the scan. */
 async function loadTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);
@@ -127,34 +120,40 @@ async function loadTable(segment: Segment): Promise<void> {
     const { firstGroupNumber } = segment.header;
     const visit: GroupVisitor = (memory, at, header, lost) =>
       forEachValue(memory, at, header, lost, (value) => table.add(value));
-    const good = await reader.scanGroups(blockBytes, firstGroupNumber, visit, segment.end);
-    if (good.end < segment.end) throw new CorruptionError(segment.file, good.offset, good.problem);
+    const scan = await reader.scanGroups(blockBytes, firstGroupNumber, visit, segment.end);
+    if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {
     await reader.close();
   }
   segment.table = table;
 }
 
-export function coalesceReads(found: readonly LocatedValue[]): Piece[] {
-  const pieces: Piece[] = [];
-  for (const { segment, location } of found) {
-    const last = pieces.at(-1);
+export async function readValues(located: readonly LocatedValue[]): Promise<StoredValue[]> {
+  const values: StoredValue[] = [];
+  for (const chunk of coalesceReads(located)) values.push(...(await readChunk(chunk)));
+  return values;
+}
+
+export function coalesceReads(located: readonly LocatedValue[]): Chunk[] {
+  const chunks: Chunk[] = [];
+  for (const { segment, location } of located) {
+    const last = chunks.at(-1);
     const end = location.offset + location.length;
     const start = last?.values[0]?.offset ?? 0;
-    const near =
+    const canMerge =
       last?.segment === segment &&
       location.offset >= last.end &&
       location.offset - last.end <= gapBytesMax &&
-      end - start <= pieceBytesMax;
-    if (near) {
+      end - start <= chunkBytesMax;
+    if (canMerge) {
       last.values.push(location);
       last.end = end;
-    } else pieces.push({ segment, values: [location], end });
+    } else chunks.push({ segment, values: [location], end });
   }
-  return pieces;
+  return chunks;
 }
 
-export async function readChunk({ segment, values, end }: Piece): Promise<StoredValue[]> {
+export async function readChunk({ segment, values, end }: Chunk): Promise<StoredValue[]> {
   const start = (values[0] as ValueLocation).offset;
   const bytes = await readRange(segment.file, start, end);
   return values.map(({ slot, ballot, offset, length, checksum }) => {
@@ -171,9 +170,8 @@ async function readRange(file: string, from: number, to: number): Promise<Uint8A
   const handle = await open(file, 'r');
   try {
     for (let done = 0; done < bytes.length; ) {
-      const left = bytes.length - done;
-      const { bytesRead } = await handle.read(bytes, done, left, from + done);
-      if (bytesRead === 0) throw new CorruptionError(file, from + done, 'the file ends here');
+      const { bytesRead } = await handle.read(bytes, done, bytes.length - done, from + done);
+      if (bytesRead === 0) throw new CorruptionError(file, from + done, 'unexpected end of file');
       done += bytesRead;
     }
   } finally {

@@ -1,4 +1,4 @@
-/** What memory knows of the log: built by recovery, kept up by every write that is durable. */
+/** The in-memory state of a single replica's log, built by recovery and updated on each write. */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
 import { RetainedRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
 import { SegmentCatalog } from './segment-catalog.ts';
@@ -15,41 +15,41 @@ import {
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
-/** Segments whose slots memory knows the places of, besides being read: 24 bytes for each slot. */
+/** How many segments keep their slot table in memory, at 24 bytes per slot. */
 export const cachedTablesMax = 4;
 
-/** Of a log of one replica group. */
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** Number of the last durable group that stores something (S2a). */
+  /** The number of the last durable group that holds new records. */
   position = 0;
-  /** Up to here the votes of former lives are decided (P11); those above are nobody's any more. */
+  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
   formerThrough: Slot = 0;
   readonly lost = new LostValues();
 
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
-  readonly #kept = new RetainedRecords();
+  readonly #retained = new RetainedRecords();
 
-  /** Those with a table, the last used last. */
-  readonly #tabled: Segment[] = [];
+  /** The segments with a cached table, least recently used first. */
+  readonly #cached: Segment[] = [];
 
-  /** Segments under another name of the store are of a former life (S2). */
+  /** A segment with a different store ID than its predecessor starts a new incarnation. */
   override add(segment: Segment): void {
-    const before = this.segments.at(-1);
-    if (before !== undefined && before.header.store !== segment.header.store) this.#endLife();
+    const previous = this.segments.at(-1);
+    if (previous !== undefined && previous.header.store !== segment.header.store)
+      this.#endIncarnation();
     super.add(segment);
     this.touch(segment);
   }
 
-  /** Keeps the table of this segment and forgets the one that was not used for longest. */
+  /** Marks the segment's table as recently used, and evicts the least recently used table. */
   touch(segment: Segment): void {
-    const at = this.#tabled.indexOf(segment);
-    if (at >= 0) this.#tabled.splice(at, 1);
-    this.#tabled.push(segment);
-    if (this.#tabled.length <= cachedTablesMax) return;
-    const idle = this.#tabled.findIndex((other) => other !== this.current);
-    for (const other of this.#tabled.splice(idle, 1)) other.table = undefined;
+    const at = this.#cached.indexOf(segment);
+    if (at >= 0) this.#cached.splice(at, 1);
+    this.#cached.push(segment);
+    if (this.#cached.length <= cachedTablesMax) return;
+    const victim = this.#cached.findIndex((other) => other !== this.current);
+    for (const other of this.#cached.splice(victim, 1)) other.table = undefined;
   }
 
   get lastSlot(): Slot {
@@ -57,42 +57,40 @@ export class LogState extends SegmentCatalog {
     return max >= this.firstSlot ? max : 0;
   }
 
-  /** The highest ballot promised or voted in, in this life. */
+  /** The highest ballot that this incarnation has promised or voted in. */
   get promise(): Ballot | undefined {
-    return this.#kept.promise;
+    return this.#retained.promise;
   }
 
-  /** False for what a former life voted for and was not decided as far as that life knew. */
+  /** False for a former incarnation's vote that was not known to be decided. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return ballot === undefined || slot <= this.formerThrough || !this.isFormerIncarnation(segment);
   }
 
-  /** What is stored from now on is stored under this name, in a segment of its own. */
   override beginIncarnation(store: StoreId): void {
     if (this.current.header.store === store) return;
     this.store = store;
-    this.#endLife();
+    this.#endIncarnation();
   }
 
-  /** Of what was stored so far only what is decided counts (S2). */
-  #endLife(): void {
-    this.formerThrough = this.#kept.decidedThrough;
+  /** Discards the promise and the undecided votes. */
+  #endIncarnation(): void {
+    this.formerThrough = this.#retained.decidedThrough;
     this.#voteMax = Math.min(this.#voteMax, this.formerThrough);
-    this.#kept.clearPromise();
+    this.#retained.clearPromise();
     this.lost.dropVotesAbove(this.formerThrough);
   }
 
-  /** The oldest segment that holds something besides forgotten slots and what is carried on. */
   oldestNeededSegment(): number {
-    const kept = this.segments.find((segment) => segment.maxSlot >= this.firstSlot);
-    return Math.min(kept?.sequence ?? Number.POSITIVE_INFINITY, this.current.sequence);
+    const oldest = this.segments.find((segment) => segment.maxSlot >= this.firstSlot);
+    return Math.min(oldest?.sequence ?? Number.POSITIVE_INFINITY, this.current.sequence);
   }
 
   buildCarryOver(): EncodedGroup {
-    return buildAppendGroup(this.#kept.records());
+    return buildAppendGroup(this.#retained.records());
   }
 
-  /** Each group's header says the firstSlot. */
+  /** Not needed, because every group header carries `firstSlot`. */
   buildTruncationGroup(): undefined {
     return undefined;
   }
@@ -101,7 +99,6 @@ export class LogState extends SegmentCatalog {
     return firstSlot < this.firstSlot;
   }
 
-  /** Takes in the group that is at `at` in `memory`; false if it is malformed. */
   applyGroup(
     segment: Segment,
     memory: ByteView,
@@ -109,36 +106,36 @@ export class LogState extends SegmentCatalog {
     header: StoredGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
-    const sound = forEachRecord(memory, at, header, (record) => {
+    const isValid = forEachRecord(memory, at, header, (record) => {
       if (record.owner !== 0) return false;
       if (isSlotRecord(record)) {
         const isLost = lost?.has(record.at) ?? false;
-        this.#takeValue(segment, valueLocationOf(record, memory, at, header), isLost);
+        this.#applyValue(segment, valueLocationOf(record, memory, at, header), isLost);
         return true;
       }
       const decoded = decodeRecord(memory, record);
       if (decoded === undefined) return false;
-      this.#kept.apply(decoded);
+      this.#retained.apply(decoded);
       return true;
     });
     this.nextGroupNumber = header.number + 1;
-    this.#moveOn(header);
+    this.#advancePosition(header);
     this.firstSlot = Math.max(this.firstSlot, header.firstSlot);
     segment.end = header.offset + header.length;
-    return sound;
+    return isValid;
   }
 
   /**
-   * A mark stores nothing, and a carry only what was stored before: whoever opens a copy, and
-   * writes no more than those, stands where it stood.
+   * Sync markers and carry-over groups add no new records and do not advance the position.
+   * Otherwise a rolled-back copy could appear up to date just by being opened.
    */
-  #moveOn({ number, count, isCarryOver }: StoredGroupHeader): void {
+  #advancePosition({ number, count, isCarryOver }: StoredGroupHeader): void {
     if (isCarryOver) this.position = Math.max(this.position, number - 1);
     else if (count > 0) this.position = number;
   }
 
-  /** Of a lost value the header is there: its slot is stored, and its ballot was voted in. */
-  #takeValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
+  /** A lost value still counts towards the last slot and the promise, as its header is intact. */
+  #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);
     else {
@@ -150,12 +147,12 @@ export class LogState extends SegmentCatalog {
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else {
       this.#voteMax = Math.max(this.#voteMax, slot);
-      this.#kept.raisePromise(ballot);
+      this.#retained.raisePromise(ballot);
     }
   }
 }
 
-/** Undefined for a learned value. */
+/** Returns undefined for a decided value. */
 export const ballotOf = ({ kind, at }: StoredRecord, { view }: ByteView): Ballot | undefined =>
   kind === voteKind ? ballotAt(view, at) : undefined;
 
@@ -170,7 +167,7 @@ export function valueLocationOf(
   return { slot, ballot, offset: valueAt - at + header.offset, length, checksum };
 }
 
-/** Where the values of a group are that can be read. */
+/** Visits the locations of a group's intact slot values. */
 export function forEachValue(
   memory: ByteView,
   at: number,

@@ -1,24 +1,17 @@
 /**
- * Opening: what is on the medium becomes a LogState, or an error that says why not (S1, S6).
+ * Rebuilds a log's state from its segments, and distinguishes corruption from a torn tail.
  *
- * A segment is good up to its end, which the header of the next one names. In the last segment the
- * first thing that is not the next group ends the log. It is damage if a later group says that it
- * was synced: then opening fails. Otherwise it is what a crash left of the write in flight, which
- * nobody was told is durable: it is dropped, and erased so that it can never be taken for the
- * continuation of what is written next. Whatever no later group vouches for is written again,
- * for that it can be read (from the page cache) does not prove that it is on the medium.
+ * A closed segment must be valid up to the end that the next segment's header records. In the last
+ * segment, the log ends at the first invalid group. If a later group shows that this point was
+ * synced, it is corruption and recovery fails. Otherwise it is a torn, unacknowledged write, which
+ * is erased so that it cannot be mistaken for the continuation of later writes. Data not confirmed
+ * as synced by a later group is rewritten, because it may exist only in the page cache.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { CorruptionError } from '@rsl/core';
-import {
-  compareOrigins,
-  type CopyStatus,
-  byteViewOf,
-  type FileOrigin,
-  statOrigin,
-  roundUp,
-} from '@rsl/storage';
+import type { CopyStatus, FileOrigin } from '@rsl/storage';
+import { byteViewOf, compareOrigins, roundUp, statOrigin } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import { type FileSystem, zeroFillSteps } from '../format/file-system.ts';
 import type { SegmentCatalog } from './segment-catalog.ts';
@@ -30,13 +23,13 @@ import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.
 import { type GroupScanResult, SegmentReader, type GroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
-  /** True if the log does not end with a group that has only a mark. */
+  /** True if the last group is not a sync marker. */
   readonly isSyncMarkerNeeded: boolean;
-  /** Of this life's segments, those that are not in the files that they were made in (S2a). */
+  /** The current incarnation's segments whose file is not the one they were written to. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
 }
 
-/** The last group that verified, wherever it is. */
+/** The last valid group read so far. */
 interface LastGroup {
   offset: number;
   syncedOffset: number;
@@ -44,7 +37,7 @@ interface LastGroup {
   needsSyncMarker: boolean;
 }
 
-/** Into `state`, which is new. */
+/** `state` must be empty. */
 export async function recoverSegments(
   directory: string,
   sequences: readonly number[],
@@ -52,12 +45,10 @@ export async function recoverSegments(
   files: FileSystem,
   state: SegmentCatalog,
 ): Promise<SegmentRecoveryResult> {
-  if (sequences.length === 0) throw missing(directory, 1);
-  refuseGaps(directory, sequences);
+  if (sequences.length === 0) throw missingError(directory, 1);
+  checkNoGaps(directory, sequences);
   const copiedSegments = new Map<Segment, CopyStatus>();
-  const segments = sequences.map((sequence) =>
-    openSegment(directory, sequence, identity, copiedSegments),
-  );
+  const segments = sequences.map((n) => openSegment(directory, n, identity, copiedSegments));
   const last: LastGroup = {
     offset: 0,
     syncedOffset: 0,
@@ -67,23 +58,22 @@ export async function recoverSegments(
   state.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
   for (const [i, segment] of segments.entries()) {
     state.add(segment);
-    const next = segments[i + 1]?.header;
-    await readSegment(state, segment, next, last, files);
+    await readSegment(state, segment, segments[i + 1]?.header, last, files);
   }
   state.beginIncarnation(identity.store);
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
 }
 
-/** What is stored anywhere may do in place of a record that is lost. */
+/** Scans the log again for replacements of lost values, which may precede the lost record. */
 export async function findIntactCopies(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
     try {
-      const hold: GroupVisitor = (memory, at, header, lost) =>
+      const markIntact: GroupVisitor = (memory, at, header, lost) =>
         forEachValue(memory, at, header, lost, ({ slot, ballot }) => {
           if (state.isValueValid(segment, slot, ballot)) state.lost.markPresent(slot, ballot);
         });
-      await reader.scanGroups(blockBytes, segment.header.firstGroupNumber, hold, segment.end);
+      await reader.scanGroups(blockBytes, segment.header.firstGroupNumber, markIntact, segment.end);
     } finally {
       await reader.close();
     }
@@ -101,23 +91,23 @@ function openSegment(
   const header = readSegmentHeader(block);
   if (typeof header === 'string') throw new CorruptionError(file, 0, header);
   const segment = new Segment(file, header);
-  const wrong = findSegmentMismatch(header, sequence, size, identity);
-  if (wrong !== undefined) throw new CorruptionError(file, wrong.offset, wrong.problem);
-  const verdict = compareOrigins(header.origin, origin);
-  // A store that was renewed for it is not told again.
-  if (verdict !== 'no' && header.store === identity.store) copied.set(segment, verdict);
+  const mismatch = findSegmentMismatch(header, sequence, size, identity);
+  if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
+  const status = compareOrigins(header.origin, origin);
+  // A former incarnation's segments are ignored: the renewal has already dealt with the copy.
+  if (status !== 'no' && header.store === identity.store) copied.set(segment, status);
   return segment;
 }
 
 export interface SegmentMismatch {
-  /** Of what is wrong, in the header. */
+  /** The offset of the mismatching header field. */
   readonly offset: number;
   readonly problem: string;
-  /** Only the length is: what is there may still be read. */
+  /** True if only the file size is wrong, so that the contents can still be inspected. */
   readonly isReadable: boolean;
 }
 
-/** Why it is not the segment that is to be there; of any store if there is no identity. */
+/** Checks a header against its file. The store ID is not checked without an `identity`. */
 export function findSegmentMismatch(
   header: SegmentHeader,
   sequence: number,
@@ -126,27 +116,27 @@ export function findSegmentMismatch(
 ): SegmentMismatch | undefined {
   const { store, formerly } = identity ?? { store: header.store, formerly: [] };
   if (header.store !== store && !formerly.includes(header.store)) {
-    const problem = `this is a segment of store ${header.store}, not ${store}`;
+    const problem = `the segment belongs to store ${header.store}, not ${store}`;
     return { offset: 16, problem, isReadable: false };
   }
   if (header.sequence !== sequence) {
-    const problem = `this is segment ${header.sequence}, under another name`;
+    const problem = `the file name does not match its sequence number, ${header.sequence}`;
     return { offset: 12, problem, isReadable: false };
   }
   if (header.size !== size || size % blockBytes !== 0) {
-    const problem = `the file has ${size} bytes, and had ${header.size}`;
+    const problem = `expected a file of ${header.size} bytes, got ${size}`;
     return { offset: 32, problem, isReadable: true };
   }
   return undefined;
 }
 
-/** Where the operator has put them is where they belong from now on. */
+/** Records each segment's current file as its origin, for the `moved` option. */
 export function recordOrigins(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
     const fd = files.open(file, 'existing');
     try {
-      // It changes within its first sector, so that a crash leaves the one header or the other.
+      // Only the first sector changes, so a crash leaves either the old header or the new one.
       files.write(fd, headerWithOrigin(block, statOrigin(fd)), 0);
     } finally {
       files.close(fd);
@@ -155,9 +145,9 @@ export function recordOrigins(segments: Iterable<Segment>, files: FileSystem): v
 }
 
 export function readFirstBlock(file: string): {
-  readonly block: Uint8Array;
-  readonly size: number;
-  readonly origin: FileOrigin;
+  block: Uint8Array;
+  size: number;
+  origin: FileOrigin;
 } {
   const fd = fs.openSync(file, 'r');
   try {
@@ -178,75 +168,75 @@ async function readSegment(
   files: FileSystem,
 ): Promise<void> {
   const { file, header } = segment;
-  if (header.firstGroupNumber !== state.nextGroupNumber) {
-    const what = `it begins with group ${header.firstGroupNumber}, not with group ${state.nextGroupNumber}`;
-    throw new CorruptionError(file, 40, what);
+  const { firstGroupNumber } = header;
+  if (firstGroupNumber !== state.nextGroupNumber) {
+    const problem = `expected first group ${state.nextGroupNumber}, got ${firstGroupNumber}`;
+    throw new CorruptionError(file, 40, problem);
   }
   const reader = await SegmentReader.open(segment);
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
-    const take: GroupVisitor = (memory, at, group, lost) => {
+    const applyGroup: GroupVisitor = (memory, at, group, lost) => {
       if (group.isCarryOver !== (group.offset === blockBytes)) {
-        throw new CorruptionError(file, group.offset, 'a segment begins with what is carried on');
+        throw new CorruptionError(file, group.offset, 'missing or misplaced carry-over group');
       }
       if (!state.applyGroup(segment, memory, at, group, lost)) {
-        throw new CorruptionError(file, group.offset, 'a record cannot be read');
+        throw new CorruptionError(file, group.offset, 'malformed record');
       }
       const { offset, syncedOffset, oldestNeededSegment, count } = group;
       const needsSyncMarker = count > 0 || group.isCarryOver;
       Object.assign(last, { offset, syncedOffset, oldestNeededSegment, needsSyncMarker });
     };
-    const good = await reader.scanGroups(
+    const scan = await reader.scanGroups(
       blockBytes,
-      state.nextGroupNumber,
-      take,
+      firstGroupNumber,
+      applyGroup,
       next?.previousEnd,
     );
-    if (next !== undefined) refuseOtherEnd(segment, good, next);
+    if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
-      await refuseSynced(segment, good, reader);
-      // What the log still needed of older segments when its last group was written.
+      await checkTailIsTorn(segment, scan, reader);
+      // Every segment that the last group still needed must exist.
       const { sequence } = state.segments[0] as Segment;
       if (sequence > Math.max(last.oldestNeededSegment, 1))
-        throw missing(path.dirname(file), sequence - 1);
-      mendTail(segment, good, last, files);
+        throw missingError(path.dirname(file), sequence - 1);
+      repairTail(segment, scan.end, last, files);
     }
   } finally {
     await reader.close();
   }
 }
 
-/** Everything in front of the next segment was synced before that was begun. */
-function refuseOtherEnd({ file }: Segment, good: GroupScanResult, next: SegmentHeader): void {
-  if (good.end < next.previousEnd) throw new CorruptionError(file, good.offset, good.problem);
-  if (good.end > next.previousEnd || good.nextGroupNumber !== next.firstGroupNumber) {
-    throw new CorruptionError(file, next.previousEnd, 'the next segment says that it ends here');
+/** A segment is fully synced before the next one starts, so it must end exactly as recorded. */
+function checkSegmentEnd({ file }: Segment, scan: GroupScanResult, next: SegmentHeader): void {
+  if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
+  if (scan.end > next.previousEnd || scan.nextGroupNumber !== next.firstGroupNumber) {
+    throw new CorruptionError(
+      file,
+      next.previousEnd,
+      "the end differs from the next segment's record",
+    );
   }
 }
 
-/** What a later group says that it was synced is no torn tail. */
-async function refuseSynced(
+/** Throws if a later group shows that the invalid data was synced, and so is not a torn tail. */
+async function checkTailIsTorn(
   segment: Segment,
-  good: GroupScanResult,
+  scan: GroupScanResult,
   reader: SegmentReader,
 ): Promise<void> {
-  const synced = await reader.findSyncedExtent(good.end, good.nextGroupNumber);
-  if (synced.through > good.end) {
-    const what = `${good.problem}, but the group at byte ${synced.markerOffset} says that it was synced`;
-    throw new CorruptionError(segment.file, good.offset, what);
+  const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
+  if (synced.through > scan.end) {
+    const proof = `the group at byte ${synced.markerOffset} shows that it was synced`;
+    throw new CorruptionError(segment.file, scan.offset, `${scan.problem}, but ${proof}`);
   }
 }
 
-function mendTail(
-  segment: Segment,
-  good: GroupScanResult,
-  last: LastGroup,
-  files: FileSystem,
-): void {
+function repairTail(segment: Segment, end: number, last: LastGroup, files: FileSystem): void {
   const fd = files.open(segment.file, 'existing');
   try {
-    segment.end = roundUp(good.end, blockBytes);
-    rewrite(segment, fd, good.end, last, files);
+    segment.end = roundUp(end, blockBytes);
+    rewriteTail(segment, fd, end, last, files);
     const eraseTo = Math.min(segment.size, segment.end + segment.header.writeBytesMax);
     for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo));
   } finally {
@@ -254,15 +244,15 @@ function mendTail(
   }
 }
 
-/** What no later group vouches for, with its last group made longer, up to the end of a block. */
-function rewrite(
+/** Rewrites the data not confirmed as synced, padding the last group to the end of its block. */
+function rewriteTail(
   segment: Segment,
   fd: number,
   end: number,
   last: LastGroup,
   files: FileSystem,
 ): void {
-  // The header of a new segment is vouched for by the second write into it.
+  // The segment header counts as unconfirmed until the second write to the segment.
   const from = last.syncedOffset > blockBytes ? last.syncedOffset : 0;
   const memory = byteViewOf(new Uint8Array(segment.end - from));
   readInto(segment.file, memory.bytes.subarray(0, end - from), from);
@@ -271,7 +261,7 @@ function rewrite(
     sealGroup(memory, at, segment.end - last.offset, segment.seed);
   }
   if (last.offset > 0 && !readGroupHeader(memory, at, last.offset, segment.seed)) {
-    throw new CorruptionError(segment.file, last.offset, 'it reads differently the second time');
+    throw new CorruptionError(segment.file, last.offset, 'the data changed between two reads');
   }
   files.write(fd, memory.bytes, from);
 }
@@ -280,22 +270,23 @@ function readInto(file: string, bytes: Uint8Array, position: number): void {
   const fd = fs.openSync(file, 'r');
   try {
     for (let done = 0; done < bytes.length; ) {
-      const read = fs.readSync(fd, bytes, done, bytes.length - done, position + done);
-      if (read === 0) throw new CorruptionError(file, position + done, 'the file ends here');
-      done += read;
+      const bytesRead = fs.readSync(fd, bytes, done, bytes.length - done, position + done);
+      if (bytesRead === 0)
+        throw new CorruptionError(file, position + done, 'unexpected end of file');
+      done += bytesRead;
     }
   } finally {
     fs.closeSync(fd);
   }
 }
 
-function refuseGaps(directory: string, sequences: readonly number[]): void {
+function checkNoGaps(directory: string, sequences: readonly number[]): void {
   const [first = 0] = sequences;
   const gap = sequences.findIndex((sequence, i) => sequence !== first + i);
-  if (gap >= 0) throw missing(directory, first + gap);
+  if (gap >= 0) throw missingError(directory, first + gap);
 }
 
-function missing(directory: string, sequence: number): CorruptionError {
+function missingError(directory: string, sequence: number): CorruptionError {
   const file = segmentFile(directory, sequence);
-  return new CorruptionError(file, 0, 'this segment is missing');
+  return new CorruptionError(file, 0, 'the segment is missing');
 }

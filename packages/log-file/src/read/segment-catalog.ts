@@ -1,25 +1,21 @@
-/**
- * What writing, recovery and retirement of segments ask of what memory knows of a log: which
- * segments there are, what the next one repeats, and which may go.
- */
+/** The part of a log's in-memory state that writing, recovery and segment reclamation depend on. */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import type { EncodedGroup, StoredGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
 export abstract class SegmentCatalog {
-  /** By sequence, without a gap; the last one is written to. */
+  /** In sequence order, without gaps. The last one is the active segment. */
   readonly segments: Segment[] = [];
-  /** Of the next group. */
   nextGroupNumber = 1;
-  /** Under which segments are begun. */
+  /** The store ID for new segments. */
   store: StoreId;
 
   constructor(store: StoreId) {
     this.store = store;
   }
 
-  /** What a group's header says. */
+  /** The value to write into group headers. */
   abstract get firstSlot(): Slot;
 
   get current(): Segment {
@@ -30,34 +26,34 @@ export abstract class SegmentCatalog {
     return this.segments.reduce((bytes, segment) => bytes + segment.size, 0);
   }
 
-  /** Under another name: it is not written to any more. */
+  /** A segment that was written under an earlier store ID takes no more appends. */
   isFormerIncarnation(segment: Segment): boolean {
     return segment.header.store !== this.store;
   }
 
-  /** From now on this one is written to. */
+  /** Makes `segment` the active segment. */
   add(segment: Segment): void {
     this.segments.push(segment);
   }
 
-  /** What is stored from now on is stored under this name, in a segment of its own. */
+  /** Switches to a new store ID. The next append starts a new segment. */
   beginIncarnation(store: StoreId): void {
     this.store = store;
   }
 
-  /** The oldest segment that holds something besides forgotten slots and what is carried on. */
+  /** Returns the sequence number of the oldest segment with live slot values. */
   abstract oldestNeededSegment(): number;
 
-  /** What a new segment begins with, so that every older one may go. */
+  /** Builds a new segment's first group, which repeats the state that outlives older segments. */
   abstract buildCarryOver(): EncodedGroup;
 
-  /** At most a block; goes with what is written next, be it a mark, if there is room for it. */
+  /** Builds a group of at most one block with pending truncations, to add to the next write. */
   abstract buildTruncationGroup(): EncodedGroup | undefined;
 
-  /** Something has to be said that no group says after one with this firstSlot. */
+  /** True if a truncation remains unrecorded after a group with this `firstSlot` is durable. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
 
-  /** Takes in the group that is at `at` in `memory`; false if it is malformed. */
+  /** Applies the durable group at offset `at` of `memory`. Returns false if it is malformed. */
   abstract applyGroup(
     segment: Segment,
     memory: ByteView,

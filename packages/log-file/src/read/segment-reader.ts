@@ -1,4 +1,4 @@
-/** Reads a segment from front to back in large pieces, and checks every group on the way. */
+/** Reads a segment sequentially in large chunks, and verifies every append group. */
 import { type FileHandle, open } from 'node:fs/promises';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
@@ -14,49 +14,46 @@ import {
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
-const pieceBytes = 1024 * 1024;
+const chunkBytes = 1024 * 1024;
 
-/**
- * A group that is `at` in `memory`, for as long as `visit` runs, or what it gives is not resolved.
- */
+/** Receives the group at offset `at`. `memory` is valid until the visitor returns or resolves. */
 export type GroupVisitor = (
   memory: ByteView,
   at: number,
   header: StoredGroupHeader,
-  /** Where in `memory` the headers of the records are whose values are lost (S3). */
+  /** Offsets in `memory` of the record headers whose values are lost. */
   lost: ReadonlySet<number>,
 ) => void | Promise<void>;
 
 export const noLostValues: ReadonlySet<number> = new Set();
 
-/** Where the group is that says so, if there is one. */
+/** How far a segment is known to be synced, and the offset of the group that proves it. */
 export interface SyncedExtent {
   readonly through: number;
   readonly markerOffset: number | undefined;
 }
 
-/** Where the good groups end, and what is there instead of another. */
+/** Where the valid groups end, and why the scan stopped there. */
 export interface GroupScanResult {
   readonly end: number;
-  /** Of the group that would be next. */
   readonly nextGroupNumber: number;
   readonly problem: string;
-  /** Of the problem: at or behind `end`. */
+  /** The offset of the problem, at or after `end`. */
   readonly offset: number;
 }
 
 export class SegmentReader {
-  readonly #file: FileHandle;
+  readonly #handle: FileHandle;
   readonly #segment: Segment;
-  #memory: ByteView = byteViewOf(new Uint8Array(pieceBytes));
-  /** What of the file is in memory. */
+  #memory: ByteView = byteViewOf(new Uint8Array(chunkBytes));
+  /** The range of the file that is in `#memory`. */
   #from = 0;
   #to = 0;
-  /** What a group says that was found once stays true: it is asked for once. */
+  /** Cached, because data that was once synced stays synced. */
   #synced: SyncedExtent | undefined;
 
   private constructor(file: FileHandle, segment: Segment) {
-    this.#file = file;
+    this.#handle = file;
     this.#segment = segment;
   }
 
@@ -65,13 +62,13 @@ export class SegmentReader {
   }
 
   close(): Promise<void> {
-    return this.#file.close();
+    return this.#handle.close();
   }
 
   /**
-   * Visits the groups from `start` on, whose first has this number, up to the first bad one. A
-   * group in front of `durableEnd` was synced: if nothing but values of slots fail in it, these
-   * are lost, and the group is good. Unless `durableEnd` is known, later groups are asked.
+   * Visits the groups from offset `start` up to the first invalid one. A synced group in which only
+   * slot values are corrupt is still visited, with those values marked as lost. Groups before
+   * `durableEnd` count as synced; if it is omitted, it is derived from the headers of later groups.
    */
   async scanGroups(
     start: number,
@@ -81,39 +78,37 @@ export class SegmentReader {
   ): Promise<GroupScanResult> {
     const { size, seed } = this.#segment;
     let end = start;
-    let number = firstNumber;
-    const over = (problem: string, offset = end) => ({
-      end,
-      nextGroupNumber: number,
-      problem,
-      offset,
-    });
+    let nextGroupNumber = firstNumber;
+    const stop = (problem: string, offset = end) => ({ end, nextGroupNumber, problem, offset });
     for (;;) {
-      if (end + groupHeaderBytes > size) return over('the segment is full');
-      if (!this.#holds(end, groupHeaderBytes)) await this.#load(end, groupHeaderBytes);
+      if (end + groupHeaderBytes > size) return stop('the segment is full');
+      if (!this.#isLoaded(end, groupHeaderBytes)) await this.#load(end, groupHeaderBytes);
       const header = readGroupHeader(this.#memory, end - this.#from, end, seed);
-      if (header === undefined) return over('no group verifies here');
-      if (header.number !== number) return over(`group ${header.number} follows ${number - 1}`);
-      if (end + header.length > size) return over('a group is longer than its segment');
-      if (!this.#holds(end, header.length)) await this.#load(end, header.length);
-      const bad = findGroupDamage(this.#memory, end - this.#from, header);
-      if (bad !== undefined) {
+      if (header === undefined) return stop('no valid append group');
+      const { number } = header;
+      if (number !== nextGroupNumber)
+        return stop(`expected group ${nextGroupNumber}, got ${number}`);
+      if (end + header.length > size) return stop('the group extends past the end of the segment');
+      if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
+      const damage = findGroupDamage(this.#memory, end - this.#from, header);
+      if (damage !== undefined) {
         const durable = durableEnd ?? (await this.findSyncedExtent(end, number)).through;
-        if (bad.lost === undefined || durable <= end) return over(bad.problem, end + bad.offset);
-        if (!this.#holds(end, header.length)) await this.#load(end, header.length);
+        if (damage.lost === undefined || durable <= end)
+          return stop(damage.problem, end + damage.offset);
+        if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
       const at = end - this.#from;
-      const lost = bad?.lost === undefined ? noLostValues : shiftOffsets(bad.lost, at);
+      const lost = damage?.lost === undefined ? noLostValues : shiftOffsets(damage.lost, at);
       const visiting = visit(this.#memory, at, header, lost);
       if (visiting !== undefined) await visiting;
       end += header.length;
-      number += 1;
+      nextGroupNumber += 1;
     }
   }
 
   /**
-   * How far the groups behind `end` say that the segment was synced. Their headers are enough for
-   * that. A group of the same write proves nothing: a sync may persist its blocks in any order.
+   * Finds how far the segment was synced, according to the group headers after `end`. A valid group
+   * alone proves nothing about earlier data: a write's blocks may be persisted in any order.
    */
   async findSyncedExtent(end: number, number: number): Promise<SyncedExtent> {
     this.#synced ??= await this.#findSynced(end, number);
@@ -124,7 +119,7 @@ export class SegmentReader {
     const { size, seed, sequence } = this.#segment;
     let synced: SyncedExtent = { through: 0, markerOffset: undefined };
     for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
-      if (!this.#holds(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
+      if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
       if (header === undefined || header.number < number) continue;
@@ -135,11 +130,11 @@ export class SegmentReader {
     return synced;
   }
 
-  /** The first group from `from` on whose header verifies and has this number or a higher one. */
+  /** Finds the first valid header at or after offset `from` with at least this group number. */
   async findNextGroup(from: number, number: number): Promise<StoredGroupHeader | undefined> {
     const { size, seed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
-      if (!this.#holds(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
+      if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
       if (header !== undefined && header.number >= number) return header;
@@ -147,25 +142,26 @@ export class SegmentReader {
     return undefined;
   }
 
-  /** What comes next is read from the file anew. */
+  /** Forces the next access to read from the file again. */
   discardBuffer(): void {
     this.#to = this.#from;
   }
 
-  #holds(offset: number, bytes: number): boolean {
+  #isLoaded(offset: number, bytes: number): boolean {
     return this.#from <= offset && offset + bytes <= this.#to;
   }
 
-  /** Everything up to the length that the file is known to have can be read, or reading fails. */
+  /** Throws if the file is shorter than the segment's size. */
   async #load(offset: number, bytes: number): Promise<void> {
-    const wanted = Math.min(Math.max(bytes, pieceBytes), this.#segment.size - offset);
-    if (this.#memory.bytes.length < wanted) this.#memory = byteViewOf(new Uint8Array(wanted));
+    const length = Math.min(Math.max(bytes, chunkBytes), this.#segment.size - offset);
+    if (this.#memory.bytes.length < length) this.#memory = byteViewOf(new Uint8Array(length));
     this.#from = offset;
     this.#to = offset;
-    while (this.#to < offset + wanted) {
+    while (this.#to < offset + length) {
       const at = this.#to - offset;
-      const { bytesRead } = await this.#file.read(this.#memory.bytes, at, wanted - at, this.#to);
-      if (bytesRead === 0) throw new CorruptionError(this.#segment.file, this.#to, 'it ends here');
+      const { bytesRead } = await this.#handle.read(this.#memory.bytes, at, length - at, this.#to);
+      const { file } = this.#segment;
+      if (bytesRead === 0) throw new CorruptionError(file, this.#to, 'unexpected end of file');
       this.#to += bytesRead;
     }
   }
@@ -173,34 +169,34 @@ export class SegmentReader {
 
 export interface GroupDamage {
   readonly problem: string;
-  /** From the group's beginning. */
+  /** Relative to the start of the group, like the offsets in `lost`. */
   readonly offset: number;
-  /** Record headers from the group's beginning, if nothing but values of slots is bad. */
+  /** The record headers of the corrupt values. Undefined if more than slot values is corrupt. */
   readonly lost: ReadonlySet<number> | undefined;
 }
 
-/** Undefined for a group that is as it was written. */
+/** Returns undefined if the group is intact. */
 export function findGroupDamage(
   memory: ByteView,
   at: number,
   header: StoredGroupHeader,
 ): GroupDamage | undefined {
   let first: { problem: string; offset: number } | undefined;
-  let beyondRepair = false;
+  let isFatal = false;
   const lost = new Set<number>();
-  const sound = forEachRecord(memory, at, header, (record) => {
+  const areHeadersValid = forEachRecord(memory, at, header, (record) => {
     if (isValueIntact(memory.bytes, record)) return true;
-    const what = isSlotRecord(record) ? ` of slot ${record.slot}` : '';
-    first ??= { problem: `a value${what} fails its checksum`, offset: record.valueAt - at };
+    const suffix = isSlotRecord(record) ? ` of slot ${record.slot}` : '';
+    first ??= { problem: `a value${suffix} fails its checksum`, offset: record.valueAt - at };
     lost.add(record.at - at);
-    beyondRepair ||= !isSlotRecord(record);
+    isFatal ||= !isSlotRecord(record);
     return true;
   });
-  if (!sound) {
-    const problem = 'the records of a group fail their checksum';
+  if (!areHeadersValid) {
+    const problem = 'the record headers fail their checksum';
     return { problem, offset: groupHeaderBytes, lost: undefined };
   }
-  return first && { ...first, lost: beyondRepair ? undefined : lost };
+  return first && { ...first, lost: isFatal ? undefined : lost };
 }
 
 export const shiftOffsets = (offsets: ReadonlySet<number>, by: number): ReadonlySet<number> =>

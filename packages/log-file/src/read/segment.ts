@@ -1,4 +1,4 @@
-/** A segment of the log as memory knows it. */
+/** The in-memory description of one segment file. */
 import type { Slot } from '@rsl/core/protocol';
 import { blockBytes } from '../format/record.ts';
 import { type SegmentHeader, checksumSeedOf } from '../format/segment-header.ts';
@@ -7,15 +7,15 @@ import { SlotTable } from './slot-table.ts';
 export class Segment {
   readonly file: string;
   readonly header: SegmentHeader;
-  /** What every group's checksum goes on from. */
+  /** The initial value for group header checksums. */
   readonly seed: number;
-  /** The end of its groups; of the durable ones in the segment that is written to. */
+  /** The end offset of the durable groups. */
   end: number = blockBytes;
   minSlot: Slot = Number.POSITIVE_INFINITY;
   maxSlot: Slot = 0;
-  /** Built again from the file when it is missing and needed. */
+  /** Undefined after eviction from the cache; rebuilt from the file on demand. */
   table: SlotTable | undefined = new SlotTable();
-  /** While somebody reads, the file is neither removed nor recycled. */
+  /** While this is positive, the file is neither deleted nor recycled. */
   readers = 0;
 
   constructor(file: string, header: SegmentHeader) {
@@ -37,7 +37,7 @@ export class Segment {
   }
 }
 
-/** Segments that are read neither leave nor are used again. */
+/** Prevents the segments from being deleted or recycled while `work` runs. */
 export async function withPinnedSegments<T>(
   segments: readonly Segment[],
   work: () => Promise<T>,

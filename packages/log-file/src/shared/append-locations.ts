@@ -1,8 +1,9 @@
-/** Where the appends of one replica group are, in their order: 8 bytes for each. */
-const roomMin = 8;
+/** Lists the locations of one owner's append groups in log order, at 8 bytes each. */
+
+const capacityMin = 8;
 
 export interface LogLocation {
-  /** Sequence number. */
+  /** The segment's sequence number. */
   readonly segment: number;
   readonly offset: number;
 }
@@ -11,11 +12,11 @@ export const isBefore = (a: LogLocation, b: LogLocation): boolean =>
   a.segment < b.segment || (a.segment === b.segment && a.offset < b.offset);
 
 export class AppendLocations {
-  /** Two for each: segment, offset. */
-  #words = new Uint32Array(2 * roomMin);
+  /** Two words per location: segment, offset. */
+  #words = new Uint32Array(2 * capacityMin);
   #count = 0;
 
-  /** One append is told once, however many records it has. */
+  /** Called once per record, so a repeat of the last location is ignored. */
   push(segment: number, offset: number): void {
     const end = 2 * this.#count;
     if (this.#words[end - 2] === segment && this.#words[end - 1] === offset) return;
@@ -29,26 +30,20 @@ export class AppendLocations {
     this.#count += 1;
   }
 
-  /** Those in segments before this one are gone. */
   dropBefore(segment: number): void {
-    let gone = 0;
-    while (gone < this.#count && (this.#words[2 * gone] as number) < segment) gone += 1;
-    if (gone === 0) return;
-    const kept = this.#words.slice(2 * gone, 2 * this.#count);
-    this.#words = new Uint32Array(2 * Math.max(roomMin, this.#count - gone));
-    this.#words.set(kept);
-    this.#count -= gone;
+    let dropped = 0;
+    while (dropped < this.#count && (this.#words[2 * dropped] as number) < segment) dropped += 1;
+    if (dropped === 0) return;
+    const remaining = this.#words.slice(2 * dropped, 2 * this.#count);
+    this.#words = new Uint32Array(2 * Math.max(capacityMin, this.#count - dropped));
+    this.#words.set(remaining);
+    this.#count -= dropped;
   }
 
-  /** As they are now. */
   toArray(): LogLocation[] {
-    const places: LogLocation[] = [];
-    for (let i = 0; i < this.#count; i++) {
-      places.push({
-        segment: this.#words[2 * i] as number,
-        offset: this.#words[2 * i + 1] as number,
-      });
-    }
-    return places;
+    return Array.from({ length: this.#count }, (_, i) => ({
+      segment: this.#words[2 * i] as number,
+      offset: this.#words[2 * i + 1] as number,
+    }));
   }
 }

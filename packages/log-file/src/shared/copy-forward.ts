@@ -1,25 +1,22 @@
 /**
- * A group that is idle, slow or gone must not keep the whole log. When more of the closed segments
- * is void than counts, what counts of the oldest one is appended again, and the segment may go: it
- * costs no more writing than the appends themselves, and what is kept is at most twice what counts.
- * A crash leaves the old segment, or the copies, or both; each of them is enough.
+ * Compacts a shared log, so that an idle or slow replica group cannot pin old segments. When closed
+ * segments hold more dead bytes than the log has live bytes, the oldest segment's live records are
+ * appended again and the segment is reclaimed. This at most doubles the writes, and bounds the log
+ * to about twice its live size. A crash leaves the original, the copy or both, and all are safe.
  */
 import { requires } from '@rsl/contracts';
-import type { Logger, RslError } from '@rsl/core';
-import { CorruptionError } from '@rsl/core';
+import { CorruptionError, type Logger, type RslError } from '@rsl/core';
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import type { GroupSync } from '../write/group-sync.ts';
 import { ballotOf } from '../read/log-state.ts';
+import type { FileRecord, StoredGroupHeader, StoredRecord } from '../format/record.ts';
 import {
   ballotAt,
   blockBytes,
-  forEachRecord,
-  type FileRecord,
   buildAppendGroup,
+  forEachRecord,
   isSlotRecord,
-  type StoredGroupHeader,
-  type StoredRecord,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { SegmentReader } from '../read/segment-reader.ts';
@@ -27,9 +24,9 @@ import { recordBytesOf, type Owner } from './owner.ts';
 import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
-/** Closed segments of which nothing counts are not worth copying others for. */
-const voidSegmentsMax = 4;
-/** One append of copies is filled up to this, or an eighth of a segment. */
+/** Up to this many segments' worth of dead bytes is tolerated, unless space is low. */
+const deadSegmentsMax = 4;
+/** The target size of one append of copies, capped at an eighth of a segment. */
 export const copyBytesMax = 1024 * 1024;
 
 export interface CopyForwardContext {
@@ -37,92 +34,92 @@ export interface CopyForwardContext {
   readonly groupSync: Pick<GroupSync, 'append' | 'onTruncate'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
-  /** There may soon be no segment to go on with. */
+  /** True if the log is about to run out of segments. */
   isLowOnSpace(this: void): boolean;
 }
 
 interface Copy {
   readonly owner: Owner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** Of a value: where it counts in the segment that is to go. */
-  readonly from: From | undefined;
+  /** The original's location. Undefined for a record of a lost value. */
+  readonly from: SourceLocation | undefined;
 }
 
-/** An empty value begins where the next one does: its place alone does not tell it. */
-interface From {
+/** Includes the ballot, because an empty value has the same offset as the value after it. */
+interface SourceLocation {
   readonly segment: number;
   readonly offset: number;
   readonly ballot: Ballot | undefined;
 }
 
 export class CopyForward {
-  readonly #parts: CopyForwardContext;
+  readonly #context: CopyForwardContext;
   #copies: Copy[] = [];
   #bytes = 0;
-  /** Something in the segment could not be copied yet. */
-  #left = false;
+  /** True if a record of the segment had to be skipped for now. */
+  #hasSkipped = false;
   #running: Promise<void> | undefined;
-  /** Nothing that only copying has changed makes it copy on. */
-  #asked = false;
-  #stopped = false;
+  /** Keeps a mostly live segment's copies from triggering the next round on their own. */
+  #hasActivity = false;
+  #isStopped = false;
 
-  constructor(parts: CopyForwardContext) {
-    this.#parts = parts;
+  constructor(context: CopyForwardContext) {
+    this.#context = context;
   }
 
-  /** Somebody has appended or truncated, or wants to know how much room there is. */
+  /** Called on each append, truncation and free-space query. */
   noteActivity(): void {
-    this.#asked = true;
+    this.#hasActivity = true;
   }
 
   startIfDue(): void {
-    const { state } = this.#parts;
+    const { state } = this.#context;
     const [oldest] = state.segments;
-    if (this.#stopped || this.#running !== undefined || !this.#asked) return;
+    if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
-    this.#asked = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
+    this.#hasActivity = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#copy(oldest).finally(() => {
       this.#running = undefined;
       this.startIfDue();
     });
   }
 
-  /** Before the log is closed. */
+  /** Resolves once no copy is in progress. Call before closing the log. */
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#isStopped = true;
     await this.#running;
   }
 
   #isDue(oldest: Segment): boolean {
-    const { state, segmentBytes, isLowOnSpace } = this.#parts;
+    const { state, segmentBytes, isLowOnSpace } = this.#context;
     const { live, segments, current, carryOverBytes } = state;
     if (live.bytesIn(oldest.sequence) === 0)
       return state.segmentsWithLostValues.has(oldest.sequence);
-    const headBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
-    const closedBytes = state.bytesUsed - current.size - headBytes;
+    const overheadBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
+    const closedBytes = state.bytesUsed - current.size - overheadBytes;
     const liveBytes = live.totalBytes - live.bytesIn(current.sequence);
-    const voidBytes = closedBytes - liveBytes;
-    if (voidBytes > Math.max(voidSegmentsMax * segmentBytes, live.totalBytes)) return true;
-    return voidBytes >= segmentBytes && isLowOnSpace();
+    const deadBytes = closedBytes - liveBytes;
+    if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, live.totalBytes)) return true;
+    return deadBytes >= segmentBytes && isLowOnSpace();
   }
 
   async #copy(segment: Segment): Promise<void> {
-    const { state, groupSync, logger } = this.#parts;
-    this.#left = false;
+    const { state, groupSync, logger } = this.#context;
+    this.#hasSkipped = false;
     segment.readers += 1;
     try {
       await this.#read(segment);
-      await this.#append();
-      if (!this.#left) state.segmentsWithLostValues.delete(segment.sequence);
-      // The next group says that the segment may go; see to it that there is one.
+      await this.#appendCopies();
+      if (!this.#hasSkipped) state.segmentsWithLostValues.delete(segment.sequence);
+      // Make sure that a write follows, to record that the segment can be reclaimed.
       groupSync.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
       if (code === 'RSL_STORAGE_FULL') return;
       if (code === 'RSL_CONTRACT_VIOLATION') throw error;
-      // It stays, and with it all that is newer.
-      this.#stopped = true;
-      logger.warn({ err: error, file: segment.file }, 'a segment cannot be copied forward');
+      // Segments are reclaimed in order, so this one blocks all newer ones.
+      this.#isStopped = true;
+      logger.warn({ err: error, file: segment.file }, 'failed to compact a segment');
     } finally {
       segment.readers -= 1;
       this.#copies = [];
@@ -132,7 +129,7 @@ export class CopyForward {
 
   async #read(segment: Segment): Promise<void> {
     const reader = await SegmentReader.open(segment);
-    const bytesMax = Math.min(copyBytesMax, this.#parts.segmentBytes / 8);
+    const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstGroupNumber } = segment.header;
       const { end, offset, problem } = await reader.scanGroups(
@@ -140,10 +137,10 @@ export class CopyForward {
         firstGroupNumber,
         (memory, at, header, lost) => {
           forEachRecord(memory, at, header, (record) => {
-            this.#gather(segment, record, memory, at, header, lost.has(record.at));
+            this.#collect(segment, record, memory, at, header, lost.has(record.at));
             return true;
           });
-          return this.#bytes < bytesMax ? undefined : this.#append();
+          return this.#bytes < bytesMax ? undefined : this.#appendCopies();
         },
         segment.end,
       );
@@ -153,7 +150,7 @@ export class CopyForward {
     }
   }
 
-  #gather(
+  #collect(
     { sequence, file }: Segment,
     stored: StoredRecord,
     memory: ByteView,
@@ -162,22 +159,22 @@ export class CopyForward {
     isLost: boolean,
   ): void {
     const { kind, slot, valueAt, length, checksum } = stored;
-    const owner = this.#parts.state.owners.get(stored.owner);
+    const owner = this.#context.state.owners.get(stored.owner);
     if (owner === undefined) return;
     const offset = header.offset + valueAt - at;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
     if (isSlotRecord(stored) && !isLost) {
-      if (!countsAt(owner, slot, from)) return;
+      if (!isLiveAt(owner, slot, from)) return;
       const value = { bytes: memory.bytes.slice(valueAt, valueAt + length), checksum };
       const record: Copy['record'] =
         ballot === undefined
           ? { kind: 'decided', slot, value }
           : { kind: 'vote', slot, vote: { ballot, value } };
       this.#push({ owner, record, from }, recordBytesOf(stored));
-    } else if (isSlotRecord(stored) && countsAt(owner, slot, from)) {
-      // It was there when the log was opened. The next opening says that it is lost.
-      throw new CorruptionError(file, offset, `the value of slot ${slot} cannot be read any more`);
+    } else if (isSlotRecord(stored) && isLiveAt(owner, slot, from)) {
+      // The value was intact when the log was opened. The next recovery will report it as lost.
+      throw new CorruptionError(file, offset, `the value of slot ${slot} has become unreadable`);
     } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;
       const isVote = kind === lostVoteKind || ballot !== undefined;
@@ -194,14 +191,14 @@ export class CopyForward {
   }
 
   /**
-   * What counts of a slot is copied behind everything that was appended for it, or not at all:
-   * never behind a newer vote, and never from a former life of a store into the next.
+   * Filters again just before appending. A copy must never land after a newer record of its slot,
+   * or move a vote from a former incarnation into the next one.
    */
-  async #append(): Promise<void> {
-    const gathered = this.#copies;
+  async #appendCopies(): Promise<void> {
+    const collected = this.#copies;
     this.#copies = [];
     this.#bytes = 0;
-    const copies = gathered.filter((copy) => this.#mayCopy(copy));
+    const copies = collected.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.number - b.owner.number || a.record.slot - b.record.slot);
     const group = buildAppendGroup(
@@ -210,29 +207,25 @@ export class CopyForward {
       true,
     );
     await new Promise<void>((resolve, reject) => {
-      this.#parts.groupSync.append(group, (error) =>
-        error === undefined ? resolve() : reject(error),
-      );
+      this.#context.groupSync.append(group, (error) => (error ? reject(error) : resolve()));
     });
     requires(
-      () => copies.every(({ owner, record, from }) => !from || !countsAt(owner, record.slot, from)),
-      'file-11 what was copied forward does not count where it was',
+      () => copies.every(({ owner, record, from }) => !from || !isLiveAt(owner, record.slot, from)),
+      'file-11 a copied value is no longer live at its old location',
     );
   }
 
   #mayCopy({ owner, record: { slot }, from }: Copy): boolean {
     if (owner.isPending(slot) || owner.isRenewing) {
-      this.#left = true;
+      this.#hasSkipped = true;
       return false;
     }
-    return from === undefined ? owner.isDamaged(slot) : countsAt(owner, slot, from);
+    return from === undefined ? owner.isDamaged(slot) : isLiveAt(owner, slot, from);
   }
 }
 
-function countsAt(owner: Owner, slot: Slot, { segment, offset, ballot }: From): boolean {
-  const at = owner.index.find(slot);
-  if (at?.segment !== segment || at.offset !== offset) return false;
-  return ballot === undefined || at.ballot === undefined
-    ? ballot === at.ballot
-    : sameBallot(ballot, at.ballot);
+function isLiveAt(owner: Owner, slot: Slot, { segment, offset, ballot }: SourceLocation): boolean {
+  const entry = owner.index.find(slot);
+  if (entry?.segment !== segment || entry.offset !== offset) return false;
+  return ballot && entry.ballot ? sameBallot(ballot, entry.ballot) : ballot === entry.ballot;
 }

@@ -1,6 +1,6 @@
 /** The LogStore of one replica group in a shared log. */
 import { requires } from '@rsl/contracts';
-import { ClosedError, CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
+import { CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
 import type {
   LogInfo,
   LogRecord,
@@ -11,14 +11,14 @@ import type {
   StoreId,
 } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
-import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
+import { type LocatedValue, readValues } from '../read/log-reader.ts';
 import { type EncodedGroup, buildAppendGroup } from '../format/record.ts';
 import type { Owner } from './owner.ts';
 import type { SharedStorage } from './shared-storage.ts';
 import { withPinnedSegments } from '../read/segment.ts';
 import { replayOwnerRecords } from './replay-owner.ts';
-
-type Done = (error?: RslError) => void;
+import { closedError } from '../write/errors.ts';
+import type { AppendCallback } from '../write/write-buffer.ts';
 
 const modes = {
   thread: 'shared file, O_DSYNC, writer thread',
@@ -26,130 +26,120 @@ const modes = {
   none: 'shared file, not synced',
 } as const;
 
-const nothing = buildAppendGroup([]);
+const barrier = buildAppendGroup([]);
 
 export interface GroupLogContext {
   readonly storage: SharedStorage;
   readonly owner: Owner;
   readonly created: boolean;
   readonly context: PortContext;
-  /** The medium is not needed any more. */
+  /** Drops this log's reference to the shared storage. */
   readonly release: () => Promise<void>;
 }
 
 export class GroupLog implements LogStore {
-  readonly #parts: GroupLogContext;
-  readonly #medium: SharedStorage;
+  readonly #context: GroupLogContext;
+  readonly #storage: SharedStorage;
   readonly #owner: Owner;
-  /** The position at the opening. */
-  readonly #found: number;
-  /** An append was refused, and its caller does not know yet: so are all behind it (P2). */
-  #refusal: RslError | undefined;
-  /** It was cut since the last append. */
-  #isCut = false;
+  readonly #positionAtOpen: number;
+  /** Set until the caller learns of a rejected append. Later appends may depend on it and fail. */
+  #rejection: RslError | undefined;
+  /** True if the log was truncated since the last append. */
+  #isTruncationPending = false;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: GroupLogContext) {
-    this.#parts = parts;
-    this.#medium = parts.storage;
-    this.#owner = parts.owner;
-    this.#found = parts.owner.position;
+  constructor(context: GroupLogContext) {
+    this.#context = context;
+    this.#storage = context.storage;
+    this.#owner = context.owner;
+    this.#positionAtOpen = context.owner.position;
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    await replayOwnerRecords(this.#medium.state, this.#owner, visit);
-    return { ...this.info(), position: this.#found };
+    await replayOwnerRecords(this.#storage.state, this.#owner, visit);
+    return { ...this.info(), position: this.#positionAtOpen };
   }
 
-  append(records: readonly LogRecord[], done: Done): void {
-    if (this.#closing !== undefined) {
-      queueMicrotask(() => done(closed()));
-      return;
-    }
-    const group = this.#groupOf(records);
-    if (records.length > 0) this.#refusal ??= this.#medium.checkCapacity(group.bytes);
-    const refusal = this.#refusal;
-    if (refusal !== undefined) {
-      // It waits for its turn to be refused.
-      this.#medium.append(nothing, (error) => {
-        if (this.#refusal === refusal) this.#refusal = undefined;
-        done(error ?? refusal);
+  append(records: readonly LogRecord[], done: AppendCallback): void {
+    if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
+    const group = this.#buildGroup(records);
+    if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(group.bytes);
+    const rejection = this.#rejection;
+    if (rejection !== undefined) {
+      // Report the rejection behind a barrier, so that callbacks run in call order.
+      this.#storage.append(barrier, (error) => {
+        if (this.#rejection === rejection) this.#rejection = undefined;
+        done(error ?? rejection);
       });
       return;
     }
-    if (records.length > 0) this.#isCut = false;
+    if (records.length > 0) this.#isTruncationPending = false;
     const { pending } = this.#owner;
     pending.push(records);
-    this.#medium.append(group, (error) => {
-      const ended = pending.shift();
-      requires(() => ended === records, 'file-13 appends of a group end in call order');
+    this.#storage.append(group, (error) => {
+      const completed = pending.shift();
+      requires(() => completed === records, "file-13 a replica's appends complete in call order");
       done(error);
     });
   }
 
-  /** What follows a cut brings it along: it may know slots to be decided that were cut (P11). */
-  #groupOf(records: readonly LogRecord[]): EncodedGroup {
+  /** Stores a truncation atomically with the next append, whose decided-through may rely on it. */
+  #buildGroup(records: readonly LogRecord[]): EncodedGroup {
     const { requestedFirstSlot: slot, number } = this.#owner;
-    if (!this.#isCut || records.length === 0) return buildAppendGroup(records, number);
+    if (!this.#isTruncationPending || records.length === 0)
+      return buildAppendGroup(records, number);
     return buildAppendGroup([{ kind: 'first-slot', slot }, ...records], number);
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
-    requires(
-      () => Number.isSafeInteger(from) && Number.isSafeInteger(to),
-      'file-14 a range of slots',
-    );
-    if (this.#closing !== undefined) throw closed();
+    const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
+    requires(isRange, 'file-14 a read range has integer bounds');
+    if (this.#closing !== undefined) throw closedError();
     const { requestedFirstSlot } = this.#owner;
     if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
-    const found = this.#find(from, to, bytesMax);
-    const segments = new Set(found.map(({ segment }) => segment));
-    return withPinnedSegments([...segments], async () => {
-      const values: StoredValue[] = [];
-      for (const piece of coalesceReads(found)) values.push(...(await readChunk(piece)));
-      return values;
-    });
+    const located = this.#find(from, to, bytesMax);
+    const segments = new Set(located.map(({ segment }) => segment));
+    return withPinnedSegments([...segments], () => readValues(located));
   }
 
   #find(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
-    const { state, directory } = this.#medium;
+    const { state, directory } = this.#storage;
     const { index, lost } = this.#owner;
-    const found: LocatedValue[] = [];
+    const located: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
       const location = index.find(slot);
-      // An older vote never stands in for a lost one (S3).
+      // An older vote must never be returned in place of a lost one.
       if (lost.isDamaged(slot)) {
         const file = location === undefined ? directory : state.segmentAt(location.segment).file;
         throw new CorruptionError(file, location?.offset ?? 0, `the value of slot ${slot} is lost`);
       }
       if (location === undefined) break;
       bytes += location.length;
-      if (found.length > 0 && bytes > bytesMax) break;
-      found.push({ segment: state.segmentAt(location.segment), location });
+      if (located.length > 0 && bytes > bytesMax) break;
+      located.push({ segment: state.segmentAt(location.segment), location });
     }
-    return found;
+    return located;
   }
 
   truncate(before: Slot): void {
-    requires(() => Number.isSafeInteger(before), 'file-15 truncation is before a slot');
+    requires(() => Number.isSafeInteger(before), 'file-15 a truncation point is an integer');
     if (before <= this.#owner.requestedFirstSlot) return;
-    this.#isCut = true;
-    this.#medium.truncate(this.#owner, before);
+    this.#isTruncationPending = true;
+    this.#storage.truncate(this.#owner, before);
   }
 
-  /**
-   * Takes a new store id, durably before it resolves (S2): one record in the log says so. Appends
-   * called earlier complete first, later ones are of the new store.
-   */
+  /** Appends an owner record with a new store ID. Later appends belong to the new store. */
   async renew(): Promise<StoreId> {
-    if (this.#closing !== undefined) throw closed();
+    if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;
-    const store = generateStoreId(this.#parts.context.random);
+    const store = generateStoreId(this.#context.context.random);
     const entry = { ...owner.entry, store, copied: false };
     owner.isRenewing = true;
     try {
-      await this.#appended(buildAppendGroup([{ kind: 'owner', owner: entry }], owner.number));
+      await this.#storage.appendAsync(
+        buildAppendGroup([{ kind: 'owner', owner: entry }], owner.number),
+      );
     } finally {
       owner.isRenewing = false;
     }
@@ -157,9 +147,9 @@ export class GroupLog implements LogStore {
   }
 
   info(): LogInfo {
-    const { created } = this.#parts;
+    const { created } = this.#context;
     const { store, requestedFirstSlot, lastSlot, bytes, position, copied, lost } = this.#owner;
-    const { bytesFree, options, isOnOtherDevice } = this.#medium;
+    const { bytesFree, options, isOnOtherDevice } = this.#storage;
     return {
       store,
       created,
@@ -179,27 +169,21 @@ export class GroupLog implements LogStore {
     return this.#closing;
   }
 
-  /** Whoever opens it again finds everything that was asked for. */
+  /** Waits for pending appends and records any pending truncation, so a reopened log has both. */
   async #close(): Promise<void> {
     const owner = this.#owner;
     try {
-      await this.#appended(nothing);
+      await this.#storage.appendAsync(barrier);
       const slot = owner.requestedFirstSlot;
       if (slot > owner.firstSlot) {
-        await this.#appended(buildAppendGroup([{ kind: 'first-slot', slot }], owner.number));
+        await this.#storage.appendAsync(
+          buildAppendGroup([{ kind: 'first-slot', slot }], owner.number),
+        );
       }
     } catch {
-      // A log that has failed or is full says so to whoever appends.
+      // A failed or full log is reported through `append`, not through `close`.
     }
-    this.#medium.releaseOwner(owner);
-    await this.#parts.release();
-  }
-
-  #appended(group: ReturnType<typeof buildAppendGroup>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#medium.append(group, (error) => (error === undefined ? resolve() : reject(error)));
-    });
+    this.#storage.releaseOwner(owner);
+    await this.#context.release();
   }
 }
-
-const closed = () => new ClosedError('the log is closed; open it again');

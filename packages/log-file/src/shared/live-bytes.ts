@@ -1,7 +1,7 @@
-/** How much of each segment still counts: what of it would have to be copied to let it go. */
+/** Counts each segment's live bytes, which must be copied forward before it can be reclaimed. */
+
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();
-  /** Of all segments. */
   totalBytes = 0;
 
   bytesIn(segment: number): number {
@@ -15,8 +15,8 @@ export class LiveBytes {
 
   subtract(segment: number, bytes: number): void {
     this.totalBytes -= bytes;
-    const left = this.bytesIn(segment) - bytes;
-    if (left === 0) this.#bytes.delete(segment);
-    else this.#bytes.set(segment, left);
+    const remaining = this.bytesIn(segment) - bytes;
+    if (remaining === 0) this.#bytes.delete(segment);
+    else this.#bytes.set(segment, remaining);
   }
 }

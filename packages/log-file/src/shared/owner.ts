@@ -1,4 +1,4 @@
-/** What memory knows of one replica group in a shared log: what a LogState knows, but for files. */
+/** The in-memory state of one replica in a shared log; the counterpart of LogState. */
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
@@ -8,39 +8,39 @@ import type { LiveBytes } from './live-bytes.ts';
 import { isBefore, type LogLocation, AppendLocations } from './append-locations.ts';
 import type { OwnerEntry } from '../format/shared-record.ts';
 
-/** What a value takes when it is copied forward, but for the head of its group. */
+/** The space that a value and its record header take in the log. */
 export const recordBytesOf = ({ length }: { readonly length: number }): number =>
   recordHeaderBytes + length;
 
 export class Owner {
-  /** In record headers. */
+  /** Identifies the owner in record headers. */
   readonly number: number;
   readonly group: string;
   readonly replica: ReplicaId;
   store: StoreId;
   copied: boolean;
   position: number;
-  /** Durably; `requestedFirstSlot` is what the caller has asked for. */
+  /** The durable truncation point, which lags behind `requestedFirstSlot`. */
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly retained = new RetainedRecords();
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
-  /** Up to here the votes of former lives are decided (P11); those above are nobody's any more. */
+  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
   formerThrough: Slot = 0;
-  /** The segment of its first append; 0 if that had left when the log was opened. */
-  #since: number;
-  /** Of values in the index, as they are stored. */
+  /** The segment of the owner's first append; 0 if it was reclaimed before the log was opened. */
+  #firstSegment: number;
+  /** The stored size of the values in the index. */
   bytes = 0;
-  /** Appends that are not durable yet, in their order. */
+  /** The appends that are not yet durable, oldest first. */
   readonly pending: (readonly LogRecord[])[] = [];
-  /** A renewal is not durable yet. */
+  /** True until a renewal is durable. */
   isRenewing = false;
 
   readonly #live: LiveBytes;
-  /** What is in front is of a former life (S2). */
-  #life: LogLocation = { segment: 0, offset: 0 };
+  /** Records before this location belong to a former incarnation. */
+  #incarnationStart: LogLocation = { segment: 0, offset: 0 };
   #voteMax: Slot = 0;
   #decidedMax: Slot = 0;
 
@@ -53,11 +53,11 @@ export class Owner {
     this.position = entry.position;
     this.firstSlot = entry.firstSlot;
     this.requestedFirstSlot = entry.firstSlot;
-    this.#since = entry.position === 0 ? Number.POSITIVE_INFINITY : 0;
+    this.#firstSegment = entry.position === 0 ? Number.POSITIVE_INFINITY : 0;
     this.#live = live;
   }
 
-  /** For the carry, and with changes for a record of its own. */
+  /** The contents of an owner record for the current state. */
   get entry(): OwnerEntry {
     const { group, replica, store, firstSlot, position, copied } = this;
     return { group, replica, store, firstSlot, position, copied };
@@ -68,37 +68,37 @@ export class Owner {
     return max >= this.requestedFirstSlot ? max : 0;
   }
 
-  /** Some of its records were in segments that have left. */
+  /** True if some of the owner's appends were in segments before `oldest`. */
   hasRecordsBefore(oldest: number): boolean {
-    return this.#since < oldest;
+    return this.#firstSegment < oldest;
   }
 
-  /** An append of its own: all that copies and carries repeat. */
+  /** Records an original append, as opposed to a copy or a carry-over. */
   applyAppend({ segment, offset }: LogLocation, number: number): void {
     this.position = number;
-    this.#since = Math.min(this.#since, segment);
+    this.#firstSegment = Math.min(this.#firstSegment, segment);
     this.appendLocations.push(segment, offset);
   }
 
-  isFormerIncarnation(place: LogLocation): boolean {
-    return isBefore(place, this.#life);
+  isFormerIncarnation(location: LogLocation): boolean {
+    return isBefore(location, this.#incarnationStart);
   }
 
   isDamaged(slot: Slot): boolean {
     return slot >= this.firstSlot && this.lost.isDamaged(slot);
   }
 
-  /** True while an append that holds a value of the slot is not durable. */
+  /** True while an append with a value for this slot is not yet durable. */
   isPending(slot: Slot): boolean {
     return this.pending.some((records) => records.some((r) => isValue(r) && r.slot === slot));
   }
 
-  /** Says anew who this is. Under another name of the store, another life begins (S2). */
-  applyEntry({ store, copied, position, firstSlot }: OwnerEntry, place: LogLocation): void {
+  /** Applies an owner record. A different store ID starts a new incarnation. */
+  applyEntry({ store, copied, position, firstSlot }: OwnerEntry, location: LogLocation): void {
     if (store !== this.store) {
       this.store = store;
-      this.#life = place;
-      this.#endLife();
+      this.#incarnationStart = location;
+      this.#endIncarnation();
     }
     this.copied = copied;
     this.position = Math.max(this.position, position);
@@ -108,52 +108,52 @@ export class Owner {
   applyValue(value: SlotIndexEntry): void {
     const { slot, ballot, copied } = value;
     this.lost.markPresent(slot, ballot);
-    this.#noteSlot(slot, ballot, copied);
-    // A truncation that came later in the log has forgotten it, or it never counted.
+    this.#recordSlot(slot, ballot, copied);
+    // The slot has already been truncated.
     if (slot < this.firstSlot) return;
-    const before = this.index.find(slot);
+    const previous = this.index.find(slot);
     requires(
-      () => !copied || isSuperseded(before?.ballot, ballot) || before === undefined,
-      'file-10 what is copied forward is what counts of its slot',
+      () => !copied || isSuperseded(previous?.ballot, ballot) || previous === undefined,
+      'file-10 only the live value of a slot is copied forward',
     );
-    if (before !== undefined && before.ballot === undefined && ballot !== undefined) return;
-    if (before !== undefined) this.#left(before);
+    if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;
+    if (previous !== undefined) this.#subtractBytes(previous);
     this.index.put(value);
     this.bytes += recordBytesOf(value);
     this.#live.add(value.segment, recordBytesOf(value));
   }
 
-  /** The record is there; its value is not, unless another one stands in for it (S3). */
+  /** Applies a record whose value is lost. The slot's indexed value may replace it. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
-    this.#noteSlot(slot, ballot, copied);
+    this.#recordSlot(slot, ballot, copied);
     this.lost.markLost(slot, ballot);
-    const held = this.index.find(slot);
-    if (held !== undefined) this.lost.markPresent(slot, held.ballot);
+    const indexed = this.index.find(slot);
+    if (indexed !== undefined) this.lost.markPresent(slot, indexed.ballot);
   }
 
-  /** It was there when the log was opened. */
+  /** Records the loss of a value that was intact when the log was opened. */
   markLost(slot: Slot, ballot: Ballot | undefined, { segment, offset }: LogLocation): void {
     this.lost.markLost(slot, ballot);
-    const held = this.index.find(slot);
-    if (held === undefined || (held.segment === segment && held.offset === offset)) return;
-    this.lost.markPresent(slot, held.ballot);
+    const indexed = this.index.find(slot);
+    if (indexed === undefined || (indexed.segment === segment && indexed.offset === offset)) return;
+    this.lost.markPresent(slot, indexed.ballot);
   }
 
-  /** Slots below `before` are forgotten, durably. */
+  /** Applies a durable truncation. */
   applyTruncation(before: Slot): void {
     if (before <= this.firstSlot) return;
     this.firstSlot = before;
     this.requestedFirstSlot = Math.max(this.requestedFirstSlot, before);
-    this.index.dropBefore(before, (value) => this.#left(value));
+    this.index.dropBefore(before, (value) => this.#subtractBytes(value));
   }
 
-  #left(value: SlotIndexEntry): void {
+  #subtractBytes(value: SlotIndexEntry): void {
     this.bytes -= recordBytesOf(value);
     this.#live.subtract(value.segment, recordBytesOf(value));
   }
 
-  /** What is copied forward has raised the promise when it was appended, or is of a former life. */
-  #noteSlot(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
+  /** A copy does not raise the promise: the original did, or belongs to a former incarnation. */
+  #recordSlot(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
     if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
     else {
       this.#voteMax = Math.max(this.#voteMax, slot);
@@ -161,19 +161,19 @@ export class Owner {
     }
   }
 
-  /** Of what was stored so far only what is decided counts (S2). */
-  #endLife(): void {
+  /** Discards the promise and the undecided votes. */
+  #endIncarnation(): void {
     this.formerThrough = this.retained.decidedThrough;
     this.#voteMax = Math.min(this.#voteMax, this.formerThrough);
     this.retained.clearPromise();
     this.lost.dropVotesAbove(this.formerThrough);
-    this.index.dropVotesAbove(this.formerThrough, (value) => this.#left(value));
+    this.index.dropVotesAbove(this.formerThrough, (value) => this.#subtractBytes(value));
   }
 }
 
 const isValue = (record: LogRecord): record is Extract<LogRecord, { kind: 'vote' | 'decided' }> =>
   record.kind === 'vote' || record.kind === 'decided';
 
-/** A decided value stands for any vote, also for one that was cast in between. */
+/** A decided value supersedes any vote. A copied vote may only replace its own original. */
 const isSuperseded = (before: Ballot | undefined, by: Ballot | undefined): boolean =>
   by === undefined || (before !== undefined && sameBallot(before, by));

@@ -1,97 +1,94 @@
-/** One log for many groups: opened by the first of them, closed by the last. */
-import { InvalidOptionError } from '@rsl/core';
+/** A log that many replica groups share. The first to open it opens it, and the last closes it. */
 import type { LogStore, Port, PortContext } from '@rsl/core/protocol';
-import type { TestOverrides } from '../file-log-store.ts';
-import { type ResolvedOptions, resolveOptions, type FileLogOptions } from '../options.ts';
+import type { FileLogOptions, ResolvedOptions } from '../options.ts';
+import { checkSegmentsFit, resolveOptions } from '../options.ts';
+import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
 
-/** One more than a log of one group: copying forward must always have one to copy to. */
+/** One more than for a single replica's log, because compaction needs a segment to copy into. */
 const segmentsMin = 4;
 
-/** The log of many groups of one process, in one directory. */
+/** A log directory shared by the replica groups of one process. */
 export interface SharedFileLog {
   /**
-   * What a replica takes as its `log`: opening it opens the directory if no other replica has, and
-   * closing the last one closes that. `RSL_STORAGE_LOCKED` for a group that is open already.
+   * Returns a port to pass as a replica's `log`. The directory stays open while any such log is
+   * open. Opening rejects with `RSL_STORAGE_LOCKED` if the same group's log is already open.
    */
   group(): Port<LogStore>;
 }
 
-/** One opening of the directory, and how many logs hold it. */
-interface Hold {
+/** A reference-counted handle to the open directory. */
+interface StorageHandle {
   readonly opening: Promise<SharedStorage>;
   opened: SharedStorage | undefined;
   users: number;
 }
 
 /**
- * A log in segment files in `directory` for any number of groups, up to 4,096 in its life: one
- * lock, one writer, and one sync for whatever all of them have appended meanwhile. Each group has
- * every guarantee of a log of its own; a medium that fails, fails for all.
+ * Returns a log in `directory` for up to 4,096 replica groups over its lifetime. The groups share
+ * one lock and one writer, and their concurrent appends share one sync. Each group has the same
+ * guarantees as with `fileLog`, but a disk failure affects all of them. `storeBytesMax` must allow
+ * at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
  */
 export function sharedFileLog(directory: string, options: FileLogOptions = {}): SharedFileLog {
   return createSharedFileLog(directory, resolveSharedOptions(directory, options));
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {
-  const complete = resolveOptions(directory, options);
-  const bytesMin = segmentsMin * complete.segmentBytes;
-  if (complete.storeBytesMax < bytesMin) {
-    const wanted = `at least ${segmentsMin} segments, ${bytesMin} bytes, are needed`;
-    throw new InvalidOptionError('storeBytesMax', `${wanted}, not ${complete.storeBytesMax}`);
-  }
-  return complete;
+  const resolved = resolveOptions(directory, options);
+  checkSegmentsFit(resolved, segmentsMin);
+  return resolved;
 }
 
-/** `substitutes` is for tests. */
+/** Like `sharedFileLog`, but accepts overrides for tests. */
 export function createSharedFileLog(
   directory: string,
   options: ResolvedOptions,
-  substitutes: TestOverrides = {},
+  overrides: TestOverrides = {},
 ): SharedFileLog {
-  let hold: Hold | undefined;
-  /** Whoever comes while the last one leaves waits for that. */
+  let current: StorageHandle | undefined;
+  /** An open that arrives while the directory is closing waits for this. */
   let closed: Promise<void> = Promise.resolve();
 
-  function take(context: PortContext): Hold {
-    if (hold === undefined) {
-      const open = () => SharedStorage.open(directory, options, context, substitutes);
-      const fresh: Hold = { opening: closed.then(open), opened: undefined, users: 0 };
-      fresh.opening.then(
-        (medium) => {
-          fresh.opened = medium;
+  function acquire(context: PortContext): StorageHandle {
+    if (current === undefined) {
+      const open = () => SharedStorage.open(directory, options, context, overrides);
+      const handle: StorageHandle = { opening: closed.then(open), opened: undefined, users: 0 };
+      handle.opening.then(
+        (storage) => {
+          handle.opened = storage;
         },
-        // It fails for all who wait for it, and the next one tries again.
-        () => leave(fresh),
+        // Every current waiter gets the error, and the next open tries again.
+        () => detach(handle),
       );
-      hold = fresh;
+      current = handle;
     }
-    hold.users += 1;
-    return hold;
+    current.users += 1;
+    return current;
   }
 
-  function leave(held: Hold): void {
-    if (hold === held) hold = undefined;
+  function detach(handle: StorageHandle): void {
+    if (current === handle) current = undefined;
   }
 
-  async function release(held: Hold): Promise<void> {
-    held.users -= 1;
-    if (held.users > 0 || held.opened === undefined) return;
-    leave(held);
-    const closing = held.opened.close();
+  async function release(handle: StorageHandle): Promise<void> {
+    handle.users -= 1;
+    if (handle.users > 0 || handle.opened === undefined) return;
+    detach(handle);
+    const closing = handle.opened.close();
     closed = closing.catch(() => undefined);
     await closing;
   }
 
   async function open(context: PortContext): Promise<LogStore> {
-    const held = take(context);
+    const handle = acquire(context);
     try {
-      const medium = await held.opening;
-      const parts = { storage: medium, context, release: () => release(held) };
-      return new GroupLog({ ...parts, ...(await medium.acquireOwner(context)) });
+      const storage = await handle.opening;
+      const ownership = await storage.acquireOwner(context);
+      return new GroupLog({ storage, context, release: () => release(handle), ...ownership });
     } catch (error) {
-      await release(held);
+      await release(handle);
       throw error;
     }
   }

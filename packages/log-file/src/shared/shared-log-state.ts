@@ -1,22 +1,21 @@
-/**
- * What memory knows of a log that many replica groups share: one index for each of them, built by
- * one pass over the log when it is opened, and kept up by every write that is durable.
- */
-import type { LogRecord, Slot } from '@rsl/core/protocol';
+/** The in-memory state of a shared log, built by one recovery pass and updated on each write. */
+import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
 import { ballotOf } from '../read/log-state.ts';
+import type {
+  EncodedGroup,
+  FileRecord,
+  StoredGroupHeader,
+  StoredRecord,
+} from '../format/record.ts';
 import {
   ballotAt,
+  buildAppendGroup,
   decodeRecord,
   forEachRecord,
-  type EncodedGroup,
-  type FileRecord,
-  buildAppendGroup,
   isSlotRecord,
   leaseKind,
-  type StoredGroupHeader,
-  type StoredRecord,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { LiveBytes } from './live-bytes.ts';
@@ -29,20 +28,20 @@ import {
   ownerKind,
 } from '../format/shared-record.ts';
 
-/** New first slots that one group says: they fit in a block. */
-const newsMax = 120;
+/** This many first-slot records fit in one block. */
+const truncationsPerGroupMax = 120;
 
 export class SharedLogState extends SegmentCatalog {
-  /** Of a group's header: each owner has its own. */
+  /** Always 1 in group headers, because each owner has its own first slot. */
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, Owner>();
   readonly live = new LiveBytes();
-  /** Segments with lost values that nobody has noted elsewhere yet (S3). */
+  /** Segments whose lost values have not been recorded in a newer segment yet. */
   readonly segmentsWithLostValues = new Set<number>();
-  /** What the newest segment begins with. */
+  /** The size of the newest carry-over group. */
   carryOverBytes = 0;
-  /** Whose first slot is not durable yet. */
-  readonly #unsaid = new Set<Owner>();
+  /** The owners whose latest truncation is not yet durable. */
+  readonly #pendingTruncations = new Set<Owner>();
 
   ownerOf(group: string): Owner | undefined {
     for (const owner of this.owners.values()) if (owner.group === group) return owner;
@@ -53,7 +52,7 @@ export class SharedLogState extends SegmentCatalog {
     return Math.max(0, ...this.owners.keys()) + 1;
   }
 
-  /** It is there as long as something in it counts. */
+  /** The segment must exist, which holds as long as it has live values. */
   segmentAt(sequence: number): Segment {
     const [oldest] = this.segments;
     return this.segments[sequence - (oldest as Segment).sequence] as Segment;
@@ -61,7 +60,7 @@ export class SharedLogState extends SegmentCatalog {
 
   truncate(owner: Owner, before: Slot): void {
     owner.requestedFirstSlot = before;
-    this.#unsaid.add(owner);
+    this.#pendingTruncations.add(owner);
   }
 
   oldestNeededSegment(): number {
@@ -85,19 +84,17 @@ export class SharedLogState extends SegmentCatalog {
   }
 
   buildTruncationGroup(): EncodedGroup | undefined {
-    if (this.#unsaid.size === 0) return undefined;
-    const owners = [...this.#unsaid].slice(0, newsMax);
-    const records = owners.map((owner): FileRecord => {
-      return { kind: 'first-slot', slot: owner.requestedFirstSlot };
-    });
-    return buildAppendGroup(
-      records,
-      owners.map(({ number }) => number),
+    if (this.#pendingTruncations.size === 0) return undefined;
+    const owners = [...this.#pendingTruncations].slice(0, truncationsPerGroupMax);
+    const records = owners.map(
+      ({ requestedFirstSlot: slot }): FileRecord => ({ kind: 'first-slot', slot }),
     );
+    const numbers = owners.map(({ number }) => number);
+    return buildAppendGroup(records, numbers);
   }
 
   hasPendingTruncation(): boolean {
-    return this.#unsaid.size > 0;
+    return this.#pendingTruncations.size > 0;
   }
 
   applyGroup(
@@ -107,21 +104,21 @@ export class SharedLogState extends SegmentCatalog {
     header: StoredGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
-    // Later segments repeat what the ones before them have said already.
+    // The carry-over of a later segment only repeats records that were already applied.
     const isRepeated = header.isCarryOver && segment !== this.segments[0];
-    const sound =
+    const isValid =
       isRepeated ||
       forEachRecord(memory, at, header, (record) => {
         const isLost = lost?.has(record.at) ?? false;
-        return this.#take(segment, record, memory, at, header, isLost);
+        return this.#applyRecord(segment, record, memory, at, header, isLost);
       });
     if (header.isCarryOver) this.carryOverBytes = header.length;
     this.nextGroupNumber = header.number + 1;
     segment.end = header.offset + header.length;
-    return sound;
+    return isValid;
   }
 
-  #take(
+  #applyRecord(
     segment: Segment,
     record: StoredRecord,
     memory: ByteView,
@@ -130,7 +127,7 @@ export class SharedLogState extends SegmentCatalog {
     isLost: boolean,
   ): boolean {
     const { kind, slot, copied } = record;
-    if (kind === ownerKind) return this.#takeOwner(segment, record, memory, header);
+    if (kind === ownerKind) return this.#applyOwnerRecord(segment, record, memory, header);
     const owner = this.owners.get(record.owner);
     if (owner === undefined) return false;
     if (kind <= leaseKind && !header.isCarryOver && !copied) {
@@ -138,7 +135,7 @@ export class SharedLogState extends SegmentCatalog {
     }
     if (isSlotRecord(record)) {
       const ballot = ballotOf(record, memory);
-      if (isLost) this.#lose(segment, owner, slot, ballot, copied);
+      if (isLost) this.#applyLostValue(segment, owner, slot, ballot, copied);
       else {
         const { length, checksum } = record;
         const offset = header.offset + record.valueAt - at;
@@ -147,15 +144,16 @@ export class SharedLogState extends SegmentCatalog {
       }
     } else if (kind === firstSlotKind) {
       owner.applyTruncation(slot);
-      if (owner.firstSlot >= owner.requestedFirstSlot) this.#unsaid.delete(owner);
+      if (owner.firstSlot >= owner.requestedFirstSlot) this.#pendingTruncations.delete(owner);
     } else if (kind === lostVoteKind) {
-      this.#lose(segment, owner, slot, ballotAt(memory.view, record.at), true);
-    } else if (kind === lostDecidedKind) this.#lose(segment, owner, slot, undefined, true);
-    else return takeControl(owner, decodeRecord(memory, record));
+      this.#applyLostValue(segment, owner, slot, ballotAt(memory.view, record.at), true);
+    } else if (kind === lostDecidedKind)
+      this.#applyLostValue(segment, owner, slot, undefined, true);
+    else return applyControlRecord(owner, decodeRecord(memory, record));
     return true;
   }
 
-  #takeOwner(
+  #applyOwnerRecord(
     { sequence }: Segment,
     { owner: number, valueAt, length }: StoredRecord,
     memory: ByteView,
@@ -163,19 +161,19 @@ export class SharedLogState extends SegmentCatalog {
   ): boolean {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
     if (entry === undefined) return false;
-    const known = this.owners.get(number);
-    if (known !== undefined) {
-      if (known.group !== entry.group || known.replica !== entry.replica) return false;
-      known.applyEntry(entry, { segment: sequence, offset });
+    const existing = this.owners.get(number);
+    if (existing !== undefined) {
+      if (existing.group !== entry.group || existing.replica !== entry.replica) return false;
+      existing.applyEntry(entry, { segment: sequence, offset });
     } else this.owners.set(number, new Owner(number, entry, this.live));
     return true;
   }
 
-  #lose(
+  #applyLostValue(
     { sequence }: Segment,
     owner: Owner,
     slot: Slot,
-    ballot: ReturnType<typeof ballotOf>,
+    ballot: Ballot | undefined,
     copied: boolean,
   ): void {
     owner.applyLostValue(slot, ballot, copied);
@@ -183,7 +181,7 @@ export class SharedLogState extends SegmentCatalog {
   }
 }
 
-function takeControl(owner: Owner, record: LogRecord | undefined): boolean {
+function applyControlRecord(owner: Owner, record: LogRecord | undefined): boolean {
   if (record !== undefined) owner.retained.apply(record);
   return record !== undefined;
 }

@@ -1,18 +1,11 @@
-/** The files of a shared log while it is open: whose records are in it, and who may append. */
+/** The open files of a shared log. Registers owners, and admits appends while there is space. */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
-import { prepareDirectory, toStorageError } from '../format/directory.ts';
-import type { TestOverrides } from '../file-log-store.ts';
-import { groupBytesMax } from '../write/errors.ts';
-import { createFileSystem } from '../format/file-system.ts';
-import { lockDirectory } from '@rsl/storage/directory-lock';
+import { diskFullAdvice, groupBytesMax } from '../write/errors.ts';
 import { generateStoreId } from '@rsl/storage';
-import {
-  closeLogComponents,
-  openLogComponents,
-  type LogComponents,
-} from '../write/log-components.ts';
+import type { LogComponents, TestOverrides } from '../write/log-components.ts';
+import { closeLogComponents, lockAndOpen, openLogComponents } from '../write/log-components.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { type EncodedGroup, type FileRecord, buildAppendGroup } from '../format/record.ts';
 import { planRenewal } from '../write/renewal.ts';
@@ -21,163 +14,156 @@ import type { Owner } from './owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** Each segment repeats what must outlive older ones, about a kilobyte for each group. */
+/** Bounds the carry-over at the start of each segment, about 1 KiB per replica group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
   readonly directory: string;
   readonly options: ResolvedOptions;
   readonly state: SharedLogState;
-  readonly #parts: LogComponents<SharedLogState>;
-  readonly #copying: CopyForward;
-  readonly #taken = new Set<string>();
+  readonly #components: LogComponents<SharedLogState>;
+  readonly #copyForward: CopyForward;
+  readonly #openGroups = new Set<string>();
   #nextOwner: number;
-  #creating = 0;
+  #pendingOwners = 0;
 
-  private constructor(
-    parts: LogComponents<SharedLogState>,
-    options: ResolvedOptions,
-    look: { run(this: void): void },
-  ) {
-    const { state, groupSync, context } = parts;
-    this.directory = parts.directory;
+  private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
+    const { state, groupSync, context } = components;
+    this.directory = components.directory;
     this.options = options;
     this.state = state;
-    this.#parts = parts;
+    this.#components = components;
     this.#nextOwner = state.nextOwnerNumber;
-    this.#copying = new CopyForward({
+    this.#copyForward = new CopyForward({
       state,
       groupSync,
       logger: context.logger,
       segmentBytes: options.segmentBytes,
       isLowOnSpace: () => this.#freeBytes() < 2 * options.segmentBytes,
     });
-    look.run = () => this.#copying.startIfDue();
   }
 
-  static async open(
+  static open(
     directory: string,
     options: ResolvedOptions,
     context: PortContext,
-    { files: given, writer }: TestOverrides = {},
+    overrides: TestOverrides = {},
   ): Promise<SharedStorage> {
-    const files = given ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
-    prepareDirectory(directory, files);
-    const lock = await lockDirectory(directory);
-    const look = { run: () => {} };
-    try {
-      const parts = await openLogComponents({
-        directory,
-        // One group's haste stops nobody: what waits is bounded where it is appended.
+    return lockAndOpen(directory, options, overrides, async (locked) => {
+      let storage: SharedStorage | undefined;
+      const components = await openLogComponents({
+        ...locked,
+        // `checkCapacity` enforces the limit instead, so that one busy group cannot stop the log.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
-        files,
-        lock,
-        writer,
         createState: (store: StoreId) => new SharedLogState(store),
-        onWritten: () => look.run(),
+        onWritten: () => {
+          if (storage !== undefined) storage.#copyForward.startIfDue();
+        },
       });
-      const medium = new SharedStorage(parts, options, look);
-      await medium.#noteCopied().catch(async (error: unknown) => {
-        await closeLogComponents(medium.#parts);
+      storage = new SharedStorage(components, options);
+      await storage.#recordCopyStatus().catch(async (error: unknown) => {
+        await closeLogComponents(components);
         throw error;
       });
-      return medium;
-    } catch (error) {
-      await lock.release();
-      throw toStorageError(directory, error);
-    }
+      return storage;
+    });
   }
 
-  /** Of the files; whether they were copied since a group's store was made, its owner knows. */
+  /** Applies to the whole directory. Copied files are tracked per owner instead. */
   get isOnOtherDevice(): boolean {
-    return this.#parts.copied === 'device';
+    return this.#components.copied === 'device';
   }
 
-  /** Who has its records under this name; drawn and durable if nobody has (S8). */
-  async acquireOwner(
-    context: PortContext,
-  ): Promise<{ readonly owner: Owner; readonly created: boolean }> {
+  /** Claims the group's owner for one open log, durably creating it on first use. */
+  async acquireOwner(context: PortContext): Promise<{ owner: Owner; created: boolean }> {
     const { group, self } = context;
-    if (this.#taken.has(group)) throw inUse(this.directory, group);
-    this.#taken.add(group);
+    if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
+    this.#openGroups.add(group);
     try {
-      const known = this.state.ownerOf(group);
-      if (known === undefined) return { owner: await this.#create(context), created: true };
-      if (known.replica !== self) throw isOfOther(this.directory, known, self);
-      return { owner: known, created: false };
+      const existing = this.state.ownerOf(group);
+      if (existing === undefined) return { owner: await this.#createOwner(context), created: true };
+      if (existing.replica !== self) throw wrongReplicaError(this.directory, existing, self);
+      return { owner: existing, created: false };
     } catch (error) {
-      this.#taken.delete(group);
+      this.#openGroups.delete(group);
       throw error;
     }
   }
 
   releaseOwner({ group }: Owner): void {
-    this.#taken.delete(group);
+    this.#openGroups.delete(group);
   }
 
   append(group: EncodedGroup, done: (error?: RslError) => void): void {
-    this.#copying.noteActivity();
-    this.#parts.groupSync.append(group, done);
+    this.#copyForward.noteActivity();
+    this.#components.groupSync.append(group, done);
   }
 
-  /** There is no room for another append of this size (S5): what copying forward needs is kept. */
+  appendAsync(group: EncodedGroup): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+    });
+  }
+
+  /** Returns an error if an append of this size must be rejected. Reserves space for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
     const { segmentBytes, waitingBytesMax } = this.options;
-    const { groupSync, pool } = this.#parts;
+    const { groupSync, pool } = this.#components;
     const { waitingBytes, failure } = groupSync;
     if (failure !== undefined) return undefined;
     if (bytes > groupBytesMax) {
-      return this.#full(`an append of ${bytes} bytes is larger than ${groupBytesMax}`);
+      return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${groupBytesMax}`);
     }
     if (waitingBytes + bytes > waitingBytesMax) {
-      return this.#full(`${waitingBytes} bytes wait, and ${bytes} more exceed waitingBytesMax`);
+      return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
     }
-    // The usual case, without looking at every segment: the one that is ready is kept.
+    // Fast path that avoids summing all segments: the spare serves as the reserve.
     if (pool.hasSpare && groupSync.segmentFreeBytes >= bytes) return undefined;
     const freeBytes = this.#freeBytes();
     if (freeBytes - bytes >= segmentBytes) return undefined;
-    this.#copying.startIfDue();
-    return this.#full(`${freeBytes} bytes are left, and a segment of them is for copying forward`);
+    this.#copyForward.startIfDue();
+    return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
   }
 
   truncate(owner: Owner, before: number): void {
     this.state.truncate(owner, before);
-    this.#copying.noteActivity();
-    this.#parts.groupSync.onTruncate();
+    this.#copyForward.noteActivity();
+    this.#components.groupSync.onTruncate();
   }
 
-  /** For one more append of any group. */
+  /** The space available for appends, shared by all groups. */
   get bytesFree(): number {
-    this.#parts.diskMonitor.pollIfDue();
-    this.#copying.noteActivity();
-    this.#copying.startIfDue();
-    // Each replica bounds what it lets wait, and knows nothing of the others: they all hold on
-    // before it is too much for the log, which would refuse, and so stop, every one of them.
-    if (this.#parts.groupSync.waitingBytes > this.options.waitingBytesMax / 2) return 0;
+    this.#components.diskMonitor.pollIfDue();
+    this.#copyForward.noteActivity();
+    this.#copyForward.startIfDue();
+    // Each replica limits only its own pending bytes. Reporting no space makes them all back off
+    // before their total reaches the limit, where rejected appends would stop them.
+    if (this.#components.groupSync.waitingBytes > this.options.waitingBytesMax / 2) return 0;
     return Math.max(0, this.#freeBytes() - this.options.segmentBytes);
   }
 
   async close(): Promise<void> {
-    await this.#copying.stop();
-    await this.#parts.groupSync.drain();
+    await this.#copyForward.stop();
+    await this.#components.groupSync.drain();
     try {
-      await closeLogComponents(this.#parts);
+      await closeLogComponents(this.#components);
     } finally {
-      await this.#parts.lock.release();
+      await this.#components.lock.release();
     }
   }
 
-  /** What is allocated already, and whole segments of what the medium and the user leave. */
+  /** Unused preallocated space, plus the whole segments that fit the disk and `storeBytesMax`. */
   #freeBytes(): number {
-    const { options, pool, diskMonitor, groupSync } = this.#parts;
-    const canBeTaken = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
-    const segments = canBeTaken - (canBeTaken % options.segmentBytes);
-    return groupSync.segmentFreeBytes + pool.bytesUsed + segments;
+    const { options, pool, diskMonitor, groupSync } = this.#components;
+    const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
+    const allocatable = available - (available % options.segmentBytes);
+    return groupSync.segmentFreeBytes + pool.bytesUsed + allocatable;
   }
 
-  async #create({ group, self, random }: PortContext): Promise<Owner> {
-    if (this.state.owners.size + this.#creating >= groupsMax) throw tooMany(this.directory);
+  async #createOwner({ group, self, random }: PortContext): Promise<Owner> {
+    if (this.state.owners.size + this.#pendingOwners >= groupsMax)
+      throw tooManyGroupsError(this.directory);
     const number = this.#nextOwner++;
     const entry: OwnerEntry = {
       group,
@@ -187,27 +173,27 @@ export class SharedStorage {
       position: 0,
       copied: false,
     };
-    this.#creating += 1;
+    this.#pendingOwners += 1;
     try {
-      await this.#say([{ number, entry }]);
+      await this.#appendOwners([{ number, entry }]);
     } finally {
-      this.#creating -= 1;
+      this.#pendingOwners -= 1;
     }
     const owner = this.state.owners.get(number);
-    ensures(() => owner !== undefined, 'file-12 a store that was made is known');
+    ensures(() => owner !== undefined, 'file-12 a created owner is registered');
     return owner as Owner;
   }
 
   /**
-   * Files that were copied are so for each group until its store is renewed, however often they
-   * are opened; so each is told durably, and then the files begin another life (S2a).
+   * A copy must be reported to each group until that group renews its store, across restarts. So
+   * this sets a durable flag on every owner, then renews the log so the copy is detected only once.
    */
-  async #noteCopied(): Promise<void> {
-    const { copied, options, groupSync, directory, context, state } = this.#parts;
+  async #recordCopyStatus(): Promise<void> {
+    const { copied, options, groupSync, directory, context, state } = this.#components;
     if (copied !== 'files' && !options.moved) return;
     const isCopied = copied === 'files';
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
-    await this.#say(
+    await this.#appendOwners(
       owners.map(({ number, entry }) => ({ number, entry: { ...entry, copied: isCopied } })),
     );
     if (!isCopied) return;
@@ -219,37 +205,34 @@ export class SharedStorage {
     });
   }
 
-  /** Durably, in one append. */
-  #say(entries: readonly { readonly number: number; readonly entry: OwnerEntry }[]): Promise<void> {
-    const group = buildAppendGroup(
-      entries.map(({ entry }): FileRecord => ({ kind: 'owner', owner: entry })),
-      entries.map(({ number }) => number),
-    );
-    return new Promise((resolve, reject) => {
-      this.append(group, (error) => (error === undefined ? resolve() : reject(error)));
-    });
+  /** Appends owner records atomically. */
+  #appendOwners(
+    entries: readonly { readonly number: number; readonly entry: OwnerEntry }[],
+  ): Promise<void> {
+    const records = entries.map(({ entry }): FileRecord => ({ kind: 'owner', owner: entry }));
+    const numbers = entries.map(({ number }) => number);
+    return this.appendAsync(buildAppendGroup(records, numbers));
   }
 
-  #full(why: string): RslError {
-    const advice = 'make room on the medium, raise storeBytesMax, or truncate the log';
-    return new StorageError('RSL_STORAGE_FULL', `${this.directory}: ${why}; ${advice}`);
+  #fullError(reason: string): RslError {
+    return new StorageError('RSL_STORAGE_FULL', `${this.directory}: ${reason}; ${diskFullAdvice}`);
   }
 }
 
-function tooMany(directory: string): RslError {
-  const what = `${directory} has the logs of ${groupsMax} groups, and takes no more`;
-  const cause = new OverloadedError('groupsMax', what);
-  return new StorageError('RSL_STORAGE_FULL', `${what}; use another directory`, { cause });
+function tooManyGroupsError(directory: string): RslError {
+  const problem = `${directory} already holds the maximum of ${groupsMax} groups`;
+  const cause = new OverloadedError('groupsMax', problem);
+  return new StorageError('RSL_STORAGE_FULL', `${problem}; use another directory`, { cause });
 }
 
-function inUse(directory: string, group: string): RslError {
-  const what = `the log of ${JSON.stringify(group)} is open in this process`;
+function alreadyOpenError(directory: string, group: string): RslError {
+  const problem = `the log of ${JSON.stringify(group)} is already open in this process`;
   const advice = 'close it, or use another directory';
-  return new StorageError('RSL_STORAGE_LOCKED', `${directory}: ${what}; ${advice}`);
+  return new StorageError('RSL_STORAGE_LOCKED', `${directory}: ${problem}; ${advice}`);
 }
 
-function isOfOther(directory: string, { group, replica }: Owner, self: number): RslError {
-  const whose = `the log of ${JSON.stringify(group)} belongs to replica ${replica}, not ${self}`;
+function wrongReplicaError(directory: string, { group, replica }: Owner, self: number): RslError {
+  const problem = `the log of ${JSON.stringify(group)} belongs to replica ${replica}, not ${self}`;
   const advice = 'give each replica its own directory';
-  return new StorageError('RSL_WRONG_STORE', `${directory}: ${whose}; ${advice}`);
+  return new StorageError('RSL_WRONG_STORE', `${directory}: ${problem}; ${advice}`);
 }

@@ -1,4 +1,4 @@
-/** Making a store where none is: its name, its first segment, and then its identity (S8). */
+/** Creates a new store in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
@@ -6,9 +6,11 @@ import type { PortContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId, unknownOrigin } from '@rsl/storage';
 import {
   type DirectoryListing,
+  createIdentity,
   draftFile,
   encodeIdentity,
   identityFile,
+  replaceFile,
   segmentFile,
   spareFile,
 } from '../format/directory.ts';
@@ -22,8 +24,8 @@ export interface SegmentSizes {
 }
 
 /**
- * The identity comes last: while it is missing nothing was ever stored, and once it is there a
- * segment that is missing was lost (S6).
+ * Writes the identity last. A missing identity therefore means that nothing was ever stored, and
+ * once it exists, a missing segment means data loss.
  */
 export async function createStore(
   directory: string,
@@ -34,9 +36,9 @@ export async function createStore(
   const store = generateStoreId(context.random);
   const spare = spareFile(directory, 1);
   const { segmentBytes, writeBytesMax } = sizes;
-  const [first, bytes] = [draftFile(directory, 1), segmentBytes];
-  const prepare: FileTask = { kind: 'prepare', draft: first, file: spare, bytes };
-  // A step for each turn: other groups on this thread would lose their leaders meanwhile.
+  const draft = draftFile(directory, 1);
+  const prepare: FileTask = { kind: 'prepare', draft, file: spare, bytes: segmentBytes };
+  // Yield between steps, or other replica groups on this thread could hit their election timeouts.
   for (const _ of taskSteps(files, prepare)) await nextTurn();
   const header = encodeSegmentHeader({
     sequence: 1,
@@ -49,42 +51,34 @@ export async function createStore(
     origin: unknownOrigin,
   });
   runTask(files, { kind: 'activate', spare, file: segmentFile(directory, 1), header });
-  const draft = draftFile(directory, 0);
-  runTask(files, { kind: 'write', file: draft, bytes: encodeIdentity(context, store, []) });
-  runTask(files, { kind: 'rename', from: draft, to: identityFile(directory) });
+  replaceFile(files, identityFile(directory), encodeIdentity(createIdentity(context, store)));
   return store;
 }
 
-/** Only what a crash in the middle of `createStore` leaves is removed: an empty first segment. */
+/** Deletes what a crash in `createStore` can leave. Throws if any segment may hold data. */
 export function removeUnfinishedStore(
   directory: string,
-  contents: DirectoryListing,
+  listing: DirectoryListing,
   files: FileSystem,
 ): void {
-  for (const sequence of contents.segments) {
-    const file = segmentFile(directory, sequence);
-    if (sequence !== 1 || !isEmptySegment(file)) {
-      throw new CorruptionError(
-        `${directory}/identity`,
-        0,
-        'it is missing, but there are segments',
-      );
-    }
+  for (const sequence of listing.segments) {
+    if (sequence === 1 && isEmptySegment(segmentFile(directory, sequence))) continue;
+    throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   }
-  for (const file of contents.spares) files.remove(file);
-  for (const sequence of contents.segments) files.remove(segmentFile(directory, sequence));
+  for (const file of listing.spares) files.remove(file);
+  for (const sequence of listing.segments) files.remove(segmentFile(directory, sequence));
   files.syncDirectory(directory);
 }
 
 export function isEmptySegment(file: string): boolean {
   const fd = fs.openSync(file, 'r');
   try {
-    const piece = Buffer.alloc(1024 * 1024);
-    for (let at = blockBytes; ; ) {
-      const length = fs.readSync(fd, piece, 0, piece.length, at);
+    const chunk = Buffer.alloc(1024 * 1024);
+    for (let offset = blockBytes; ; ) {
+      const length = fs.readSync(fd, chunk, 0, chunk.length, offset);
       if (length === 0) return true;
-      if (piece.subarray(0, length).some((byte) => byte !== 0)) return false;
-      at += length;
+      if (chunk.subarray(0, length).some((byte) => byte !== 0)) return false;
+      offset += length;
     }
   } finally {
     fs.closeSync(fd);

@@ -1,3 +1,4 @@
+/** Tests that the log notices when its active segment file disappears. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
@@ -13,29 +14,29 @@ import {
 import { testClock } from '../../test/records.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 
-test('a file that is not written to any more may go while it is looked for', async () => {
-  // The question about a segment is under way while the next one is begun, and that one leaves.
+test('ignores a missing file that is no longer the active segment', async () => {
+  // The log rotates and deletes the old segment while the check for that segment is in flight.
   const directory = createTempDirectory();
   const current = path.join(directory, 'current');
   fs.writeFileSync(current, '');
   const files = [{ file: path.join(directory, 'gone'), inode: 1 }];
-  let answers = 0;
+  let polls = 0;
   const problems: Error[] = [];
-  const medium = new DiskMonitor({
+  const monitor = new DiskMonitor({
     directory,
     clock: testClock,
     activeFile: () => files.shift() ?? { file: current, inode: fs.statSync(current).ino },
     drafts: () => [],
-    onPolled: () => (answers += 1),
+    onPolled: () => (polls += 1),
     onFileMissing: (cause) => problems.push(cause),
   });
-  medium.poll();
-  await eventually(() => answers === 1);
+  monitor.poll();
+  await eventually(() => polls === 1);
   expect(files).toEqual([]);
   expect(problems).toEqual([]);
 });
 
-for (const [what, act] of [
+for (const [change, act] of [
   ['removed', (directory: string) => fs.rmSync(directory, { recursive: true })],
   ['moved', (directory: string) => fs.renameSync(directory, `${createTempDirectory()}/elsewhere`)],
   [
@@ -47,8 +48,8 @@ for (const [what, act] of [
     },
   ],
 ] as const) {
-  test(`a directory that is ${what} while the log is open: it stops, and says so`, async () => {
-    // What is written goes to a file that the next start would not find.
+  test(`stops the log if its files are ${change} while it is open`, async () => {
+    // Further appends would go to a file that the next start cannot find.
     const directory = createTempDirectory();
     let nowMs = 0;
     const log = await openFileLog(
@@ -69,7 +70,7 @@ for (const [what, act] of [
     });
     expect(failure).toMatchObject({
       code: 'RSL_STORAGE_FAILED',
-      message: expect.stringMatching(/was removed or moved/),
+      message: expect.stringMatching(/was deleted or moved/),
     });
     await expect(append(log, [])).rejects.toBe(failure);
     await log.close();

@@ -1,7 +1,4 @@
-/**
- * What the medium says, asked now and then and never on the way of an append: how much room it has
- * (S5), and whether the file that is written to can still be found under its name.
- */
+/** Polls the free disk space and checks that the active segment still exists, off the hot path. */
 import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
@@ -15,89 +12,86 @@ export interface ActiveFile {
 export interface DiskMonitorOptions {
   readonly directory: string;
   readonly clock: Clock;
-  /** Which file is written to now. */
   activeFile(this: void): ActiveFile;
-  /** Files that are being made: all of one is `taken` when it is whole, and nothing before. */
+  /** The files being preallocated. Each is reported to `recordAllocation` only once complete. */
   drafts(this: void): readonly string[];
-  /** After each answer. */
   onPolled(this: void): void;
-  /** What is written would be found by nobody. */
+  /** The active file was deleted or replaced, so further appends would be lost. */
   onFileMissing(this: void, cause: NodeJS.ErrnoException): void;
 }
 
 export class DiskMonitor {
   readonly #options: DiskMonitorOptions;
   #freeBytes: number;
-  #askedAtMs: number;
-  #asking = false;
-  /** What was taken since the last question. */
-  #takenBytes = 0;
+  #polledAtMs: number;
+  #isPolling = false;
+  /** Allocations that `#freeBytes` does not reflect yet. */
+  #allocatedBytes = 0;
   #closed = false;
 
   constructor(options: DiskMonitorOptions) {
     this.#options = options;
-    this.#askedAtMs = options.clock.nowMs();
-    this.#freeBytes = freeOf(fs.statfsSync(options.directory));
+    this.#polledAtMs = options.clock.nowMs();
+    this.#freeBytes = freeBytesOf(fs.statfsSync(options.directory));
   }
 
   get freeBytes(): number {
-    return Math.max(0, this.#freeBytes - this.#takenBytes);
+    return Math.max(0, this.#freeBytes - this.#allocatedBytes);
   }
 
-  /** So many bytes of it have been allocated, as the next answer will say. */
+  /** Deducts `bytes` from the free space until the next poll accounts for them. */
   recordAllocation(bytes: number): void {
-    this.#takenBytes += bytes;
+    this.#allocatedBytes += bytes;
   }
 
-  /** Asks again when the last answer is old. */
   pollIfDue(): void {
-    if (this.#options.clock.nowMs() - this.#askedAtMs >= diskPollIntervalMs) this.poll();
+    if (this.#options.clock.nowMs() - this.#polledAtMs >= diskPollIntervalMs) this.poll();
   }
 
   poll(): void {
-    if (this.#asking || this.#closed) return;
-    this.#asking = true;
-    this.#askedAtMs = this.#options.clock.nowMs();
-    void this.#ask().finally(() => {
-      this.#asking = false;
+    if (this.#isPolling || this.#closed) return;
+    this.#isPolling = true;
+    this.#polledAtMs = this.#options.clock.nowMs();
+    void this.#refresh().finally(() => {
+      this.#isPolling = false;
       if (!this.#closed) this.#options.onPolled();
     });
   }
 
-  async #ask(): Promise<void> {
-    const takenBytes = this.#takenBytes;
+  async #refresh(): Promise<void> {
+    const allocatedBefore = this.#allocatedBytes;
     try {
       const drafts = this.#options.drafts();
-      // First, as they grow: so it is never more than what the answer lacks for them.
+      // Drafts grow, so measure them first, to avoid adding back more than statfs deducted.
       const draftBytes = drafts.length === 0 ? 0 : await allocatedBytesOf(drafts);
-      const freeBytes = freeOf(await fs.promises.statfs(this.#options.directory));
-      // One that has failed meanwhile was removed.
-      const areThere = drafts.every((draft) => this.#options.drafts().includes(draft));
-      // What was allocated while the question was under way is in the answer, or is not.
-      if (this.#takenBytes === takenBytes) {
-        this.#freeBytes = freeBytes + (areThere ? draftBytes : 0);
-        this.#takenBytes = 0;
+      const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
+      // A draft that failed in the meantime was deleted, so its size must not be added back.
+      const draftsExist = drafts.every((draft) => this.#options.drafts().includes(draft));
+      // Discard the result if an allocation completed during the poll: it may or may not count.
+      if (this.#allocatedBytes === allocatedBefore) {
+        this.#freeBytes = freeBytes + (draftsExist ? draftBytes : 0);
+        this.#allocatedBytes = 0;
       }
     } catch {
-      // Whether the directory is there is asked next; anything else is for a write to find out.
+      // A missing directory is detected below. The next write reports any other problem.
     }
-    await this.#lookForFile();
+    await this.#checkActiveFile();
   }
 
-  async #lookForFile(): Promise<void> {
+  async #checkActiveFile(): Promise<void> {
     const { activeFile, onFileMissing } = this.#options;
     const { file, inode } = activeFile();
     let problem: Error | undefined;
     try {
       const { ino } = await fs.promises.stat(file);
-      if (ino !== inode) problem = new Error('another file has its name');
+      if (ino !== inode) problem = new Error('replaced by another file');
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'ENOTDIR') problem = error as Error;
     }
-    // One that is not written to any more may go.
-    if (problem !== undefined && activeFile().file === file && !this.#closed)
-      onFileMissing(problem);
+    // The segment may have been rotated out and reclaimed in the meantime.
+    const isStillActive = problem !== undefined && activeFile().file === file;
+    if (problem && isStillActive && !this.#closed) onFileMissing(problem);
   }
 
   close(): void {
@@ -105,12 +99,12 @@ export class DiskMonitor {
   }
 }
 
-/** Nothing for one that is not there. */
+/** A missing file counts as 0. */
 async function allocatedBytesOf(files: readonly string[]): Promise<number> {
   const all = await Promise.all(files.map((file) => fs.promises.stat(file).catch(() => undefined)));
-  return all.reduce((sum, one) => sum + Math.min(512 * (one?.blocks ?? 0), one?.size ?? 0), 0);
+  return all.reduce((sum, stat) => sum + Math.min(512 * (stat?.blocks ?? 0), stat?.size ?? 0), 0);
 }
 
-/** Some file systems do not say. */
-const freeOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
+/** A file system that does not report its size counts as unlimited. */
+const freeBytesOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
   blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;

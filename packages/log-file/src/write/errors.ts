@@ -1,45 +1,40 @@
-/** Why a log has stopped writing, in words that say what to do (S4). */
-import { OverloadedError, type RslError, StorageError } from '@rsl/core';
+/** Errors of the write path. A failed write is never retried, so most of these stop the log. */
+import { ClosedError, OverloadedError, type RslError, StorageError } from '@rsl/core';
 import type { WriteBuffer } from './write-buffer.ts';
 
-/** One append, or one value, cannot be larger. */
+/** The size limit for a single append. */
 export const groupBytesMax = 128 * 1024 * 1024;
 
-const whatNow = 'nothing more is written; repair the medium, then start again';
+export const diskFullAdvice = 'free up disk space, raise storeBytesMax, or truncate the log';
 
-export function writeFailedError(batch: WriteBuffer, cause: NodeJS.ErrnoException): RslError {
-  const where = `${batch.segment.file}, byte ${batch.start}`;
-  return new StorageError('RSL_STORAGE_FAILED', `${where}: ${cause.message}; ${whatNow}`, {
-    cause,
-  });
+function logStoppedError(problem: string, cause: Error): RslError {
+  const advice = 'the log has stopped; repair the disk, then restart';
+  return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 
-export function fileOperationError(directory: string, cause: NodeJS.ErrnoException): RslError {
-  const what = `${directory}: ${cause.message}; ${whatNow}`;
-  return new StorageError('RSL_STORAGE_FAILED', what, { cause });
-}
+export const writeFailedError = ({ segment, start }: WriteBuffer, cause: Error): RslError =>
+  logStoppedError(`${segment.file}, byte ${start}: ${cause.message}`, cause);
 
-/** Nothing of the append was written, and the log goes on (S5). */
-export function diskFullError(directory: string, cause: NodeJS.ErrnoException): RslError {
-  const what = `${directory}: no room for the next segment (${cause.message})`;
-  const advice = 'make room on the medium, raise storeBytesMax, or truncate the log';
-  return new StorageError('RSL_STORAGE_FULL', `${what}; ${advice}`, { cause });
-}
+export const fileOperationError = (directory: string, cause: Error): RslError =>
+  logStoppedError(`${directory}: ${cause.message}`, cause);
 
-export function fileMissingError(file: string, cause: NodeJS.ErrnoException): RslError {
-  const what = `${file} was removed or moved while it was written to (${cause.message})`;
-  return new StorageError('RSL_STORAGE_FAILED', `${what}; ${whatNow}`, { cause });
+export const fileMissingError = (file: string, cause: Error): RslError =>
+  logStoppedError(`${file} was deleted or moved while in use (${cause.message})`, cause);
+
+/** No part of the append was written, and later appends may succeed. */
+export function diskFullError(directory: string, cause: Error): RslError {
+  const problem = `${directory}: no space for the next segment (${cause.message})`;
+  return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
 }
 
 export function appendLimitError(bytes: number, waiting: number, waitingMax: number): RslError {
-  const [limit, what] =
-    bytes > groupBytesMax
-      ? ['groupBytesMax', `an append of ${bytes} bytes is larger than ${groupBytesMax} bytes`]
-      : [
-          'waitingBytesMax',
-          `${waiting} bytes wait, and ${bytes} more exceed waitingBytesMax, ${waitingMax}`,
-        ];
-  const cause = new OverloadedError(limit, what);
-  const advice = 'append less at a time, or raise the limit; then start again';
-  return new StorageError('RSL_STORAGE_FAILED', `${what}; ${advice}`, { cause });
+  const isTooLarge = bytes > groupBytesMax;
+  const problem = isTooLarge
+    ? `an append of ${bytes} bytes exceeds the limit of ${groupBytesMax}`
+    : `${waiting} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
+  const cause = new OverloadedError(isTooLarge ? 'groupBytesMax' : 'waitingBytesMax', problem);
+  const advice = 'append less at a time or raise the limit, then restart';
+  return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
+
+export const closedError = (): RslError => new ClosedError('the log is closed; open it again');

@@ -1,81 +1,101 @@
 /**
- * Group commit: one durable write in flight; what arrives meanwhile is gathered in the other half
- * of a double buffer and is the next write. What does not fit there waits in a queue.
+ * Group commit with double buffering: one durable write is in flight while new appends fill the
+ * other buffer, which becomes the next write. Appends that do not fit wait in a queue.
  */
 import { requires } from '@rsl/contracts';
-import { ClosedError, type RslError } from '@rsl/core';
+import type { Clock, RslError } from '@rsl/core';
 import { roundUp } from '@rsl/storage';
-import { fileOperationError, groupBytesMax, appendLimitError, writeFailedError } from './errors.ts';
-import type { GroupSyncOptions, GroupSyncContext } from './group-sync-context.ts';
+import {
+  appendLimitError,
+  closedError,
+  fileOperationError,
+  groupBytesMax,
+  writeFailedError,
+} from './errors.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { SyncMarkers } from './sync-markers.ts';
 import type { ActiveFile } from './disk-monitor.ts';
-import {
-  blockBytes,
-  type EncodedGroup,
-  groupHeaderBytes,
-  buildAppendGroup,
-} from '../format/record.ts';
+import type { EncodedGroup } from '../format/record.ts';
+import { blockBytes, buildAppendGroup, groupHeaderBytes } from '../format/record.ts';
 import { performRenewal, type RenewalPlan } from './renewal.ts';
 import { SegmentReclaimer } from './segment-reclaimer.ts';
 import { syncMarkerReserveBytes, SegmentSpace } from './segment-space.ts';
 import type { Segment } from '../read/segment.ts';
+import type { SegmentRotatorContext, SegmentRotatorOptions } from './segment-rotator.ts';
 import { SegmentRotator } from './segment-rotator.ts';
 import { type AppendCallback, WriteBuffer } from './write-buffer.ts';
+import type { Writer } from './writer.ts';
 
-/** A barrier has no group, and a mark nobody who waits for it. */
-interface Waiting {
+export interface GroupSyncOptions extends SegmentRotatorOptions {
+  readonly waitingBytesMax: number;
+  readonly syncMarkerDelayMs: number;
+  /** If false, writing waits for a microtask, so that appends made together share a write. */
+  readonly writeImmediately: boolean;
+}
+
+export interface GroupSyncContext extends SegmentRotatorContext {
+  readonly writer: Writer;
+  readonly clock: Clock;
+  /** Called after each durable write and each rotation. */
+  onProgress(this: void, hasRotated: boolean): void;
+}
+
+/** A barrier has no `group`, a sync marker has no `done`, and a renewal has `renewal`. */
+interface QueueEntry {
   readonly group?: EncodedGroup | undefined;
   readonly done?: AppendCallback | undefined;
-  /** A new name for the store: what is appended later is stored under that. */
   readonly renewal?: (() => RenewalPlan) | undefined;
 }
 
 export class GroupSync {
   readonly #options: GroupSyncOptions;
-  readonly #parts: GroupSyncContext;
+  readonly #context: GroupSyncContext;
   readonly #state: SegmentCatalog;
   #filling: WriteBuffer;
-  #other: WriteBuffer;
+  #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
-  /** Another segment is begun, or the store is renewed. */
-  #switching = false;
-  /** What is in the queue is refused at the end of this turn. */
-  #refusing = false;
-  #scheduled = false;
-  readonly #queue: Waiting[] = [];
+  /** True during a segment rotation or a store renewal. */
+  #isSwitching = false;
+  /** True while a microtask that rejects the whole queue is pending. */
+  #isRejecting = false;
+  #isScheduled = false;
+  readonly #queue: QueueEntry[] = [];
   #waitingBytes = 0;
   #failure: RslError | undefined;
-  readonly #switch: SegmentRotator;
-  readonly #marks: SyncMarkers;
-  #drained: (() => void)[] = [];
-  readonly #retirement: SegmentReclaimer;
-  readonly #room: SegmentSpace;
+  readonly #rotator: SegmentRotator;
+  readonly #markers: SyncMarkers;
+  #idleWaiters: (() => void)[] = [];
+  readonly #reclaimer: SegmentReclaimer;
+  readonly #space: SegmentSpace;
 
-  constructor(options: GroupSyncOptions, parts: GroupSyncContext, unmarked: boolean) {
+  constructor(options: GroupSyncOptions, context: GroupSyncContext, isMarkerNeeded: boolean) {
     this.#options = options;
-    this.#parts = parts;
-    this.#state = parts.state;
-    this.#marks = new SyncMarkers(parts.clock, options.syncMarkerDelayMs, unmarked, () =>
-      this.#mark(),
+    this.#context = context;
+    this.#state = context.state;
+    const onDue = () => this.#writeMarker();
+    this.#markers = new SyncMarkers(
+      context.clock,
+      options.syncMarkerDelayMs,
+      isMarkerNeeded,
+      onDue,
     );
-    this.#switch = new SegmentRotator(options, parts);
+    this.#rotator = new SegmentRotator(options, context);
     this.#filling = new WriteBuffer(0, options.writeBytesMax, this.#state.current);
-    this.#other = new WriteBuffer(1, options.writeBytesMax, this.#state.current);
-    for (const staging of [this.#filling, this.#other]) {
-      parts.writer.setBuffer(staging.index, staging.sharedBuffer);
+    this.#standby = new WriteBuffer(1, options.writeBytesMax, this.#state.current);
+    for (const buffer of [this.#filling, this.#standby]) {
+      context.writer.setBuffer(buffer.index, buffer.sharedBuffer);
     }
     const { current } = this.#state;
     if (current.end === blockBytes && !this.#state.isFormerIncarnation(current)) {
-      this.#addCarried(this.#state.buildCarryOver());
+      this.#addCarryOver(this.#state.buildCarryOver());
     }
-    this.#retirement = new SegmentReclaimer(parts.state, parts.pool, (error) => {
-      if (error !== undefined) this.#fail(fileOperationError(options.directory, error));
+    this.#reclaimer = new SegmentReclaimer(context.state, context.pool, (error) => {
+      if (error !== undefined) this.fail(fileOperationError(options.directory, error));
       this.#pump();
     });
-    this.#room = new SegmentSpace(parts.state, parts.pool, this.#retirement);
-    parts.pool.preallocate();
-    this.#marks.schedule();
+    this.#space = new SegmentSpace(context.state, context.pool, this.#reclaimer);
+    context.pool.preallocate();
+    this.#markers.schedule();
   }
 
   get failure(): RslError | undefined {
@@ -83,80 +103,71 @@ export class GroupSync {
   }
 
   get activeFile(): ActiveFile {
-    return this.#switch.activeFile;
+    return this.#rotator.activeFile;
   }
 
-  /** Appended, and not yet durable. */
+  /** Bytes appended but not yet durable. */
   get waitingBytes(): number {
     return this.#waitingBytes;
   }
 
-  /** Negative if what waits needs another segment. */
+  /** Negative if the pending appends need another segment. */
   get segmentFreeBytes(): number {
     const { waitingBytes } = this.#filling;
     const queuedBytes = this.#waitingBytes - waitingBytes - (this.#inFlight?.waitingBytes ?? 0);
-    return this.#room.remainingBytes(this.#filling, queuedBytes);
+    return this.#space.remainingBytes(this.#filling, queuedBytes);
   }
 
   append(group: EncodedGroup, done: AppendCallback): void {
-    if (this.#failure !== undefined) {
-      const failure = this.#failure;
-      queueMicrotask(() => done(failure));
-    } else if (group.records.length === 0) this.#barrier(done);
+    const failure = this.#failure;
+    if (failure !== undefined) queueMicrotask(() => done(failure));
+    else if (group.records.length === 0) this.#barrier(done);
     else this.#enqueue(group, done);
   }
 
-  /** firstSlot has changed: the next group says so; see to it that there is one. */
+  /** The next write records a truncation. Schedules a sync marker in case no append follows. */
   onTruncate(): void {
-    this.#marks.isNeeded = true;
-    this.#markSoon();
+    this.#markers.isNeeded = true;
+    this.#scheduleMarker();
   }
 
-  /** What is appended later is of the renewed store (S2); `done` runs as that of an append does. */
+  /** Queues a store renewal, ordered with appends. Later appends belong to the new store. */
   renew(renewal: () => RenewalPlan, done: AppendCallback): void {
-    if (this.#failure !== undefined) {
-      const failure = this.#failure;
-      queueMicrotask(() => done(failure));
-      return;
-    }
+    const failure = this.#failure;
+    if (failure !== undefined) return queueMicrotask(() => done(failure));
     this.#queue.push({ renewal, done });
     this.#schedule();
   }
 
-  /** There may be room now that there was not. */
+  /** Retries work that may have failed for lack of disk space. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
-    this.#parts.pool.preallocate();
-    this.#markSoon();
+    this.#context.pool.preallocate();
+    this.#scheduleMarker();
   }
 
-  /** What is written would not be found again. */
-  fail(error: RslError): void {
-    this.#fail(error);
-  }
-
-  /** Resolves when nothing waits, or after a failure. */
+  /** Resolves once everything is durable and confirmed by a sync marker, or after a failure. */
   async drain(): Promise<void> {
-    await this.#idle();
-    // A mark that begins a segment is written with what is carried on, and does not vouch for that.
-    while (this.#marks.isNeeded && this.#failure === undefined && this.#mayMark()) {
+    await this.#waitUntilIdle();
+    // A marker that starts a segment shares its write with the carry-over, which needs another one.
+    while (this.#markers.isNeeded && this.#failure === undefined && this.#canWriteMarker()) {
       this.#enqueue(buildAppendGroup([]), undefined);
-      await this.#idle();
+      await this.#waitUntilIdle();
     }
-    this.#marks.cancel();
+    this.#markers.cancel();
   }
 
-  /** After `drain`. */
+  /** Call `drain` first. */
   close(): void {
-    this.#failure ??= new ClosedError('the log is closed; open it again');
-    this.#switch.close();
+    this.#failure ??= closedError();
+    this.#rotator.close();
   }
 
   #barrier(done: AppendCallback): void {
     if (this.#queue.length > 0) this.#queue.push({ done });
     else if (this.#filling.usedBytes > 0) {
       this.#filling.callbacks.push(done);
-      // It may be the first of a new segment, which nobody has asked for.
+      // The buffer may hold only a new segment's carry-over, for which no write is scheduled.
       this.#schedule();
     } else if (this.#inFlight !== undefined) this.#inFlight.callbacks.push(done);
     else queueMicrotask(() => done());
@@ -167,40 +178,36 @@ export class GroupSync {
     const { waitingBytesMax } = this.#options;
     if (bytes > groupBytesMax || this.#waitingBytes + bytes > waitingBytesMax) {
       this.#queue.push({ done });
-      this.#fail(appendLimitError(bytes, this.#waitingBytes, waitingBytesMax));
+      this.fail(appendLimitError(bytes, this.#waitingBytes, waitingBytesMax));
       return;
     }
     this.#waitingBytes += bytes;
-    const isMark = done === undefined;
-    if (
-      this.#queue.length === 0 &&
-      !this.#switching &&
-      this.#room.fits(this.#filling, bytes, isMark)
-    ) {
-      this.#fill(group, done);
-    } else this.#queue.push({ group, done });
+    const isMarker = done === undefined;
+    const isNext = this.#queue.length === 0 && !this.#isSwitching;
+    if (isNext && this.#space.fits(this.#filling, bytes, isMarker)) this.#fill(group, done);
+    else this.#queue.push({ group, done });
     this.#schedule();
   }
 
   #schedule(): void {
     if (this.#options.writeImmediately) this.#pump();
-    else if (!this.#scheduled) {
-      this.#scheduled = true;
+    else if (!this.#isScheduled) {
+      this.#isScheduled = true;
       queueMicrotask(() => {
-        this.#scheduled = false;
+        this.#isScheduled = false;
         this.#pump();
       });
     }
   }
 
-  /** The only place that starts a write or a new segment. */
+  /** Every write and every rotation starts here. */
   #pump(): void {
-    if (this.#inFlight !== undefined || this.#switching || this.#refusing) return;
+    if (this.#inFlight !== undefined || this.#isSwitching || this.#isRejecting) return;
     if (this.#failure !== undefined) return;
     this.#fillFromQueue();
-    if (this.#switching) return;
+    if (this.#isSwitching) return;
     if (this.#filling.usedBytes > 0) this.#write();
-    else this.#rest();
+    else this.#onIdle();
   }
 
   #fillFromQueue(): void {
@@ -212,7 +219,7 @@ export class GroupSync {
         if (this.#filling.usedBytes === 0) this.#renew(renewal());
         return;
       }
-      if (group !== undefined && !this.#makeRoom(group.bytes, done === undefined)) return;
+      if (group !== undefined && !this.#ensureSpace(group.bytes, done === undefined)) return;
       this.#queue.shift();
       if (group !== undefined) this.#fill(group, done);
       else if (this.#filling.usedBytes > 0 && done !== undefined)
@@ -221,17 +228,17 @@ export class GroupSync {
     }
   }
 
-  /** False if the group has to wait for the next write, or for the next segment. */
-  #makeRoom(bytes: number, isMark: boolean): boolean {
+  /** Returns false if the group must wait for the next write or the next segment. */
+  #ensureSpace(bytes: number, isMarker: boolean): boolean {
     const filling = this.#filling;
-    if (this.#room.fits(filling, bytes, isMark)) return true;
+    if (this.#space.fits(filling, bytes, isMarker)) return true;
     if (filling.usedBytes > 0) return false;
-    if (!this.#room.fitsInSegment(filling, roundUp(bytes, blockBytes), isMark)) {
-      this.#switchSegment(bytes);
+    if (!this.#space.fitsInSegment(filling, roundUp(bytes, blockBytes), isMarker)) {
+      this.#rotate(bytes);
       return false;
     }
     filling.grow(bytes);
-    this.#parts.writer.setBuffer(filling.index, filling.sharedBuffer);
+    this.#context.writer.setBuffer(filling.index, filling.sharedBuffer);
     return true;
   }
 
@@ -254,20 +261,21 @@ export class GroupSync {
 
   #write(): void {
     const batch = this.#filling;
-    const news = this.#state.buildTruncationGroup();
-    if (news !== undefined && this.#room.fits(batch, news.bytes, true)) this.#addGroup(news, false);
+    const truncations = this.#state.buildTruncationGroup();
+    if (truncations && this.#space.fits(batch, truncations.bytes, true))
+      this.#addGroup(truncations, false);
     const length = batch.seal();
-    this.#marks.cancel();
-    this.#filling = this.#other;
-    this.#other = batch;
+    this.#markers.cancel();
+    this.#filling = this.#standby;
+    this.#standby = batch;
     this.#inFlight = batch;
     this.#filling.reset(batch.segment, batch.start + length);
-    this.#parts.writer.write(batch.index, length, this.#switch.fd, batch.start, (error) =>
-      error === undefined ? this.#written(batch) : this.#fail(writeFailedError(batch, error)),
+    this.#context.writer.write(batch.index, length, this.#rotator.fd, batch.start, (error) =>
+      error === undefined ? this.#onWritten(batch) : this.fail(writeFailedError(batch, error)),
     );
   }
 
-  #written(batch: WriteBuffer): void {
+  #onWritten(batch: WriteBuffer): void {
     if (this.#failure !== undefined) return;
     const { nextGroupNumber } = this.#state;
     for (const { at, header } of batch.groups()) {
@@ -275,138 +283,137 @@ export class GroupSync {
     }
     this.#state.nextGroupNumber = nextGroupNumber;
     this.#waitingBytes -= batch.waitingBytes;
-    this.#marks.isNeeded =
+    this.#markers.isNeeded =
       batch.needsSyncMarker || this.#state.hasPendingTruncation(batch.firstSlot);
     this.#inFlight = undefined;
     const { callbacks } = batch;
-    this.#retirement.oldestNeededSegment = batch.oldestNeededSegment;
+    this.#reclaimer.oldestNeededSegment = batch.oldestNeededSegment;
     this.#pump();
-    this.#retirement.reclaimNext();
-    this.#parts.onProgress(false);
-    for (const done of callbacks) run(done);
+    this.#reclaimer.reclaimNext();
+    this.#context.onProgress(false);
+    for (const done of callbacks) invoke(done);
   }
 
-  /** Nothing to write. */
-  #rest(): void {
-    this.#markSoon();
-    if (this.#retirement.isBusy || this.#queue.length > 0) return;
-    for (const drained of this.#drained.splice(0)) drained();
+  #onIdle(): void {
+    this.#scheduleMarker();
+    if (this.#reclaimer.isBusy || this.#queue.length > 0) return;
+    for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
-  #markSoon(): void {
-    if (this.#inFlight === undefined && this.#failure === undefined) this.#marks.schedule();
+  #scheduleMarker(): void {
+    if (this.#inFlight === undefined && this.#failure === undefined) this.#markers.schedule();
   }
 
-  #mark(): void {
-    if (this.#inFlight !== undefined || this.#switching || this.#failure !== undefined) return;
-    if (this.#marks.isNeeded && this.#mayMark()) this.#enqueue(buildAppendGroup([]), undefined);
+  #writeMarker(): void {
+    if (this.#inFlight !== undefined || this.#isSwitching || this.#failure !== undefined) return;
+    if (this.#markers.isNeeded && this.#canWriteMarker())
+      this.#enqueue(buildAppendGroup([]), undefined);
   }
 
-  /** A mark is not worth being refused. */
-  #mayMark(): boolean {
-    return this.#parts.pool.hasSpare || this.#room.fits(this.#filling, groupHeaderBytes, true);
+  /** Skips a sync marker that would need a new segment when no spare is ready. */
+  #canWriteMarker(): boolean {
+    return this.#context.pool.hasSpare || this.#space.fits(this.#filling, groupHeaderBytes, true);
   }
 
-  #switchSegment(bytes: number): void {
+  #rotate(bytes: number): void {
     const isIdle = () => this.#inFlight === undefined && this.#filling.usedBytes === 0;
-    requires(isIdle, 'file-1 a segment is left when everything in it is durable');
-    if (!this.#parts.pool.hasSpare) {
-      // A segment that is about to be recycled is the next one, all the more on a full medium.
-      this.#retirement.reclaimNext();
-      if (this.#retirement.isDue) return;
-      if (
-        this.#room.wouldFreeSegments() &&
-        this.#room.fits(this.#filling, groupHeaderBytes, true)
-      ) {
+    requires(isIdle, 'file-1 a segment is fully durable before rotation');
+    if (!this.#context.pool.hasSpare) {
+      // Prefer recycling a segment to allocating one, which may fail on a full disk.
+      this.#reclaimer.reclaimNext();
+      if (this.#reclaimer.isDue) return;
+      const canFree = this.#space.wouldFreeSegments();
+      if (canFree && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
         this.#addGroup(buildAppendGroup([]), false);
         return;
       }
     }
-    this.#switching = true;
-    this.#switch.rotate(bytes, syncMarkerReserveBytes, {
-      onRotated: (segment, carried) => this.#begin(segment, carried),
-      onRefused: (error) => this.#refuse(error),
-      onFailed: (error) => this.#fail(error),
+    this.#isSwitching = true;
+    this.#rotator.rotate(bytes, syncMarkerReserveBytes, {
+      onRotated: (segment, carryOver) => this.#onRotated(segment, carryOver),
+      onRefused: (error) => this.#rejectQueue(error),
+      onFailed: (error) => this.fail(error),
     });
   }
 
-  #begin(segment: Segment, carried: EncodedGroup): void {
+  #onRotated(segment: Segment, carryOver: EncodedGroup): void {
     if (this.#failure !== undefined) return;
     this.#state.add(segment);
-    this.#switching = false;
+    this.#isSwitching = false;
     this.#filling.reset(segment, blockBytes);
-    this.#addCarried(carried);
-    this.#parts.pool.preallocate();
-    this.#parts.onProgress(true);
+    this.#addCarryOver(carryOver);
+    this.#context.pool.preallocate();
+    this.#context.onProgress(true);
     this.#pump();
   }
 
-  /** What many groups carry on may be more than is gathered otherwise. */
-  #addCarried(carried: EncodedGroup): void {
-    if (this.#filling.size < carried.bytes + blockBytes) {
-      this.#filling.grow(carried.bytes + blockBytes);
-      this.#parts.writer.setBuffer(this.#filling.index, this.#filling.sharedBuffer);
+  /** The carry-over of a shared log can be larger than the buffer. */
+  #addCarryOver(carryOver: EncodedGroup): void {
+    if (this.#filling.size < carryOver.bytes + blockBytes) {
+      this.#filling.grow(carryOver.bytes + blockBytes);
+      this.#context.writer.setBuffer(this.#filling.index, this.#filling.sharedBuffer);
     }
-    this.#addGroup(carried, true);
+    this.#addGroup(carryOver, true);
   }
 
   /**
-   * Nothing that waits is written. All of it is refused, also what is appended before the first
-   * `done` runs: who appended it could not know that what it builds on is not stored (P2).
+   * Rejects every queued append, including those made before the first callback runs: their caller
+   * could not know yet that an earlier append, which they may depend on, was not stored.
    */
-  #refuse(error: RslError): void {
-    this.#switching = false;
-    this.#refusing = true;
+  #rejectQueue(error: RslError): void {
+    this.#isSwitching = false;
+    this.#isRejecting = true;
     queueMicrotask(() => {
-      this.#refusing = false;
-      const refused = this.#queue.splice(0);
-      for (const { group } of refused) this.#waitingBytes -= group?.bytes ?? 0;
-      for (const { done } of refused) if (done !== undefined) run(done, error);
+      this.#isRejecting = false;
+      const rejected = this.#queue.splice(0);
+      for (const { group } of rejected) this.#waitingBytes -= group?.bytes ?? 0;
+      for (const { done } of rejected) if (done !== undefined) invoke(done, error);
       this.#pump();
     });
   }
 
   #renew(renewal: RenewalPlan): void {
-    this.#switching = true;
-    performRenewal(renewal, this.#parts.writer, {
-      onRefused: (error) => this.#refuse(error),
-      onFailed: (error) => this.#fail(error),
+    this.#isSwitching = true;
+    performRenewal(renewal, this.#context.writer, {
+      onRefused: (error) => this.#rejectQueue(error),
+      onFailed: (error) => this.fail(error),
       onRenewed: () => {
         if (this.#failure !== undefined) return;
         this.#state.beginIncarnation(renewal.store);
         const done = this.#queue.shift()?.done;
-        this.#switching = false;
+        this.#isSwitching = false;
         this.#pump();
-        if (done !== undefined) run(done);
+        if (done !== undefined) invoke(done);
       },
     });
   }
 
-  #fail(error: RslError): void {
+  /** Stops the log for good. All pending and future appends fail with `error`. */
+  fail(error: RslError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    this.#retirement.stop();
-    this.#marks.cancel();
-    const dones = [...(this.#inFlight?.callbacks ?? []), ...this.#filling.callbacks];
-    for (const { done } of this.#queue.splice(0)) if (done !== undefined) dones.push(done);
-    // Never before `append` returns, and after everything that has completed.
+    this.#reclaimer.stop();
+    this.#markers.cancel();
+    const callbacks = [...(this.#inFlight?.callbacks ?? []), ...this.#filling.callbacks];
+    for (const { done } of this.#queue.splice(0)) if (done !== undefined) callbacks.push(done);
+    // Deferred, so that callbacks run after `append` returns and after earlier completions.
     queueMicrotask(() => {
-      for (const done of dones) run(done, error);
+      for (const done of callbacks) invoke(done, error);
     });
-    for (const drained of this.#drained.splice(0)) drained();
+    for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
-  #idle(): Promise<void> {
+  #waitUntilIdle(): Promise<void> {
     if (this.#failure !== undefined) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#drained.push(resolve);
+      this.#idleWaiters.push(resolve);
       this.#schedule();
     });
   }
 }
 
-/** A callback that throws must not stop the others from being called. */
-function run(done: AppendCallback, error?: RslError): void {
+/** Rethrows asynchronously, so that a throwing callback cannot prevent the others from running. */
+function invoke(done: AppendCallback, error?: RslError): void {
   try {
     done(error);
   } catch (thrown) {

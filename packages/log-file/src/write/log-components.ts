@@ -1,13 +1,19 @@
-/** What an open log consists of, and how opening puts it together. */
+/** Opens and closes the components that single-replica logs and shared logs have in common. */
 import fs from 'node:fs';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
-import { listDirectory, type StoreIdentity, readIdentity } from '../format/directory.ts';
+import {
+  listDirectory,
+  prepareDirectory,
+  readIdentity,
+  type StoreIdentity,
+  toStorageError,
+} from '../format/directory.ts';
 import { fileMissingError } from './errors.ts';
-import type { FileSystem } from '../format/file-system.ts';
+import { createFileSystem, type FileSystem } from '../format/file-system.ts';
 import { GroupSync } from './group-sync.ts';
 import { supportsDirectIo } from '@rsl/storage/direct-io';
-import type { DirectoryLock } from '@rsl/storage/directory-lock';
+import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import type { CopyStatus } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { DiskMonitor } from './disk-monitor.ts';
@@ -17,19 +23,27 @@ import { SegmentPool } from './segment-pool.ts';
 import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.ts';
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
 
-export interface OpenLogContext<S extends SegmentCatalog> {
+export interface TestOverrides {
+  /** Use together with `sync: 'inline'`; the writer thread has its own file system. */
+  readonly files?: FileSystem | undefined;
+  /** Defaults to the writer that the `sync` option selects. */
+  readonly writer?: Writer | undefined;
+}
+
+interface LockedDirectory extends TestOverrides {
   readonly directory: string;
   readonly options: ResolvedOptions;
-  readonly context: PortContext;
   readonly files: FileSystem;
   readonly lock: DirectoryLock;
-  /** Unless given, what the options ask for. */
-  readonly writer?: Writer | undefined;
-  /** Of a log of which nothing is known yet. */
+}
+
+export interface OpenLogContext<S extends SegmentCatalog> extends LockedDirectory {
+  readonly context: PortContext;
+  /** Creates the empty state that recovery fills. */
   createState(this: void, store: StoreId): S;
-  /** When everything is read, before anything is written. */
+  /** Called after all segments are read, before the first append. */
   afterRecovery?(this: void, state: S): Promise<void>;
-  /** After each write that is durable. */
+  /** Called after each durable write and each rotation. */
   onWritten?(this: void): void;
 }
 
@@ -43,33 +57,51 @@ export interface LogComponents<S extends SegmentCatalog> extends OpenLogContext<
   readonly groupSync: GroupSync;
 }
 
-export async function openLogComponents<S extends SegmentCatalog>(
-  opening: OpenLogContext<S>,
-): Promise<LogComponents<S>> {
-  const { directory, options, context, files } = opening;
-  const found = listDirectory(directory);
-  for (const draft of found.drafts) files.remove(draft);
-  const created = !found.hasIdentity;
-  // Nothing is changed in the log of somebody else.
-  const known = created ? undefined : readIdentity(directory, context);
-  await prepareUnsyncedFlag(directory, options);
-  if (created) {
-    removeUnfinishedStore(directory, found, files);
-    await createStore(directory, context, options, files);
+/** Creates and locks the directory, then calls `open`. Releases the lock if that fails. */
+export async function lockAndOpen<T>(
+  directory: string,
+  options: ResolvedOptions,
+  overrides: TestOverrides,
+  open: (locked: LockedDirectory) => Promise<T>,
+): Promise<T> {
+  const files = overrides.files ?? createFileSystem(options.sync === 'none' ? 'none' : 'durable');
+  prepareDirectory(directory, files);
+  const lock = await lockDirectory(directory);
+  try {
+    return await open({ directory, options, files, lock, writer: overrides.writer });
+  } catch (error) {
+    await lock.release();
+    throw toStorageError(directory, error);
   }
-  const identity = known ?? readIdentity(directory, context);
-  const state = opening.createState(identity.store);
-  const { recovered, spares } = await recoverFiles(opening, identity, state);
-  await opening.afterRecovery?.(state);
-  const copied = verdictOf(recovered, options, files);
-  return { ...joined(opening, state, recovered, spares), created, copied };
 }
 
-/** When nothing waits any more; the lock is for the caller to release. */
+export async function openLogComponents<S extends SegmentCatalog>(
+  setup: OpenLogContext<S>,
+): Promise<LogComponents<S>> {
+  const { directory, options, context, files } = setup;
+  const listing = listDirectory(directory);
+  for (const draft of listing.drafts) files.remove(draft);
+  const created = !listing.hasIdentity;
+  // Check the identity first, to avoid modifying another replica's log.
+  const existing = created ? undefined : readIdentity(directory, context);
+  await prepareUnsyncedFlag(directory, options);
+  if (created) {
+    removeUnfinishedStore(directory, listing, files);
+    await createStore(directory, context, options, files);
+  }
+  const identity = existing ?? readIdentity(directory, context);
+  const state = setup.createState(identity.store);
+  const { recovered, spares } = await recoverFiles(setup, identity, state);
+  await setup.afterRecovery?.(state);
+  const copied = resolveCopyStatus(recovered, options, files);
+  return { ...createComponents(setup, state, recovered, spares), created, copied };
+}
+
+/** The caller drains `groupSync` first, and releases the lock afterwards. */
 export async function closeLogComponents<S extends SegmentCatalog>(
-  parts: LogComponents<S>,
+  components: LogComponents<S>,
 ): Promise<void> {
-  const { directory, diskMonitor, options, groupSync, writer } = parts;
+  const { directory, diskMonitor, options, groupSync, writer } = components;
   const hasFailed = groupSync.failure !== undefined;
   diskMonitor.close();
   await writer.close();
@@ -84,14 +116,14 @@ async function recoverFiles<S extends SegmentCatalog>(
 ): Promise<{ readonly recovered: SegmentRecoveryResult; readonly spares: readonly string[] }> {
   const { segments, spares } = listDirectory(directory);
   const recovered = await recoverSegments(directory, segments, identity, files, state);
-  // What was renamed last may be known to nobody but this machine's memory.
+  // The previous process may have crashed between a rename and the directory sync.
   files.syncDirectory(directory);
   const usable = spares.filter((file) => fs.statSync(file).size === options.segmentBytes);
   for (const file of spares) if (!usable.includes(file)) files.remove(file);
   return { recovered, spares: usable };
 }
 
-function verdictOf(
+function resolveCopyStatus(
   { copiedSegments }: SegmentRecoveryResult,
   { moved }: ResolvedOptions,
   files: FileSystem,
@@ -100,17 +132,17 @@ function verdictOf(
     recordOrigins(copiedSegments.keys(), files);
     return 'no';
   }
-  const verdicts = [...copiedSegments.values()];
-  return verdicts.includes('files') ? 'files' : (verdicts[0] ?? 'no');
+  const statuses = [...copiedSegments.values()];
+  return statuses.includes('files') ? 'files' : (statuses[0] ?? 'no');
 }
 
-function joined<S extends SegmentCatalog>(
-  opening: OpenLogContext<S>,
+function createComponents<S extends SegmentCatalog>(
+  setup: OpenLogContext<S>,
   state: S,
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
   spares: readonly string[],
 ): Omit<LogComponents<S>, 'created' | 'copied'> {
-  const { directory, options, context, files } = opening;
+  const { directory, options, context, files } = setup;
   const { logger, clock, random } = context;
   const diskMonitor = new DiskMonitor({
     directory,
@@ -122,11 +154,11 @@ function joined<S extends SegmentCatalog>(
   });
   const isThread = options.sync === 'thread';
   const writer =
-    opening.writer ??
+    setup.writer ??
     (isThread ? new ThreadWriter('durable') : new InlineWriter(files, (run) => clock.defer(run)));
   const isDirect = options.direct && supportsDirectIo(state.current.file);
   if (options.direct && !isDirect) {
-    logger.warn({ directory }, 'this medium takes no direct writes; the page cache is used');
+    logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
   }
   const poolOptions = {
     isDirect,
@@ -139,15 +171,15 @@ function joined<S extends SegmentCatalog>(
     onAllocated: (bytes: number) => diskMonitor.recordAllocation(bytes),
   };
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);
-  const onProgress = (isOtherFile: boolean) => {
-    if (isOtherFile) diskMonitor.poll();
+  const onProgress = (hasRotated: boolean) => {
+    if (hasRotated) diskMonitor.poll();
     else diskMonitor.pollIfDue();
-    opening.onWritten?.();
+    setup.onWritten?.();
   };
   const groupSync: GroupSync = new GroupSync(
     { ...options, directory, isDirect, writeImmediately: isThread },
     { state, files, writer, pool, clock, random, onProgress },
     isSyncMarkerNeeded,
   );
-  return { ...opening, state, pool, diskMonitor, writer, groupSync };
+  return { ...setup, state, pool, diskMonitor, writer, groupSync };
 }

@@ -1,12 +1,17 @@
 /**
- * A new name for a store that keeps what it has (S2). Nothing in the log is written again: the
- * identity is replaced by one rename, and a segment whose header has another name than that is of a
- * former life. What is stored from then on begins a segment under the new name.
+ * Gives a store a new ID without rewriting its log. One rename replaces the identity file; segments
+ * with another ID then belong to a former incarnation, and the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
-import { draftFile, encodeIdentity, identityFile, isDiskFullCode } from '../format/directory.ts';
+import {
+  createIdentity,
+  draftFile,
+  encodeIdentity,
+  identityFile,
+  isDiskFullCode,
+} from '../format/directory.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileTask } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -15,7 +20,7 @@ import type { Writer } from './writer.ts';
 export interface RenewalPlan {
   readonly directory: string;
   readonly store: StoreId;
-  /** First this: if there is no room for it, nothing has changed. */
+  /** Runs first. If it fails, the store is unchanged. */
   readonly write: FileTask;
   readonly rename: FileTask;
 }
@@ -28,7 +33,7 @@ export function planRenewal(
   const store = generateStoreId(context.random);
   const formerly = [...new Set(state.segments.map(({ header }) => header.store))];
   const draft = draftFile(directory, 0);
-  const bytes = encodeIdentity(context, store, formerly);
+  const bytes = encodeIdentity(createIdentity(context, store, formerly));
   return {
     directory,
     store,
@@ -39,9 +44,9 @@ export function planRenewal(
 
 export interface RenewalCallbacks {
   onRenewed(this: void): void;
-  /** Nothing has changed: there is no room. */
+  /** The disk is full, and the store is unchanged. */
   onRefused(this: void, error: RslError): void;
-  /** The store has the one name or the other. */
+  /** The store may have either the old or the new ID. */
   onFailed(this: void, error: RslError): void;
 }
 
@@ -51,12 +56,11 @@ export function performRenewal(
   { onRenewed, onRefused, onFailed }: RenewalCallbacks,
 ): void {
   writer.run(write, (error) => {
-    if (error !== undefined) {
-      if (isDiskFullCode(error.code)) onRefused(diskFullError(directory, error));
-      else onFailed(fileOperationError(directory, error));
-    } else
+    if (error === undefined) {
       writer.run(rename, (cause) =>
         cause === undefined ? onRenewed() : onFailed(fileOperationError(directory, cause)),
       );
+    } else if (isDiskFullCode(error.code)) onRefused(diskFullError(directory, error));
+    else onFailed(fileOperationError(directory, error));
   });
 }

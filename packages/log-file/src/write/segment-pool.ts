@@ -1,6 +1,6 @@
 /**
- * Files that are ready to become the next segment: prepared ahead, or recycled. Whoever needs a
- * segment and finds none ready learns before anything is written whether there is room (S5).
+ * Manages spares: preallocated or recycled files that are ready to become segments. Because space
+ * is allocated up front, a full disk is detected before any part of an append is written.
  */
 import type { Logger } from '@rsl/core';
 import { draftFile, spareFile } from '../format/directory.ts';
@@ -9,10 +9,9 @@ import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-heade
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * One is enough to go on. Each one more saves writing a whole segment of zeros, beside all that is
- * appended meanwhile: under load a snapshot lets several segments go at once, and the log needs as
- * many again before the next one does. Where the user has set a limit most of it is for what is
- * appended: a large value needs a file of its own.
+ * One spare is enough to make progress, but each recycled one saves zero-filling a new file: under
+ * load, a snapshot frees several segments at once, and the log needs as many before the next one.
+ * Most of `storeBytesMax` must stay available, because an oversized append needs its own file.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -21,18 +20,17 @@ export interface SegmentPoolOptions {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly storeBytesMax: number;
-  /** Zeros go past the page cache. */
+  /** Whether zero-filling bypasses the page cache. */
   readonly isDirect: boolean;
   readonly logger: Logger;
-  /** Files that are there already. */
+  /** The spares that already exist. */
   readonly spares: readonly string[];
-  /** Of the segments in use. */
+  /** Returns the total size of the segments in use. */
   segmentsBytes(this: void): number;
-  /** So much of the medium was allocated. */
   onAllocated(this: void, bytes: number): void;
 }
 
-/** With a file, or with the reason why there is none. */
+/** Receives either an error or the path of a spare. */
 export type ReserveCallback = (error: NodeJS.ErrnoException | undefined, spare?: string) => void;
 
 export class SegmentPool {
@@ -41,12 +39,12 @@ export class SegmentPool {
   readonly #spares: string[];
   readonly #drafts = new Set<string>();
   #nextFile: number;
-  #preparing = false;
-  #preparingBytes = 0;
-  /** Somebody waits for the one being prepared. */
-  #waiting: IoCallback | undefined;
-  #warned = false;
-  #isRefused = false;
+  #isPreallocating = false;
+  #allocatingBytes = 0;
+  /** A `reserve` call that is waiting for the preallocation in progress. */
+  #waiter: IoCallback | undefined;
+  #hasWarned = false;
+  #hasFailed = false;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -60,7 +58,7 @@ export class SegmentPool {
     return this.#spares.length * this.#options.segmentBytes;
   }
 
-  /** Files that are being made. */
+  /** The files being preallocated. */
   get drafts(): readonly string[] {
     return [...this.#drafts];
   }
@@ -69,92 +67,89 @@ export class SegmentPool {
     return this.#spares.length > 0;
   }
 
-  /** The last file that was asked for could not be had, whatever the medium says of its room. */
+  /** True if the last preallocation failed, even if the file system reports free space. */
   get hasAllocationFailed(): boolean {
-    return this.#isRefused;
+    return this.#hasFailed;
   }
 
-  /** What the user's limit leaves for files that are not there yet. */
+  /** The part of `storeBytesMax` that segments and spares do not use. */
   get remainingQuotaBytes(): number {
     const { storeBytesMax, segmentsBytes } = this.#options;
     return Math.max(0, storeBytesMax - segmentsBytes() - this.bytesUsed);
   }
 
-  /** Sees to it that the next segment is there before it is needed. */
+  /** Starts preallocating a spare unless one exists or is in progress. */
   preallocate(): void {
-    if (this.hasSpare || this.#preparing) return;
-    this.#preparing = true;
+    if (this.hasSpare || this.#isPreallocating) return;
+    this.#isPreallocating = true;
     const { logger, directory, segmentBytes } = this.#options;
-    this.#prepare(segmentBytes, (error, file) => {
-      this.#preparing = false;
+    this.#allocate(segmentBytes, (error, file) => {
+      this.#isPreallocating = false;
       if (file !== undefined) this.#spares.push(file);
-      else if (!this.#warned) {
-        logger.warn({ err: error, directory }, 'the next segment could not be prepared');
-      }
-      this.#warned = this.#isRefused = file === undefined;
-      const waiting = this.#waiting;
-      this.#waiting = undefined;
-      waiting?.(error);
+      else if (!this.#hasWarned)
+        logger.warn({ err: error, directory }, 'failed to preallocate a segment');
+      this.#hasWarned = this.#hasFailed = file === undefined;
+      const waiter = this.#waiter;
+      this.#waiter = undefined;
+      waiter?.(error);
     });
   }
 
-  /** A file of this size, which is the caller's when `reserved` runs. */
-  reserve(bytes: number, reserved: ReserveCallback): void {
+  /** Hands the caller a file of this size, allocating one if necessary. */
+  reserve(bytes: number, done: ReserveCallback): void {
     if (bytes !== this.#options.segmentBytes) {
-      this.#prepare(bytes, reserved);
+      this.#allocate(bytes, done);
       return;
     }
-    // The one that was written last: more of it is in the page cache.
+    // Take the most recently written spare, which is the most likely to be in the page cache.
     const spare = this.#spares.pop();
     if (spare !== undefined) {
-      reserved(undefined, spare);
+      done(undefined, spare);
       return;
     }
-    this.#waiting = (error) => {
-      if (error !== undefined && !this.hasSpare) reserved(error);
-      else this.reserve(bytes, reserved);
+    this.#waiter = (error) => {
+      if (error !== undefined && !this.hasSpare) done(error);
+      else this.reserve(bytes, done);
     };
     this.preallocate();
   }
 
-  /** Durable under its name, with its header, when `finished` runs. */
-  activate(spare: string, file: string, header: SegmentHeader, finished: IoCallback): void {
-    this.#writer.run(
-      { kind: 'activate', spare, file, header: encodeSegmentHeader(header) },
-      finished,
-    );
+  /** Durably turns a spare into the segment `file`. */
+  activate(spare: string, file: string, header: SegmentHeader, done: IoCallback): void {
+    const block = encodeSegmentHeader(header);
+    this.#writer.run({ kind: 'activate', spare, file, header: block }, done);
   }
 
-  /** Durably gone from the log when `finished` runs. */
-  retire(segment: Segment, finished: IoCallback): void {
+  /** Durably removes a segment from the log, by recycling or deleting its file. */
+  retire(segment: Segment, done: IoCallback): void {
     const { directory, segmentBytes } = this.#options;
     const recycle = segment.size === segmentBytes && this.#spares.length < sparesMax(this.#options);
     const spare = recycle ? spareFile(directory, this.#nextFile++) : undefined;
     this.#writer.run({ kind: 'retire', file: segment.file, spare }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push(spare);
-      // There is more room than when it was refused; and nobody asks while there is a spare.
-      this.#isRefused = false;
-      finished(error);
+      // Space was freed. Clear the flag here, because no preallocation runs while a spare exists.
+      this.#hasFailed = false;
+      done(error);
     });
   }
 
-  #prepare(bytes: number, prepared: ReserveCallback): void {
-    if (bytes > this.remainingQuotaBytes - this.#preparingBytes) {
-      const what = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
-      queueMicrotask(() => prepared(Object.assign(new Error(what), { code: 'ENOSPC' })));
+  #allocate(bytes: number, done: ReserveCallback): void {
+    if (bytes > this.remainingQuotaBytes - this.#allocatingBytes) {
+      const text = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
+      queueMicrotask(() => done(Object.assign(new Error(text), { code: 'ENOSPC' })));
       return;
     }
     const n = this.#nextFile++;
     const { directory, isDirect } = this.#options;
     const file = spareFile(directory, n);
     const draft = draftFile(directory, n);
-    this.#preparingBytes += bytes;
+    this.#allocatingBytes += bytes;
     this.#drafts.add(draft);
     this.#writer.run({ kind: 'prepare', draft, file, bytes, isDirect }, (error) => {
-      this.#preparingBytes -= bytes;
+      this.#allocatingBytes -= bytes;
       this.#drafts.delete(draft);
       if (error === undefined) this.#options.onAllocated(bytes);
-      prepared(error, error === undefined ? file : undefined);
+      done(error, error === undefined ? file : undefined);
     });
   }
 }

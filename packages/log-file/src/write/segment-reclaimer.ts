@@ -1,6 +1,6 @@
 /**
- * Segments that hold nothing any more leave the log: only when a durable group has said that they
- * may, oldest first, and one at a time, so that no crash leaves a gap.
+ * Recycles or deletes obsolete segments once a durable group records that they are not needed. It
+ * works oldest first and one at a time, so that a crash cannot leave a gap.
  */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import type { Segment } from '../read/segment.ts';
@@ -8,50 +8,49 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { IoCallback } from './writer.ts';
 
 export class SegmentReclaimer {
-  /** As the last durable group says. */
+  /** As recorded by the last durable group. */
   oldestNeededSegment = 0;
   readonly #state: SegmentCatalog;
   readonly #pool: SegmentPool;
-  readonly #retired: IoCallback;
-  #busy = false;
-  #stopped = false;
+  readonly #onReclaimed: IoCallback;
+  #isBusy = false;
+  #isStopped = false;
 
-  /** `retired` runs after each one. */
-  constructor(state: SegmentCatalog, pool: SegmentPool, retired: IoCallback) {
+  constructor(state: SegmentCatalog, pool: SegmentPool, onReclaimed: IoCallback) {
     this.#state = state;
     this.#pool = pool;
-    this.#retired = retired;
+    this.#onReclaimed = onReclaimed;
   }
 
   get isBusy(): boolean {
-    return this.#busy;
+    return this.#isBusy;
   }
 
-  /** True if a segment leaves now, or could. */
+  /** True if a segment is being reclaimed or is ready to be. */
   get isDue(): boolean {
-    return this.#busy || this.#next() !== undefined;
+    return this.#isBusy || this.#findReclaimable() !== undefined;
   }
 
   reclaimNext(): void {
-    const oldest = this.#next();
-    if (oldest === undefined || this.#busy) return;
-    this.#busy = true;
+    const oldest = this.#findReclaimable();
+    if (oldest === undefined || this.#isBusy) return;
+    this.#isBusy = true;
     this.#state.segments.shift();
     this.#pool.retire(oldest, (error) => {
-      this.#busy = false;
+      this.#isBusy = false;
       if (error !== undefined) this.stop();
       this.reclaimNext();
-      this.#retired(error);
+      this.#onReclaimed(error);
     });
   }
 
   stop(): void {
-    this.#stopped = true;
+    this.#isStopped = true;
   }
 
-  #next(): Segment | undefined {
+  #findReclaimable(): Segment | undefined {
     const [oldest] = this.#state.segments;
-    if (oldest === undefined || oldest.readers > 0 || this.#stopped) return undefined;
+    if (oldest === undefined || oldest.readers > 0 || this.#isStopped) return undefined;
     return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** The file that is written to, and how the next one takes its place. */
+/** Holds the active segment's file descriptor, and rotates to the next segment. */
 import fs from 'node:fs';
 import type { RslError } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
@@ -17,7 +17,7 @@ export interface SegmentRotatorOptions {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly writeBytesMax: number;
-  /** Past the page cache. */
+  /** Whether writes bypass the page cache. */
   readonly isDirect: boolean;
 }
 
@@ -28,26 +28,26 @@ export interface SegmentRotatorContext {
   readonly random: Random;
 }
 
-/** One of them is called, later or at once. */
+/** Exactly one of these is called, possibly synchronously. */
 export interface RotationCallbacks {
-  onRotated(this: void, segment: Segment, carried: EncodedGroup): void;
-  /** Nothing has changed: there is no room (S5). */
+  onRotated(this: void, segment: Segment, carryOver: EncodedGroup): void;
+  /** The disk is full, and the log is unchanged. */
   onRefused(this: void, error: RslError): void;
   onFailed(this: void, error: RslError): void;
 }
 
 export class SegmentRotator {
   readonly #options: SegmentRotatorOptions;
-  readonly #parts: SegmentRotatorContext;
+  readonly #context: SegmentRotatorContext;
   #fd: number;
-  #written: ActiveFile;
+  #activeFile: ActiveFile;
 
-  constructor(options: SegmentRotatorOptions, parts: SegmentRotatorContext) {
+  constructor(options: SegmentRotatorOptions, context: SegmentRotatorContext) {
     this.#options = options;
-    this.#parts = parts;
-    const { file } = parts.state.current;
-    this.#fd = parts.files.open(file, 'existing', options.isDirect);
-    this.#written = { file, inode: fs.fstatSync(this.#fd).ino };
+    this.#context = context;
+    const { file } = context.state.current;
+    this.#fd = context.files.open(file, 'existing', options.isDirect);
+    this.#activeFile = { file, inode: fs.fstatSync(this.#fd).ino };
   }
 
   get fd(): number {
@@ -55,65 +55,59 @@ export class SegmentRotator {
   }
 
   get activeFile(): ActiveFile {
-    return this.#written;
+    return this.#activeFile;
   }
 
-  /** Begins a segment that has room for what is carried on, for `bytes` and for `reservedBytes`. */
-  rotate(bytes: number, reservedBytes: number, outcome: RotationCallbacks): void {
-    const { state, pool, random } = this.#parts;
+  /** Starts a segment large enough for the carry-over, `bytes` and `reservedBytes`. */
+  rotate(bytes: number, reservedBytes: number, callbacks: RotationCallbacks): void {
+    const { state, pool, random } = this.#context;
     const { directory, segmentBytes, writeBytesMax } = this.#options;
-    const before = state.current;
-    const carried = state.buildCarryOver();
-    const needed = blockBytes + roundUp(carried.bytes, blockBytes) + roundUp(bytes, blockBytes);
+    const previous = state.current;
+    const carryOver = state.buildCarryOver();
+    const neededBytes =
+      blockBytes + roundUp(carryOver.bytes, blockBytes) + roundUp(bytes, blockBytes);
     const header: SegmentHeader = {
-      sequence: before.sequence + 1,
+      sequence: previous.sequence + 1,
       store: state.store,
       salt: random.nextInt(2 ** 32),
       writeBytesMax,
-      size: Math.max(segmentBytes, needed + reservedBytes),
+      size: Math.max(segmentBytes, neededBytes + reservedBytes),
       firstGroupNumber: state.nextGroupNumber,
-      previousEnd: before.end,
+      previousEnd: previous.end,
       origin: unknownOrigin,
     };
     pool.reserve(header.size, (error, spare) => {
-      if (spare !== undefined) this.#name(spare, header, carried, outcome);
-      else if (isDiskFullCode(error?.code))
-        outcome.onRefused(diskFullError(directory, asError(error)));
-      else outcome.onFailed(fileOperationError(directory, asError(error)));
+      if (spare !== undefined) return this.#activate(spare, header, carryOver, callbacks);
+      const cause: NodeJS.ErrnoException = error ?? new Error('no spare file is available');
+      if (isDiskFullCode(cause.code)) callbacks.onRefused(diskFullError(directory, cause));
+      else callbacks.onFailed(fileOperationError(directory, cause));
     });
   }
 
-  #name(
+  #activate(
     spare: string,
     header: SegmentHeader,
-    carried: EncodedGroup,
-    outcome: RotationCallbacks,
+    carryOver: EncodedGroup,
+    callbacks: RotationCallbacks,
   ): void {
-    const { files, pool } = this.#parts;
+    const { files, pool } = this.#context;
     const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
     pool.activate(spare, file, header, (error) => {
-      if (error !== undefined) {
-        outcome.onFailed(fileOperationError(directory, error));
-        return;
-      }
+      if (error !== undefined) return callbacks.onFailed(fileOperationError(directory, error));
       try {
         const fd = files.open(file, 'existing', isDirect);
         files.close(this.#fd);
         this.#fd = fd;
-        this.#written = { file, inode: fs.fstatSync(fd).ino };
+        this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
       } catch (cause) {
-        outcome.onFailed(fileOperationError(directory, cause as NodeJS.ErrnoException));
-        return;
+        return callbacks.onFailed(fileOperationError(directory, cause as Error));
       }
-      outcome.onRotated(new Segment(file, header), carried);
+      callbacks.onRotated(new Segment(file, header), carryOver);
     });
   }
 
   close(): void {
-    this.#parts.files.close(this.#fd);
+    this.#context.files.close(this.#fd);
   }
 }
-
-const asError = (error: NodeJS.ErrnoException | undefined): NodeJS.ErrnoException =>
-  error ?? new Error('there is no file');

@@ -1,4 +1,4 @@
-/** What may still be put into the segment that is written to (S5). */
+/** Decides what still fits into the active segment. */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { blockBytes } from '../format/record.ts';
 import type { SegmentReclaimer } from './segment-reclaimer.ts';
@@ -6,49 +6,47 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /**
- * While no other segment is ready, the end of this one is kept for marks: one says that the last
- * group was synced (S1), and one that older segments may go, which gives room.
+ * While there is no spare, the end of the active segment is reserved for two sync markers: one to
+ * confirm the last write, and one to record that older segments can be reclaimed.
  */
 export const syncMarkerReserveBytes = 2 * blockBytes;
 
 export class SegmentSpace {
   readonly #state: SegmentCatalog;
   readonly #pool: SegmentPool;
-  readonly #retirement: SegmentReclaimer;
+  readonly #reclaimer: SegmentReclaimer;
 
-  constructor(state: SegmentCatalog, pool: SegmentPool, retirement: SegmentReclaimer) {
+  constructor(state: SegmentCatalog, pool: SegmentPool, reclaimer: SegmentReclaimer) {
     this.#state = state;
     this.#pool = pool;
-    this.#retirement = retirement;
+    this.#reclaimer = reclaimer;
   }
 
-  fits(filling: WriteBuffer, bytes: number, isMark: boolean): boolean {
-    if (this.#state.isFormerIncarnation(filling.segment)) return false;
-    return filling.fits(bytes, this.reservedBytes(isMark));
+  fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
+    if (this.#state.isFormerIncarnation(buffer.segment)) return false;
+    return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
 
-  /** It would fit if there were more memory to gather it in. */
-  fitsInSegment(filling: WriteBuffer, bytes: number, isMark: boolean): boolean {
-    if (this.#state.isFormerIncarnation(filling.segment)) return false;
-    return filling.start + bytes + this.reservedBytes(isMark) <= filling.segment.size;
+  /** Like `fits`, but for an empty buffer and ignoring the buffer's size. */
+  fitsInSegment(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
+    if (this.#state.isFormerIncarnation(buffer.segment)) return false;
+    return buffer.start + bytes + this.reservedBytes(isMarker) <= buffer.segment.size;
   }
 
-  reservedBytes(isMark: boolean): number {
+  reservedBytes(isMarker: boolean): number {
     if (this.#pool.hasSpare) return 0;
-    if (!isMark) return syncMarkerReserveBytes;
+    if (!isMarker) return syncMarkerReserveBytes;
     return this.wouldFreeSegments() ? 0 : blockBytes;
   }
 
-  /** Would a group that is written now let segments go? */
+  /** True if writing a group now would allow more segments to be reclaimed. */
   wouldFreeSegments(): boolean {
-    const oldestNeededSegment = this.#state.oldestNeededSegment();
-    const oldest = this.#state.segments[0]?.sequence ?? oldestNeededSegment;
-    return (
-      oldest < oldestNeededSegment && this.#retirement.oldestNeededSegment < oldestNeededSegment
-    );
+    const needed = this.#state.oldestNeededSegment();
+    const oldest = this.#state.segments[0]?.sequence ?? needed;
+    return oldest < needed && this.#reclaimer.oldestNeededSegment < needed;
   }
 
-  /** What is left when all that waits is stored; negative if that needs the next segment. */
+  /** The space left after all pending appends; negative if they need another segment. */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
     if (this.#state.isFormerIncarnation(segment)) return -queuedBytes;
     return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;

@@ -1,27 +1,27 @@
 /**
- * When nothing has been appended for a while, a group with only a mark says that everything before
- * it was synced: then it can be told from a torn write (S1). It also carries a new firstSlot.
+ * Schedules a sync marker, an empty append group, when the log is idle. It proves that the previous
+ * write was synced, so that corruption there is not taken for a torn tail, and records truncations.
  */
 import type { Clock } from '@rsl/core';
 
 export class SyncMarkers {
-  /** What is durable is not yet said to be by a later group. */
+  /** True if the last write is unconfirmed or a truncation is unrecorded. */
   isNeeded: boolean;
   readonly #clock: Clock;
-  readonly #afterMs: number;
+  readonly #delayMs: number;
   readonly #write: () => void;
   #stopTimer: (() => void) | undefined;
 
-  constructor(clock: Clock, afterMs: number, needed: boolean, write: () => void) {
+  constructor(clock: Clock, delayMs: number, isNeeded: boolean, write: () => void) {
     this.#clock = clock;
-    this.#afterMs = afterMs;
-    this.isNeeded = needed;
+    this.#delayMs = delayMs;
+    this.isNeeded = isNeeded;
     this.#write = write;
   }
 
   schedule(): void {
     if (!this.isNeeded || this.#stopTimer !== undefined) return;
-    const stop = this.#clock.everyMs(this.#afterMs, () => {
+    const stop = this.#clock.everyMs(this.#delayMs, () => {
       stop();
       this.#stopTimer = undefined;
       this.#write();

@@ -1,29 +1,27 @@
 /**
- * Gives the room of removed segments back in steps. A snapshot lets many go at once, and a file
- * system that tells its disk of every block that is freed (`discard`) holds up every log on it for
- * as long as that takes. The idea is that of RocksDB's DeleteScheduler.
- *
- * A file is held open while its name goes, so nothing of it is left by a process that dies.
+ * Frees the space of deleted segments gradually, like RocksDB's DeleteScheduler. A snapshot frees
+ * many segments at once, and on a file system mounted with `discard` that stalls every log on it.
+ * Each file is unlinked first and then truncated through an open descriptor, so a crash leaks none.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** About 60 MiB a second. */
+/** About 60 MiB per second. */
 export const freeStepBytes = 1024 * 1024;
 export const freeStepMs = 16;
-/** Any further one goes at once. */
+/** Files beyond this number are deleted without throttling. */
 export const pendingDeletesMax = 64;
-/** With less of its medium free, room matters more than who waits: all goes at once. */
-const freeShareMin = 0.1;
+/** Below this fraction of free disk space, throttling is disabled. */
+const freeRatioMin = 0.1;
 
-interface Held {
+interface PendingDelete {
   readonly fd: number;
   readonly directory: string;
   bytes: number;
 }
 
 export class ThrottledDeleter {
-  readonly #held: Held[] = [];
+  readonly #pending: PendingDelete[] = [];
   readonly #nowMs: () => number;
   #dueMs = 0;
 
@@ -31,58 +29,57 @@ export class ThrottledDeleter {
     this.#nowMs = nowMs;
   }
 
-  /** `remove` takes the name away, durably: a segment that is cut short must never come back. */
+  /** `remove` must unlink durably, so that a truncated segment cannot reappear after a crash. */
   deleteFile(file: string, remove: () => void): void {
-    const fd = this.#held.length < pendingDeletesMax ? opened(file) : undefined;
+    const fd = this.#pending.length < pendingDeletesMax ? tryOpen(file) : undefined;
     if (fd === undefined) return remove();
-    let isHeld = false;
+    let isPending = false;
     try {
       remove();
       const { nlink, size } = fs.fstatSync(fd);
-      // Under another name it is somebody's backup.
-      isHeld = nlink === 0 && size > freeStepBytes;
-      if (isHeld) this.#held.push({ fd, directory: path.dirname(file), bytes: size });
+      // A file with another hard link may be a backup, and must not be truncated.
+      isPending = nlink === 0 && size > freeStepBytes;
+      if (isPending) this.#pending.push({ fd, directory: path.dirname(file), bytes: size });
     } finally {
-      if (!isHeld) closeQuietly(fd);
+      if (!isPending) closeQuietly(fd);
     }
   }
 
-  /** Takes a step if one is due; says in how many ms the next one is, Infinity if there is none. */
+  /** Runs a step if one is due. Returns the milliseconds until the next, or Infinity if idle. */
   runDueStep(): number {
-    const [oldest] = this.#held;
+    const [oldest] = this.#pending;
     if (oldest === undefined) return Infinity;
     const waitMs = this.#dueMs - this.#nowMs();
     if (waitMs > 0) return waitMs;
-    this.freeNow(isShortOfRoom(oldest.directory) ? Infinity : freeStepBytes);
-    // From its end: on a slow medium one step would follow the other.
+    this.freeNow(isLowOnSpace(oldest.directory) ? Infinity : freeStepBytes);
+    // Measured from the end of the step, or steps would run back to back on a slow disk.
     this.#dueMs = this.#nowMs() + freeStepMs;
-    return this.#held.length > 0 ? freeStepMs : Infinity;
+    return this.#pending.length > 0 ? freeStepMs : Infinity;
   }
 
-  /** So many bytes at once, or all that there are. */
+  /** Frees up to `bytes` without throttling. */
   freeNow(bytes: number): void {
-    for (let left = bytes; left > 0; ) {
-      const [oldest] = this.#held;
+    for (let remaining = bytes; remaining > 0; ) {
+      const [oldest] = this.#pending;
       if (oldest === undefined) return;
-      if (oldest.bytes > left && cut(oldest, oldest.bytes - left)) return;
-      this.#held.shift();
+      if (oldest.bytes > remaining && tryTruncate(oldest, oldest.bytes - remaining)) return;
+      this.#pending.shift();
       closeQuietly(oldest.fd);
-      left -= oldest.bytes;
+      remaining -= oldest.bytes;
     }
   }
 }
 
-function isShortOfRoom(directory: string): boolean {
+function isLowOnSpace(directory: string): boolean {
   try {
     const { bavail, blocks } = fs.statfsSync(directory);
-    return bavail < freeShareMin * blocks;
+    return bavail < freeRatioMin * blocks;
   } catch {
     return true;
   }
 }
 
-/** One that cannot be opened goes at once. */
-function opened(file: string): number | undefined {
+function tryOpen(file: string): number | undefined {
   try {
     return fs.openSync(file, 'r+');
   } catch {
@@ -90,11 +87,10 @@ function opened(file: string): number | undefined {
   }
 }
 
-/** One that cannot be cut goes at once. */
-function cut(held: Held, bytes: number): boolean {
+function tryTruncate(pending: PendingDelete, bytes: number): boolean {
   try {
-    fs.ftruncateSync(held.fd, bytes);
-    held.bytes = bytes;
+    fs.ftruncateSync(pending.fd, bytes);
+    pending.bytes = bytes;
     return true;
   } catch {
     return false;
@@ -105,6 +101,6 @@ function closeQuietly(fd: number): void {
   try {
     fs.closeSync(fd);
   } catch {
-    // Nothing in it is needed; a medium that fails is for the next append to find out.
+    // The contents are not needed, and the next append will report a failing disk.
   }
 }

@@ -1,63 +1,62 @@
 /**
- * What a log that is not synced owes to its group. A process may die: what it wrote is the
- * system's. But when the machine loses power, votes may be gone that were counted, and a replica
- * that forgets a vote can undo what a majority has decided (P1). So before anything is written a
- * mark says under which start of the machine; whoever opens the log under another one is refused.
+ * Makes `sync: 'none'` safe against machine crashes. Unsynced writes survive a process crash, but a
+ * power failure can lose votes, and a replica that forgets a vote can undo a decision. So a flag
+ * file records the boot ID before the first write, and the log does not open under another boot ID.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 import { StorageError } from '@rsl/core';
-import { draftFile } from '../format/directory.ts';
-import { runTask, createFileSystem } from '../format/file-system.ts';
+import { replaceFile } from '../format/directory.ts';
+import { createFileSystem } from '../format/file-system.ts';
 import type { ResolvedOptions } from '../options.ts';
 
 export const unsyncedFlagFile = (directory: string): string => path.join(directory, 'unsynced');
 
-const noStart = 'unknown';
+const unknownBootId = 'unknown';
 
-/** This start of the machine. Systems that do not say have none that is ever the same again. */
-function startOfMachine(): string {
+/** On systems without a boot ID, returns a value that never counts as a match. */
+function readBootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
   } catch {
-    return noStart;
+    return unknownBootId;
   }
 }
 
-/** It was not synced when the machine stopped, or nobody knows what a failed sync has left. */
+/** True if the machine rebooted while the log was unsynced, or if syncing the log failed. */
 export function mayHaveLostWrites(directory: string): boolean {
-  const mark = markIn(directory);
-  return mark !== undefined && (mark === noStart || mark !== startOfMachine());
+  const bootId = readFlag(directory);
+  return bootId !== undefined && (bootId === unknownBootId || bootId !== readBootId());
 }
 
-/** Before anything of the log is read or written, by whoever has it. */
+/** Call with the directory locked, before reading or writing the log. */
 export async function prepareUnsyncedFlag(
   directory: string,
   { sync }: ResolvedOptions,
 ): Promise<void> {
-  if (mayHaveLostWrites(directory)) throw forgotten(directory);
+  if (mayHaveLostWrites(directory)) throw lostWritesError(directory);
   if (sync !== 'none') await syncAndClearUnsyncedFlag(directory);
-  else if (markIn(directory) === undefined) writeMark(directory, startOfMachine());
+  else if (readFlag(directory) === undefined) writeFlag(directory, readBootId());
 }
 
-/** When nothing is written any more: all of it becomes durable, and only then the mark goes. */
+/** Syncs every file, and only then deletes the flag. No writes may be in progress. */
 export async function syncAndClearUnsyncedFlag(directory: string): Promise<void> {
-  if (markIn(directory) === undefined) return;
+  if (readFlag(directory) === undefined) return;
   try {
     const entries = await fs.promises.readdir(directory, { withFileTypes: true });
     const files = entries.filter((entry) => entry.isFile());
-    for (const { name } of files) await synced(path.join(directory, name));
-    await synced(directory);
+    for (const { name } of files) await syncFile(path.join(directory, name));
+    await syncFile(directory);
   } catch (error) {
-    // After a sync that failed nobody knows what is on the medium, and the next one does not say.
-    writeMark(directory, noStart);
+    // After a failed fsync the disk's contents are unknown, even if a retry succeeds.
+    writeFlag(directory, unknownBootId);
     throw error;
   }
   fs.rmSync(unsyncedFlagFile(directory));
-  await synced(directory);
+  await syncFile(directory);
 }
 
-function markIn(directory: string): string | undefined {
+function readFlag(directory: string): string | undefined {
   try {
     return fs.readFileSync(unsyncedFlagFile(directory), 'utf8').trim();
   } catch (error) {
@@ -66,14 +65,11 @@ function markIn(directory: string): string | undefined {
   }
 }
 
-function writeMark(directory: string, start: string): void {
-  const files = createFileSystem('durable');
-  const draft = draftFile(directory, 0);
-  runTask(files, { kind: 'write', file: draft, bytes: Buffer.from(`${start}\n`) });
-  runTask(files, { kind: 'rename', from: draft, to: unsyncedFlagFile(directory) });
+function writeFlag(directory: string, bootId: string): void {
+  replaceFile(createFileSystem('durable'), unsyncedFlagFile(directory), Buffer.from(`${bootId}\n`));
 }
 
-async function synced(file: string): Promise<void> {
+async function syncFile(file: string): Promise<void> {
   const handle = await fs.promises.open(file, 'r');
   try {
     await handle.sync();
@@ -82,9 +78,8 @@ async function synced(file: string): Promise<void> {
   }
 }
 
-function forgotten(directory: string): StorageError {
-  const what = `${directory} was written without syncing, and the machine has started anew since`;
-  const why = 'what this replica promised and voted for may be forgotten';
-  const advice = 'start it with an empty directory, and renew it as a member whose disk was lost';
-  return new StorageError('RSL_LOG_UNSYNCED', `${what}: ${why}; ${advice}`);
+function lostWritesError(directory: string): StorageError {
+  const problem = `${directory} was not synced before a reboot, so promises and votes may be lost`;
+  const advice = 'restart with an empty directory, and renew the member as after a disk loss';
+  return new StorageError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
 }

@@ -1,43 +1,35 @@
-/** Memory that append groups are gathered in, and that the writer writes from. */
+/** Collects consecutive append groups of one segment into a single write. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
-import {
-  blockBytes,
-  type EncodedGroup,
-  encodeGroup,
-  type GroupHeader,
-  readGroupHeader,
-  type StoredGroupHeader,
-  sealGroup,
-} from '../format/record.ts';
+import type { EncodedGroup, GroupHeader, StoredGroupHeader } from '../format/record.ts';
+import { blockBytes, encodeGroup, readGroupHeader, sealGroup } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 
 export type AppendCallback = (error?: RslError) => void;
 
-/** One write: consecutive groups of one segment, from `start` on. */
 export class WriteBuffer {
   readonly index: 0 | 1;
   sharedBuffer: SharedArrayBuffer;
   memory: ByteView;
   segment: Segment;
-  /** Offset in the segment. */
+  /** The offset in the segment at which the write starts. */
   start: number;
   usedBytes = 0;
-  /** To be called when this write is durable. */
+  /** Called once this write is durable. */
   callbacks: AppendCallback[] = [];
-  /** Bytes that count as waiting. */
+  /** This write's share of `GroupSync.waitingBytes`. */
   waitingBytes = 0;
-  /** Something besides marks: a later group has to say that it was synced. */
+  /** True if the write holds more than sync markers, so that a later group must confirm it. */
   needsSyncMarker = false;
-  /** Of the last group. */
+  /** These two are copied from the header of the last group. */
   oldestNeededSegment = 0;
   firstSlot: Slot = 1;
-  #lastGroup = -1;
+  #lastGroupAt = -1;
 
-  constructor(buffer: 0 | 1, bytes: number, segment: Segment) {
-    this.index = buffer;
+  constructor(index: 0 | 1, bytes: number, segment: Segment) {
+    this.index = index;
     this.sharedBuffer = allocateAlignedBuffer(bytes);
     this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.size));
     this.segment = segment;
@@ -48,55 +40,54 @@ export class WriteBuffer {
     return this.sharedBuffer.byteLength;
   }
 
-  /** The next write, after one that ends at `start`. */
   reset(segment: Segment, start: number): void {
-    requires(() => start % blockBytes === 0, 'file-5 a buffer begins at a block');
+    requires(() => start % blockBytes === 0, 'file-5 a write starts on a block boundary');
     this.segment = segment;
     this.start = start;
     this.usedBytes = 0;
     this.callbacks = [];
     this.waitingBytes = 0;
     this.needsSyncMarker = false;
-    this.#lastGroup = -1;
+    this.#lastGroupAt = -1;
   }
 
-  /** Room in the segment, but for what is reserved at its end, and here. */
+  /** True if `bytes` more fit both the buffer and the segment, less `reservedBytes` at its end. */
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Only a group by itself may be longer than what recovery erases behind a torn write: its
-    // header is the only one, and in front.
+    // Recovery erases only `writeBytesMax` after a torn write. A single group may be longer,
+    // because erasing its header is enough.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 
   grow(bytes: number): void {
-    requires(() => this.usedBytes === 0, 'file-6 a buffer is replaced while it is empty');
+    requires(() => this.usedBytes === 0, 'file-6 only an empty buffer grows');
     this.sharedBuffer = allocateAlignedBuffer(roundUp(bytes, blockBytes));
     this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.size));
   }
 
   add(
     group: EncodedGroup,
-    head: Omit<GroupHeader, 'offset' | 'syncedSegment' | 'syncedOffset'>,
+    fields: Omit<GroupHeader, 'offset' | 'syncedSegment' | 'syncedOffset'>,
   ): void {
-    requires(() => this.fits(group.bytes), 'file-7 a group is staged where it fits');
+    requires(() => this.fits(group.bytes), 'file-7 an added group fits the buffer');
     this.#sealLast(this.usedBytes);
     encodeGroup(this.memory, this.usedBytes, group, {
-      ...head,
+      ...fields,
       offset: this.start + this.usedBytes,
-      // One write at a time: what is in front of this one is synced when it begins.
+      // Writes never overlap, so everything before `start` is synced by the time this one begins.
       syncedSegment: this.segment.sequence,
       syncedOffset: this.start,
     });
-    this.#lastGroup = this.usedBytes;
+    this.#lastGroupAt = this.usedBytes;
     this.usedBytes += group.bytes;
-    this.oldestNeededSegment = head.oldestNeededSegment;
-    this.firstSlot = head.firstSlot;
-    // Older segments may go because of what is carried on.
-    this.needsSyncMarker ||= group.records.length > 0 || head.isCarryOver;
+    this.oldestNeededSegment = fields.oldestNeededSegment;
+    this.firstSlot = fields.firstSlot;
+    // A carry-over needs confirming too, because it will be the only copy of its records.
+    this.needsSyncMarker ||= group.records.length > 0 || fields.isCarryOver;
   }
 
-  /** Whole blocks, the last group being made longer to fill them. */
+  /** Pads the last group to a block boundary, and returns the length of the write. */
   seal(): number {
     const length = roundUp(this.usedBytes, blockBytes);
     this.memory.bytes.fill(0, this.usedBytes, length);
@@ -105,11 +96,11 @@ export class WriteBuffer {
   }
 
   #sealLast(end: number): void {
-    if (this.#lastGroup < 0) return;
-    sealGroup(this.memory, this.#lastGroup, end - this.#lastGroup, this.segment.seed);
+    if (this.#lastGroupAt < 0) return;
+    sealGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
   }
 
-  /** The groups of a sealed write, as they can be read back. */
+  /** Parses the groups of a sealed write, as recovery would. */
   *groups(): Generator<{ readonly at: number; readonly header: StoredGroupHeader }> {
     for (let at = 0; at < this.usedBytes; ) {
       const { seed } = this.segment;

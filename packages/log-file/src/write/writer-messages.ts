@@ -1,8 +1,8 @@
-/** What the main thread and the writer's thread say to each other. */
+/** The protocol between the main thread and the writer thread. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Durability, FileTask } from '../format/file-system.ts';
 
-/** Words of the shared control memory. The last four describe the write that is asked for. */
+/** Indexes into the shared Int32Array. The last four describe the requested write. */
 export const controlIndex = {
   wake: 0,
   writes: 1,
@@ -13,7 +13,7 @@ export const controlIndex = {
 } as const;
 export const controlBytes = 6 * Int32Array.BYTES_PER_ELEMENT;
 
-/** Main to writer, beside the control words: rare, and taken in before each look at them. */
+/** Infrequent requests, sent over the message port. Writes use the control array instead. */
 export type WriterRequest =
   | { readonly kind: 'set-buffer'; readonly buffer: 0 | 1; readonly memory: SharedArrayBuffer }
   | { readonly kind: 'task'; readonly task: FileTask }
@@ -24,7 +24,7 @@ export interface WriterFailure {
   readonly code: string | undefined;
 }
 
-/** Writer to main: the write, or the oldest task, is done. */
+/** Reports that the current write, or the oldest task, has finished. */
 export interface WriterResponse {
   readonly kind: 'write' | 'task';
   readonly failure: WriterFailure | undefined;

@@ -1,69 +1,58 @@
 /**
- * Who performs the writes: the calling thread (`inline`), or a thread of its own that blocks in
- * each write, so that nobody's work in libuv's pool or on the main thread can hold it up.
+ * Performs the log's writes, either on the calling thread or on a dedicated thread. A dedicated
+ * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import {
-  type Durability,
-  type FileSystem,
-  runTask,
-  type FileTask,
-  taskSteps,
-} from '../format/file-system.ts';
-import {
-  controlBytes,
-  type WriterRequest,
-  type WriterResponse,
-  controlIndex,
-} from './writer-messages.ts';
+import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
+import { runTask, taskSteps } from '../format/file-system.ts';
+import type { WriterRequest, WriterResponse } from './writer-messages.ts';
+import { controlBytes, controlIndex } from './writer-messages.ts';
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
-/** One write at a time, and any number of tasks, which are done in order. */
+/** Accepts one write at a time, and any number of tasks, which run in order. */
 export interface Writer {
-  /** Which memory the writes of `buffer` come from. */
+  /** Registers the memory that writes from `buffer` use. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
-  /** Durable when `finished` runs, which is never before `write` returns. */
-  write(buffer: 0 | 1, length: number, fd: number, position: number, finished: IoCallback): void;
-  run(task: FileTask, finished: IoCallback): void;
+  /** Calls `done` once the write is durable or has failed, but never synchronously. */
+  write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
+  run(task: FileTask, done: IoCallback): void;
   close(): Promise<void>;
 }
 
 export class InlineWriter implements Writer {
   readonly #files: FileSystem;
-  readonly #soon: (run: () => void) => void;
+  readonly #defer: (run: () => void) => void;
   readonly #memory: Uint8Array[] = [];
   #preparing: { readonly steps: Generator<void>; readonly finished: IoCallback } | undefined;
-  #closed = false;
+  #isClosed = false;
 
-  constructor(files: FileSystem, soon: (run: () => void) => void) {
+  constructor(files: FileSystem, defer: (run: () => void) => void) {
     this.#files = files;
-    this.#soon = soon;
+    this.#defer = defer;
   }
 
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
     this.#memory[buffer] = new Uint8Array(memory, 0, memory.byteLength);
   }
 
-  write(buffer: 0 | 1, length: number, fd: number, position: number, finished: IoCallback): void {
+  write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
     const bytes = (this.#memory[buffer] as Uint8Array).subarray(0, length);
-    attempt(() => this.#files.write(fd, bytes, position), later(finished));
+    attempt(() => this.#files.write(fd, bytes, position), deferCallback(done));
   }
 
-  run(task: FileTask, finished: IoCallback): void {
-    if (task.kind !== 'prepare') {
-      attempt(() => runTask(this.#files, task), later(finished));
-      return;
-    }
-    // A step for each turn: preparing 64 MiB at once would stop the caller for long.
+  run(task: FileTask, done: IoCallback): void {
+    if (task.kind !== 'prepare')
+      return attempt(() => runTask(this.#files, task), deferCallback(done));
+    // One step per event loop turn: zero-filling 64 MiB at once would block the thread too long.
     this.#finishPreparing();
-    this.#preparing = { steps: taskSteps(this.#files, task), finished };
-    this.#soon(() => this.#step());
+    this.#preparing = { steps: taskSteps(this.#files, task), finished: done };
+    this.#defer(() => this.#step());
   }
 
   #step(): void {
     const current = this.#preparing;
-    if (current === undefined || this.#closed) return;
+    if (current === undefined || this.#isClosed) return;
     attempt(
       () => {
         if (current.steps.next().done) this.#preparing = undefined;
@@ -71,7 +60,7 @@ export class InlineWriter implements Writer {
       (error) => {
         if (error !== undefined) this.#preparing = undefined;
         if (this.#preparing === undefined) current.finished(error);
-        else this.#soon(() => this.#step());
+        else this.#defer(() => this.#step());
       },
     );
   }
@@ -82,28 +71,28 @@ export class InlineWriter implements Writer {
     this.#preparing = undefined;
     attempt(() => {
       while (!current.steps.next().done);
-    }, later(current.finished));
+    }, deferCallback(current.finished));
   }
 
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#preparing?.steps.return(undefined);
   }
 }
 
-const later =
-  (finished: IoCallback): IoCallback =>
+const deferCallback =
+  (done: IoCallback): IoCallback =>
   (error) =>
-    queueMicrotask(() => finished(error));
+    queueMicrotask(() => done(error));
 
-function attempt(work: () => void, finished: IoCallback): void {
+function attempt(work: () => void, done: IoCallback): void {
   let failure: NodeJS.ErrnoException | undefined;
   try {
     work();
   } catch (error) {
     failure = error as NodeJS.ErrnoException;
   }
-  finished(failure);
+  done(failure);
 }
 
 const threadFile = new URL(
@@ -112,48 +101,40 @@ const threadFile = new URL(
 );
 
 /**
- * The writer sleeps in Atomics.wait on `wake` and answers through a message port. Whoever asks
- * for something changes that word last, and the writer sleeps only if it is still as it was before
- * the writer looked for something to do, so no wake-up is lost. A port was measured as quick as
- * Atomics.waitAsync here (16 µs and 15 µs a round trip); unlike that, it keeps the process alive
- * while it is referenced, that is until what is asked for is done.
+ * The thread sleeps in `Atomics.wait` on the `wake` counter, which every request increments last.
+ * It sleeps only if the counter has not changed since it checked for work, so no wake-up is lost.
+ * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
+ * trip) and can keep the process alive while a request is outstanding.
  */
 export class ThreadWriter implements Writer {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(controlBytes));
-  #write: IoCallback | undefined;
-  readonly #tasks: IoCallback[] = [];
-  #ended: Error | undefined;
-  #closing = false;
+  #onWritten: IoCallback | undefined;
+  readonly #taskCallbacks: IoCallback[] = [];
+  #exitError: Error | undefined;
+  #isClosing = false;
 
-  /** `file` is for tests: a thread that does something else before or after. */
+  /** Tests pass `file` to run an instrumented thread. */
   constructor(durability: Durability, file: URL = threadFile) {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     const workerData = { control: this.#control.buffer, port: port2, durability };
-    this.#worker = new Worker(file, {
-      workerData,
-      transferList: [port2],
-      name: 'rsl-log-writer',
-    });
-    port1.on('message', (report: WriterResponse) => this.#take(report));
-    this.#worker.on('error', (error) => this.#end(error));
-    this.#worker.on('exit', () => this.#end(new Error('the writer thread has ended')));
+    this.#worker = new Worker(file, { workerData, transferList: [port2], name: 'rsl-log-writer' });
+    port1.on('message', (response: WriterResponse) => this.#onResponse(response));
+    this.#worker.on('error', (error) => this.#onExit(error));
+    this.#worker.on('exit', () => this.#onExit(new Error('the writer thread exited')));
     this.#worker.unref();
     port1.unref();
   }
 
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
-    this.#order({ kind: 'set-buffer', buffer, memory });
+    this.#send({ kind: 'set-buffer', buffer, memory });
   }
 
-  write(buffer: 0 | 1, length: number, fd: number, position: number, finished: IoCallback): void {
-    if (this.#ended !== undefined) {
-      later(finished)(this.#ended);
-      return;
-    }
-    this.#write = finished;
+  write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
+    if (this.#exitError !== undefined) return deferCallback(done)(this.#exitError);
+    this.#onWritten = done;
     this.#port.ref();
     this.#control[controlIndex.buffer] = buffer;
     this.#control[controlIndex.length] = length;
@@ -163,33 +144,30 @@ export class ThreadWriter implements Writer {
     this.#wake();
   }
 
-  run(task: FileTask, finished: IoCallback): void {
-    if (this.#ended !== undefined) {
-      later(finished)(this.#ended);
-      return;
-    }
-    this.#tasks.push(finished);
+  run(task: FileTask, done: IoCallback): void {
+    if (this.#exitError !== undefined) return deferCallback(done)(this.#exitError);
+    this.#taskCallbacks.push(done);
     this.#port.ref();
-    this.#order({ kind: 'task', task });
+    this.#send({ kind: 'task', task });
   }
 
   close(): Promise<void> {
-    this.#closing = true;
+    this.#isClosing = true;
     this.#worker.ref();
-    if (this.#ended === undefined) this.#order({ kind: 'end' });
+    if (this.#exitError === undefined) this.#send({ kind: 'end' });
     return new Promise<void>((resolve) => {
-      if (this.#ended !== undefined) resolve();
+      if (this.#exitError !== undefined) resolve();
       else this.#worker.once('exit', () => resolve());
     }).then(() => this.#port.close());
   }
 
-  /** For tests: the thread ends at once, whatever it does. */
+  /** Kills the thread immediately. For tests. */
   async terminate(): Promise<void> {
     await this.#worker.terminate();
   }
 
-  #order(order: WriterRequest): void {
-    this.#port.postMessage(order);
+  #send(request: WriterRequest): void {
+    this.#port.postMessage(request);
     this.#wake();
   }
 
@@ -198,21 +176,21 @@ export class ThreadWriter implements Writer {
     Atomics.notify(this.#control, controlIndex.wake);
   }
 
-  #take(report: WriterResponse): void {
-    const { failure } = report;
+  #onResponse(response: WriterResponse): void {
+    const { failure } = response;
     const error = failure && Object.assign(new Error(failure.message), { code: failure.code });
-    const finished = report.kind === 'write' ? this.#write : this.#tasks.shift();
-    if (report.kind === 'write') this.#write = undefined;
-    if (this.#write === undefined && this.#tasks.length === 0) this.#port.unref();
-    finished?.(error);
+    const done = response.kind === 'write' ? this.#onWritten : this.#taskCallbacks.shift();
+    if (response.kind === 'write') this.#onWritten = undefined;
+    if (this.#onWritten === undefined && this.#taskCallbacks.length === 0) this.#port.unref();
+    done?.(error);
   }
 
-  #end(error: Error): void {
-    if (this.#ended !== undefined) return;
-    this.#ended = error;
-    if (this.#closing) return;
-    const waiting = [this.#write, ...this.#tasks.splice(0)];
-    this.#write = undefined;
-    for (const finished of waiting) finished?.(error);
+  #onExit(error: Error): void {
+    if (this.#exitError !== undefined) return;
+    this.#exitError = error;
+    if (this.#isClosing) return;
+    const callbacks = [this.#onWritten, ...this.#taskCallbacks.splice(0)];
+    this.#onWritten = undefined;
+    for (const done of callbacks) done?.(error);
   }
 }

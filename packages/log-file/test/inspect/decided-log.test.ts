@@ -1,3 +1,4 @@
+/** Tests `decidedLog`, which reads the decided values of a log without opening it. */
 import fs from 'node:fs';
 import type { LogRecord, Value } from '@rsl/core/protocol';
 import fc from 'fast-check';
@@ -17,19 +18,19 @@ import {
 } from '../fixture.ts';
 import { modifyFile, createClosedLog, fingerprintDirectory, segmentPath } from './fixture.ts';
 
-const through = (slot: number): LogRecord => ({ kind: 'decided-through', slot });
+const decidedThroughRecord = (slot: number): LogRecord => ({ kind: 'decided-through', slot });
 
-/** What it gives, as `slot: bytes`; nothing in the directory is touched. */
-async function given(directory: string, from = 1, to?: number): Promise<string[]> {
+/** Returns the values as `slot: hex` strings, and checks that the directory is unchanged. */
+async function readDecided(directory: string, from = 1, to?: number): Promise<string[]> {
   const before = fingerprintDirectory(directory);
   const log = await decidedLog(directory);
-  const all: string[] = [];
+  const lines: string[] = [];
   await log.read(from, to ?? log.decidedThrough, async (slot, value) => {
     await Promise.resolve();
-    all.push(line(slot, value));
+    lines.push(formatLine(slot, value));
   });
   expect(fingerprintDirectory(directory)).toEqual(before);
-  return all;
+  return lines;
 }
 
 function valueOf(record: LogRecord): Value {
@@ -38,74 +39,83 @@ function valueOf(record: LogRecord): Value {
   throw new Error(`a record of kind ${record.kind} has no value`);
 }
 
-const line = (slot: number, { bytes }: Value): string =>
+const formatLine = (slot: number, { bytes }: Value): string =>
   `${slot}: ${Buffer.from(bytes).toString('hex')}`;
 
-const told = (record: LogRecord): string =>
-  line((record as { slot: number }).slot, valueOf(record));
+const lineOf = (record: LogRecord): string =>
+  formatLine((record as { slot: number }).slot, valueOf(record));
 
-describe('the decided log of a directory', () => {
-  test('ends where the log knows no more to be decided', async () => {
+describe('decidedLog', () => {
+  test('ends at the last slot known to be decided', async () => {
     const votes = range(1, 6).map((slot) => vote(slot));
-    const directory = await createClosedLog(votes, [through(4)]);
-    expect(await given(directory)).toEqual(votes.slice(0, 4).map(told));
+    const directory = await createClosedLog(votes, [decidedThroughRecord(4)]);
+    expect(await readDecided(directory)).toEqual(votes.slice(0, 4).map(lineOf));
     const log = await decidedLog(directory);
     expect(log).toMatchObject({ name: 'test', replica: 1, firstSlot: 1, decidedThrough: 4 });
     await expect(log.read(1, 5, () => {})).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   });
 
-  test('has the newest vote of a slot, in the order of slots whatever came first', async () => {
+  test('returns the newest vote of each slot, in slot order', async () => {
     const late = vote(1, 9);
-    const directory = await createClosedLog([vote(2), vote(1)], [vote(3)], [late, through(3)]);
-    expect(await given(directory)).toEqual([told(late), told(vote(2)), told(vote(3))]);
+    const directory = await createClosedLog(
+      [vote(2), vote(1)],
+      [vote(3)],
+      [late, decidedThroughRecord(3)],
+    );
+    expect(await readDecided(directory)).toEqual([lineOf(late), lineOf(vote(2)), lineOf(vote(3))]);
   });
 
-  test('has what was learned, and goes as far as that goes by itself', async () => {
+  test('extends over contiguous learned values', async () => {
     const learned = [decidedRecord(2), decidedRecord(3), decidedRecord(5)];
-    const directory = await createClosedLog([vote(1), through(1)], learned);
-    expect(await given(directory)).toEqual([vote(1), decidedRecord(2), decidedRecord(3)].map(told));
+    const directory = await createClosedLog([vote(1), decidedThroughRecord(1)], learned);
+    expect(await readDecided(directory)).toEqual(
+      [vote(1), decidedRecord(2), decidedRecord(3)].map(lineOf),
+    );
   });
 
-  test('begins where the log begins', async () => {
-    const directory = await createClosedLog([...range(1, 5).map((slot) => vote(slot)), through(5)]);
+  test('starts at the truncation point', async () => {
+    const directory = await createClosedLog([
+      ...range(1, 5).map((slot) => vote(slot)),
+      decidedThroughRecord(5),
+    ]);
     const { log } = await openAndRecover(directory);
     log.truncate(3);
-    await append(log, [vote(6), through(6)]);
+    await append(log, [vote(6), decidedThroughRecord(6)]);
     await log.close();
-    expect(await given(directory, 3)).toEqual([3, 4, 5, 6].map((slot) => told(vote(slot))));
-    await expect(given(directory, 2)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
+    expect(await readDecided(directory, 3)).toEqual([3, 4, 5, 6].map((slot) => lineOf(vote(slot))));
+    await expect(readDecided(directory, 2)).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
-  test('says nothing of a log in which anything is damaged', async () => {
-    const bad = vote(2);
-    const directory = await createClosedLog([vote(1), bad, vote(3), through(3)]);
+  test('rejects a log with any damage', async () => {
+    const corrupted = vote(2);
+    const directory = await createClosedLog([vote(1), corrupted, vote(3), decidedThroughRecord(3)]);
     modifyFile(segmentPath(directory), (bytes) => {
-      const at = bytes.indexOf(valueOf(bad).bytes);
-      bytes[at] = (bytes[at] as number) ^ 1;
+      const offset = bytes.indexOf(valueOf(corrupted).bytes);
+      bytes[offset] = (bytes[offset] as number) ^ 1;
     });
     await expect(decidedLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   });
 
-  test('notices that the log was cut while it was read', async () => {
-    const directory = await createClosedLog([vote(1), vote(2), through(2)]);
+  test('rejects a read of slots that disappeared after the scan', async () => {
+    const directory = await createClosedLog([vote(1), vote(2), decidedThroughRecord(2)]);
     const log = await decidedLog(directory);
-    const other = await createClosedLog([vote(3), through(2)]);
+    const other = await createClosedLog([vote(3), decidedThroughRecord(2)]);
     fs.copyFileSync(segmentPath(other), segmentPath(directory));
     fs.copyFileSync(`${other}/identity`, `${directory}/identity`);
     await expect(log.read(1, 2, () => {})).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
-  test('of a log of many groups needs to be told which one', async () => {
-    const shared = createTempDirectory();
-    const opening = createSharedLog(shared);
+  test('requires a group name for a shared log', async () => {
+    const directory = createTempDirectory();
+    const shared = createSharedLog(directory);
     for (const group of ['a', 'b']) {
-      const log = await openGroup(opening, group);
+      const log = await openGroup(shared, group);
       await log.recover(() => {});
-      await append(log, [vote(1), vote(2), through(2)]);
+      await append(log, [vote(1), vote(2), decidedThroughRecord(2)]);
       await log.close();
     }
-    await expect(decidedLog(shared)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
-    const log = await decidedLog(shared, { group: 'b' });
+    await expect(decidedLog(directory)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+    const log = await decidedLog(directory, { group: 'b' });
     const slots: number[] = [];
     await log.read(1, log.decidedThrough, (slot) => void slots.push(slot));
     expect(slots).toEqual([1, 2]);
@@ -113,35 +123,35 @@ describe('the decided log of a directory', () => {
 });
 
 test(
-  'it has the values that opening the log finds, whatever became of it before',
+  'returns the same values as recovery after any history',
   async () => {
     let slots = 0;
     await fc.assert(
       fc.asyncProperty(historyArbitrary(30), async (actions) => {
         const directory = createTempDirectory();
-        const player = new HistoryRunner(directory, new CrashFileSystem(directory));
-        await player.open();
-        for (const action of actions) await player.run(action);
-        await player.close();
-        const found = await decidedLog(directory).catch(() => undefined);
-        if (found === undefined) return;
-        const all: string[] = [];
-        const { firstSlot, decidedThrough } = found;
-        const reading = found.read(firstSlot, decidedThrough, (slot, value) => {
-          all.push(line(slot, value));
+        const runner = new HistoryRunner(directory, new CrashFileSystem(directory));
+        await runner.open();
+        for (const action of actions) await runner.run(action);
+        await runner.close();
+        const inspected = await decidedLog(directory).catch(() => undefined);
+        if (inspected === undefined) return;
+        const lines: string[] = [];
+        const { firstSlot, decidedThrough } = inspected;
+        const reading = inspected.read(firstSlot, decidedThrough, (slot, value) => {
+          lines.push(formatLine(slot, value));
         });
-        const isWhole = await reading.then(
+        const isComplete = await reading.then(
           () => true,
           () => false,
         );
         const { log, records } = await openAndRecover(directory);
-        const said = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
-        expect(decidedThrough).toBeGreaterThanOrEqual(Math.max(firstSlot - 1, ...said));
+        const decidedSlots = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
+        expect(decidedThrough).toBeGreaterThanOrEqual(Math.max(firstSlot - 1, ...decidedSlots));
         const stored = await log.read(firstSlot, decidedThrough, 2 ** 30).catch(() => []);
-        const opened = stored.map(({ slot, value }) => line(slot, value));
-        expect(all).toEqual(opened);
-        expect(isWhole).toBe(opened.length === decidedThrough - firstSlot + 1);
-        slots += all.length;
+        const recoveredLines = stored.map(({ slot, value }) => formatLine(slot, value));
+        expect(lines).toEqual(recoveredLines);
+        expect(isComplete).toBe(recoveredLines.length === decidedThrough - firstSlot + 1);
+        slots += lines.length;
         await log.close();
         fs.rmSync(directory, { recursive: true });
       }),

@@ -1,4 +1,4 @@
-/** What the tests of looking into logs share. */
+/** Helpers for the tests of log inspection. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import { append, openAndRecover, createTempDirectory } from '../fixture.ts';
 export const segmentPath = (directory: string, n = 1): string =>
   path.join(directory, `${String(n).padStart(10, '0')}.log`);
 
-/** Closed in an orderly way. */
+/** Creates a cleanly closed log with these appends, and returns its directory. */
 export async function createClosedLog(
   ...appends: readonly (readonly LogRecord[])[]
 ): Promise<string> {
@@ -21,32 +21,32 @@ export async function createClosedLog(
   return directory;
 }
 
-export function modifyFile(file: string, how: (bytes: Buffer) => void): void {
+export function modifyFile(file: string, modify: (bytes: Buffer) => void): void {
   const bytes = fs.readFileSync(file);
-  how(bytes);
+  modify(bytes);
   fs.writeFileSync(file, bytes);
 }
 
-/** Everything about a directory that a program may change, but for when it was read last. */
+/** Captures the contents and metadata of a directory and its files, except for access times. */
 export function fingerprintDirectory(directory: string): string[] {
-  const told = (file: string): string => {
+  const fingerprint = (file: string): string => {
     const { ctimeNs, ino, mode, mtimeNs, nlink, size } = fs.lstatSync(file, { bigint: true });
     const isFile = fs.lstatSync(file).isFile();
     const content = isFile ? createHash('sha256').update(fs.readFileSync(file)).digest('hex') : '';
     return `${file} ${ino} ${mode} ${nlink} ${size} ${mtimeNs} ${ctimeNs} ${content}`;
   };
   const names = fs.readdirSync(directory).sort();
-  return [told(directory), ...names.map((name) => told(path.join(directory, name)))];
+  return [fingerprint(directory), ...names.map((name) => fingerprint(path.join(directory, name)))];
 }
 
 export interface InspectionResult {
   readonly report: LogReport;
   readonly records: InspectedRecord[];
-  /** Of each record, the name of its file and its offset. */
+  /** The file name and offset of each record. */
   readonly locations: string[];
 }
 
-/** Looks into a log that nobody uses: nothing in it is touched, whatever is found. */
+/** Inspects a log that is not in use, and checks that the directory is unchanged afterwards. */
 export async function inspectReadOnly(directory: string): Promise<InspectionResult> {
   const before = fingerprintDirectory(directory);
   try {
@@ -57,26 +57,26 @@ export async function inspectReadOnly(directory: string): Promise<InspectionResu
 }
 
 export async function inspectAndCollect(directory: string): Promise<InspectionResult> {
-  const found: InspectedRecord[] = [];
+  const collected: InspectedRecord[] = [];
   const locations: string[] = [];
   const report = await inspectLog(directory, {
     visit: ({ file, records }) => {
-      for (const each of records) {
-        locations.push(`${path.basename(file)} ${each.offset}`);
-        const { record } = each;
+      for (const entry of records) {
+        locations.push(`${path.basename(file)} ${entry.offset}`);
+        const { record } = entry;
         const isValue = record.kind === 'vote' || record.kind === 'decided';
-        found.push(
-          isValue ? { ...each, record: { ...record, value: record.value?.slice() } } : each,
+        collected.push(
+          isValue ? { ...entry, record: { ...record, value: record.value?.slice() } } : entry,
         );
       }
     },
   });
-  return { report, records: found, locations };
+  return { report, records: collected, locations };
 }
 
 /**
- * The same as opening finds: of this log, which is open, and has given these records. Those of a
- * former life have votes that are decided, and raise no promise.
+ * Checks that `report` agrees with the open `log` and its recovered `records`. The promise is not
+ * compared after a renewal, because a former incarnation's votes do not raise it.
  */
 export function expectReportMatchesLog(
   report: LogReport,
@@ -84,25 +84,25 @@ export function expectReportMatchesLog(
   log: LogStore,
   records: readonly LogRecord[],
   position = log.info().position,
-  life: 'first' | 'later' = 'first',
+  incarnation: 'first' | 'later' = 'first',
 ): void {
   const { damaged, firstSlot, lastSlot, store } = log.info();
-  const told = report.stores.find((each) => each.group === group);
-  expect(told).toMatchObject({ store, firstSlot, lastSlot, position });
-  expect(new Map(told?.lost.map(({ slot, ballot }) => [slot, ballot]))).toEqual(damaged);
+  const inspected = report.stores.find((candidate) => candidate.group === group);
+  expect(inspected).toMatchObject({ store, firstSlot, lastSlot, position });
+  expect(new Map(inspected?.lost.map(({ slot, ballot }) => [slot, ballot]))).toEqual(damaged);
   const last = <K extends LogRecord['kind']>(kind: K) =>
     records.findLast((r): r is Extract<LogRecord, { kind: K }> => r.kind === kind);
   const start = last('start');
-  expect(told?.start).toEqual(start && { count: start.count, nonce: start.nonce });
-  expect(told?.configuration).toEqual(last('configuration')?.membership);
-  expect(told?.bootstrap).toEqual(last('bootstrap')?.membership);
-  expect(told?.storeVersions).toEqual(last('store-versions')?.storeVersions ?? []);
-  const throughs = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
-  expect(told?.decidedThrough).toBe(Math.max(0, ...throughs));
-  if (life === 'first') expect(told?.promise).toEqual(promiseIn(records));
+  expect(inspected?.start).toEqual(start && { count: start.count, nonce: start.nonce });
+  expect(inspected?.configuration).toEqual(last('configuration')?.membership);
+  expect(inspected?.bootstrap).toEqual(last('bootstrap')?.membership);
+  expect(inspected?.storeVersions).toEqual(last('store-versions')?.storeVersions ?? []);
+  const decidedSlots = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
+  expect(inspected?.decidedThrough).toBe(Math.max(0, ...decidedSlots));
+  if (incarnation === 'first') expect(inspected?.promise).toEqual(highestBallotOf(records));
 }
 
-const promiseIn = (records: readonly LogRecord[]): Ballot | undefined =>
+const highestBallotOf = (records: readonly LogRecord[]): Ballot | undefined =>
   records
     .flatMap((r) => (r.kind === 'promise' ? [r.ballot] : r.kind === 'vote' ? [r.vote.ballot] : []))
     .toSorted((a, b) => a.round - b.round || a.proposer - b.proposer)

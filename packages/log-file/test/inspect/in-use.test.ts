@@ -1,7 +1,8 @@
+/** Tests inspecting a log that a replica is writing to. */
 import fs from 'node:fs';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { DamageList } from '../../src/inspect/damage-list.ts';
+import { DamageList } from '@rsl/storage';
 import { inspectLog } from '../../src/inspect/index.ts';
 import { scanSegments } from '../../src/inspect/scan-segments.ts';
 import {
@@ -23,8 +24,8 @@ import {
   segmentPath,
 } from './fixture.ts';
 
-describe('a log that is in use', () => {
-  test('says by whom, and is as it is at that moment', async () => {
+describe('inspecting a log that is in use', () => {
+  test('reports the process that has it open, and its current contents', async () => {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, { ...smallOptions, syncMarkerDelayMs: 60_000 });
     await append(log, [vote(1)]);
@@ -41,22 +42,22 @@ describe('a log that is in use', () => {
     });
   });
 
-  test('may have been met half way: what does not verify is read once more', async () => {
-    // One header and one value are written only when the beginning was read already.
-    const all = range(1, 4).map((slot) => vote(slot, 1, 50));
-    const directory = await createClosedLog(...all.map((record): LogRecord[] => [record]));
+  test('rereads data that fails its checksum, in case it was being written', async () => {
+    // One group header and one value appear only after the scan has started.
+    const votes = range(1, 4).map((slot) => vote(slot, 1, 50));
+    const directory = await createClosedLog(...votes.map((record): LogRecord[] => [record]));
     const file = segmentPath(directory);
-    const whole = fs.readFileSync(file);
-    const { records: found } = await inspectReadOnly(directory);
+    const original = fs.readFileSync(file);
+    const { records: inspected } = await inspectReadOnly(directory);
     modifyFile(file, (bytes) => {
-      const [, second, third] = found.map(({ offset }) => offset);
+      const [, second, third] = inspected.map(({ offset }) => offset);
       bytes.fill(0, (second as number) + 32, (second as number) + 40);
       bytes.fill(0, (third as number) - 64, third);
     });
     const slots: number[] = [];
     const report = await inspectLog(directory, {
       visit: ({ records }) => {
-        fs.writeFileSync(file, whole);
+        fs.writeFileSync(file, original);
         for (const { record } of records) {
           if (record.kind === 'vote' && record.value !== undefined) slots.push(record.slot);
         }
@@ -66,7 +67,7 @@ describe('a log that is in use', () => {
     expect(slots).toEqual([1, 2, 3, 4]);
   });
 
-  test('may give up segments meanwhile, which is no damage', async () => {
+  test('does not report segments reclaimed during the scan as damage', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
     const directory = await createClosedLog(...appends);
     const report = await inspectLog(directory, {
@@ -84,25 +85,25 @@ describe('a log that is in use', () => {
     expect(report.stores).toMatchObject([{ lastSlot: 30 }]);
   });
 
-  test('may have given up all that was listed: then the others are looked at', async () => {
+  test('lists the segments again if all listed ones have been reclaimed', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
     const directory = await createClosedLog(...appends);
     const [first = 0, ...others] = (await inspectReadOnly(directory)).report.segments.map(
       (s) => s.sequence,
     );
-    const lists = [[first - 1], others];
-    const listSegments = () => lists.shift() ?? others;
+    const listings = [[first - 1], others];
+    const listSegments = () => listings.shift() ?? others;
     const identity = undefined;
-    const damages = new DamageList();
+    const damageList = new DamageList();
     const { segments } = await scanSegments(
       { directory, listSegments, identity, visit: undefined },
-      damages,
+      damageList,
     );
     expect(segments.map(({ sequence }) => sequence)).toEqual(others);
   });
 
-  test('is never called damaged while it is written to and cut', async () => {
-    // A thread of its own writes while this one reads: halves of writes are met.
+  test('never reports damage during concurrent appends and truncations', async () => {
+    // The writer thread runs in parallel with the scan, so the scan sees partial writes.
     const directory = createTempDirectory();
     const log = await openFileLog(
       directory,
@@ -111,28 +112,28 @@ describe('a log that is in use', () => {
       createContext(),
     );
     let slot = 0;
-    let isOver = false;
+    let isDone = false;
     const writing = (async () => {
-      while (!isOver) {
+      while (!isDone) {
         const lengths = [30, 200, 40_000, 9, 3_000];
-        const all = lengths.map((length) => append(log, [vote(++slot, 1, length)]));
+        const appends = lengths.map((length) => append(log, [vote(++slot, 1, length)]));
         log.truncate(Math.max(1, slot - 60));
-        await Promise.all(all);
+        await Promise.all(appends);
       }
     })();
-    const seen: number[] = [];
+    const lastSlots: number[] = [];
     try {
       while (slot < 3_000) {
         const { damage, segments, stores } = await inspectLog(directory);
         expect(damage).toEqual([]);
-        if (segments.at(-1)?.wasRemoved === false) seen.push(stores[0]?.lastSlot ?? 0);
+        if (segments.at(-1)?.wasRemoved === false) lastSlots.push(stores[0]?.lastSlot ?? 0);
       }
     } finally {
-      isOver = true;
+      isDone = true;
       await writing;
       await log.close();
     }
-    expect(seen).toEqual(seen.toSorted((a, b) => a - b));
-    expect(seen.length).toBeGreaterThan(10);
+    expect(lastSlots).toEqual(lastSlots.toSorted((a, b) => a - b));
+    expect(lastSlots.length).toBeGreaterThan(10);
   });
 });

@@ -1,3 +1,4 @@
+/** Tests `inspectLog` on intact, damaged and torn logs. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -16,19 +17,19 @@ import {
 import { modifyFile, createClosedLog, inspectReadOnly, segmentPath } from './fixture.ts';
 
 const fixtures = new URL('../fixtures/', import.meta.url).pathname;
-/** Flips a bit of what is stored of the value. */
-function rot(directory: string, record: LogRecord, n = 1): number {
-  if (record.kind !== 'vote') throw new Error('only a vote rots here');
-  let at = -1;
-  modifyFile(segmentPath(directory, n), (bytes) => {
-    at = bytes.indexOf(record.vote.value.bytes);
-    bytes[at] = (bytes[at] as number) ^ 1;
+/** Flips a bit in the stored value of a vote, and returns its offset. */
+function corruptValue(directory: string, record: LogRecord, sequence = 1): number {
+  if (record.kind !== 'vote') throw new Error('expected a vote');
+  let offset = -1;
+  modifyFile(segmentPath(directory, sequence), (bytes) => {
+    offset = bytes.indexOf(record.vote.value.bytes);
+    bytes[offset] = (bytes[offset] as number) ^ 1;
   });
-  return at;
+  return offset;
 }
 
-/** As it was written by version 1, in a directory of its own. */
-function oldLog(): string {
+/** Creates a directory from the golden files of format version 1. */
+function createGoldenLog(): string {
   const directory = createTempDirectory();
   const bytes = Buffer.alloc(64 * KiB);
   fs.readFileSync(path.join(fixtures, 'segment-1.bin')).copy(bytes);
@@ -37,9 +38,9 @@ function oldLog(): string {
   return directory;
 }
 
-describe('a log that is sound', () => {
-  test('is told whole, as every version has written it', async () => {
-    const { report, records } = await inspectReadOnly(oldLog());
+describe('an intact log', () => {
+  test('reports every record of the golden files', async () => {
+    const { report, records } = await inspectReadOnly(createGoldenLog());
     expect(records.map(({ record }) => record.kind)).toEqual([
       'start',
       'bootstrap',
@@ -78,7 +79,7 @@ describe('a log that is sound', () => {
     ]);
   });
 
-  test('gives ballot, length, checksum and bytes of each value, and where it is', async () => {
+  test('reports the ballot, length, checksum, bytes and location of each value', async () => {
     const directory = await createClosedLog([vote(4, 9, 100)], [decidedRecord(5, 0)]);
     const { records, locations } = await inspectReadOnly(directory);
     const { bytes, checksum } = valueOf(vote(4, 9, 100));
@@ -93,21 +94,23 @@ describe('a log that is sound', () => {
     expect(records[1]?.record).toMatchObject({ kind: 'decided', slot: 5, bytes: 0 });
     expect(locations[0]).toMatch(/^0000000001\.log \d+$/);
     const offset = records[0]?.offset as number;
-    expect(fs.readFileSync(segmentPath(directory))[offset], 'the kind of a vote').toBe(2);
+    expect(fs.readFileSync(segmentPath(directory))[offset], 'the record kind').toBe(2);
   });
 
-  test('repeats nothing that a segment carries on', async () => {
+  test('omits the records that carry-over groups repeat', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
     const directory = await createClosedLog([{ kind: 'start', count: 1, nonce: 2 }], ...appends);
     const { report, records } = await inspectReadOnly(directory);
     expect(report.segments.length).toBeGreaterThan(3);
     expect(records.filter(({ record }) => record.kind === 'start')).toHaveLength(1);
     expect(report.stores).toMatchObject([{ votes: 30, lastSlot: 30 }]);
-    const used = report.segments.map(({ bytes, usedBytes }) => usedBytes <= bytes && usedBytes > 0);
-    expect(used).not.toContain(false);
+    const isPlausible = report.segments.map(
+      ({ bytes, usedBytes }) => usedBytes <= bytes && usedBytes > 0,
+    );
+    expect(isPlausible).not.toContain(false);
   });
 
-  test('of a renewed store has what is decided, and none of its former promises', async () => {
+  test('reports the decided votes of a renewed store, but not its former promise', async () => {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     await append(log, [vote(1, 3), vote(2, 3), { kind: 'decided-through', slot: 1 }]);
@@ -118,7 +121,7 @@ describe('a log that is sound', () => {
     expect(report.stores).toMatchObject([{ store, promise: undefined, lastSlot: 1 }]);
   });
 
-  test('that was copied says so', async () => {
+  test('reports copied files', async () => {
     const directory = await createClosedLog([vote(1)]);
     const copy = createTempDirectory();
     for (const name of ['identity', '0000000001.log']) {
@@ -130,31 +133,31 @@ describe('a log that is sound', () => {
     });
   });
 
-  test('in a directory that can only be read is told as well', async (context) => {
+  test('produces the same report for a read-only directory', async (context) => {
     const directory = await createClosedLog([vote(1)], [vote(2)]);
-    const { report: wanted } = await inspectReadOnly(directory);
+    const { report: expected } = await inspectReadOnly(directory);
     for (const name of fs.readdirSync(directory)) fs.chmodSync(path.join(directory, name), 0o400);
     fs.chmodSync(directory, 0o500);
-    expect((await inspectReadOnly(directory)).report).toEqual(wanted);
-    const at = mountReadOnly(directory);
-    if (at === undefined) return context.skip(mountSkipReason);
-    const { report } = await inspectReadOnly(at);
-    expect(report.stores).toEqual(wanted.stores);
+    expect((await inspectReadOnly(directory)).report).toEqual(expected);
+    const mountPoint = mountReadOnly(directory);
+    if (mountPoint === undefined) return context.skip(mountSkipReason);
+    const { report } = await inspectReadOnly(mountPoint);
+    expect(report.stores).toEqual(expected.stores);
     expect(report.damage).toEqual([]);
     fs.chmodSync(directory, 0o700);
   });
 });
 
 const valueOf = (record: LogRecord) => {
-  if (record.kind !== 'vote') throw new Error('a vote is a vote');
+  if (record.kind !== 'vote') throw new Error('expected a vote');
   return record.vote.value;
 };
 
-describe('damage', () => {
-  test('is listed with file and offset, all of it, and what is behind it is told', async () => {
-    const all = range(1, 6).map((slot) => vote(slot, 1, 50));
-    const directory = await createClosedLog(...all.map((record): LogRecord[] => [record]));
-    const offsets = [2, 4].map((slot) => rot(directory, all[slot - 1] as LogRecord));
+describe('a damaged log', () => {
+  test('lists each corrupt value with its file and offset, and continues after it', async () => {
+    const votes = range(1, 6).map((slot) => vote(slot, 1, 50));
+    const directory = await createClosedLog(...votes.map((record): LogRecord[] => [record]));
+    const offsets = [2, 4].map((slot) => corruptValue(directory, votes[slot - 1] as LogRecord));
     const { report, records } = await inspectReadOnly(directory);
     expect(report.damage).toEqual(
       offsets.map((offset, i) => ({
@@ -174,25 +177,27 @@ describe('damage', () => {
     expect(report.stores[0]?.lost.map(({ slot }) => slot)).toEqual([2, 4]);
   });
 
-  test('of headers costs their groups, and no others', async () => {
+  test('skips only the groups whose headers are corrupt', async () => {
     const appends = range(1, 30).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
     const directory = await createClosedLog(...appends);
-    const { records, locations: all } = await inspectReadOnly(directory);
-    const groups = all.map((place) => [place.split(' ')[0] as string, place] as const);
-    const gone = [2, 9, 10, 17];
-    for (const i of gone) {
+    const { records, locations: allLocations } = await inspectReadOnly(directory);
+    const groups = allLocations.map(
+      (location) => [location.split(' ')[0] as string, location] as const,
+    );
+    const corrupted = [2, 9, 10, 17];
+    for (const i of corrupted) {
       const file = path.join(directory, groups[i]?.[0] as string);
-      const groupAt = (records[i]?.offset as number) - 64;
-      modifyFile(file, (bytes) => void bytes.fill(0, groupAt, groupAt + 64));
+      const groupOffset = (records[i]?.offset as number) - 64;
+      modifyFile(file, (bytes) => void bytes.fill(0, groupOffset, groupOffset + 64));
     }
-    const { report, locations: left } = await inspectReadOnly(directory);
-    expect(left).toEqual(all.filter((_, i) => !gone.includes(i)));
-    // Two that follow each other are one bad place.
-    const places = [2, 9, 17].map((i) => (records[i]?.offset as number) - 64);
-    expect(report.damage.map(({ offset }) => offset)).toEqual(places);
+    const { report, locations: remaining } = await inspectReadOnly(directory);
+    expect(remaining).toEqual(allLocations.filter((_, i) => !corrupted.includes(i)));
+    // Adjacent corrupt groups count as one finding.
+    const offsets = [2, 9, 17].map((i) => (records[i]?.offset as number) - 64);
+    expect(report.damage.map(({ offset }) => offset)).toEqual(offsets);
   });
 
-  test('of what a later write vouches for is no torn tail', async () => {
+  test('does not report corruption in synced data as a torn tail', async () => {
     const directory = await createClosedLog([vote(1)], [vote(2)], [vote(3)]);
     const offset = ((await inspectReadOnly(directory)).records[1]?.offset as number) - 64;
     modifyFile(segmentPath(directory), (bytes) => void bytes.fill(0, offset, offset + 64));
@@ -201,53 +206,53 @@ describe('damage', () => {
       {
         file: segmentPath(directory),
         offset,
-        problem: expect.stringMatching(/^no group verifies here, but the group at byte \d+ says/),
+        problem: expect.stringMatching(/^no valid append group, but the group at byte \d+ shows/),
       },
     ]);
     expect(report).toMatchObject({ tail: { torn: false }, stores: [{ votes: 2, lastSlot: 3 }] });
   });
 
-  test('is counted when there is more of it than can be listed', async () => {
+  test('lists the first 1,000 findings and counts the rest', async () => {
     const values = range(1, 1_100).map((slot) => vote(slot, 1, 9));
     const directory = await createClosedLog(values, [vote(2_000)]);
     modifyFile(segmentPath(directory), (bytes) => {
-      for (const record of values) bytes.fill(0, ...span(bytes, valueOf(record).bytes));
+      for (const record of values) bytes.fill(0, ...findRange(bytes, valueOf(record).bytes));
     });
     const { report } = await inspectReadOnly(directory);
     expect(report.damage).toHaveLength(1_000);
     expect(report.damageCount).toBe(1_100);
   });
 
-  const span = (bytes: Buffer, value: Uint8Array): [number, number] => {
-    const at = bytes.indexOf(value);
-    return [at, at + value.length];
+  const findRange = (bytes: Buffer, value: Uint8Array): [number, number] => {
+    const offset = bytes.indexOf(value);
+    return [offset, offset + value.length];
   };
 
-  test('for which something stands in is damage, and no slot is lost', async () => {
-    // The decided value came first, and is as good as the vote.
+  test('reports a corrupt value, but no lost slot, if another record replaces it', async () => {
+    // The earlier decided value supersedes the corrupt vote.
     const directory = await createClosedLog([decidedRecord(1)], [vote(1, 200)], [vote(2)]);
-    rot(directory, vote(1, 200));
+    corruptValue(directory, vote(1, 200));
     const { report } = await inspectReadOnly(directory);
     expect(report.damage).toHaveLength(1);
     expect(report.stores[0]?.lost).toEqual([]);
   });
 
-  test('of the identity leaves the records, of nobody known', async () => {
+  test('still reports the records if the identity file is corrupt', async () => {
     const directory = await createClosedLog([vote(1)]);
     const identity = path.join(directory, 'identity');
     modifyFile(identity, (bytes) => void bytes.write('x', 3));
     const { report } = await inspectReadOnly(directory);
     expect(report.damage).toEqual([
-      { file: identity, offset: 0, problem: 'this is no identity of a store' },
+      { file: identity, offset: 0, problem: 'invalid identity file' },
     ]);
     expect(report).toMatchObject({ identity: undefined, stores: [{ group: '', votes: 1 }] });
     fs.rmSync(identity);
     expect((await inspectReadOnly(directory)).report.damage).toMatchObject([
-      { offset: 0, problem: 'it is missing, but there are segments' },
+      { offset: 0, problem: 'the identity file is missing' },
     ]);
   });
 
-  test('are segments that are missing, cut off, of others or under another name', async () => {
+  test('reports missing, truncated, foreign and misnamed segments', async () => {
     const appends = range(1, 40).map((slot): LogRecord[] => [vote(slot, 1, 9 * KiB)]);
     const directory = await createClosedLog(...appends);
     const other = await createClosedLog([vote(1)]);
@@ -257,31 +262,31 @@ describe('damage', () => {
     fs.copyFileSync(segmentPath(other), segmentPath(directory, 5));
     fs.copyFileSync(segmentPath(directory, 2), segmentPath(directory, 6));
     const { report } = await inspectReadOnly(directory);
-    const told = report.damage.map(({ file, problem }) => `${path.basename(file)} ${problem}`);
-    expect(told).toEqual([
-      '0000000003.log this segment is missing',
-      '0000000004.log the file has 30720 bytes, and had 65536',
-      expect.stringMatching(/^0000000005\.log this is a segment of store \S+, not \S+$/),
-      '0000000006.log this is segment 2, under another name',
-      '0000000001.log this segment is missing',
+    const findings = report.damage.map(({ file, problem }) => `${path.basename(file)} ${problem}`);
+    expect(findings).toEqual([
+      '0000000003.log the segment is missing',
+      '0000000004.log expected a file of 65536 bytes, got 30720',
+      expect.stringMatching(/^0000000005\.log the segment belongs to store \S+, not \S+$/),
+      '0000000006.log the file name does not match its sequence number, 2',
+      '0000000001.log the segment is missing',
     ]);
   });
 });
 
-describe('what a crash has left', () => {
-  test('is a torn tail, and no damage', async () => {
+describe('a log after a crash', () => {
+  test('reports an incomplete last write as a torn tail, not as damage', async () => {
     const directory = await createClosedLog([vote(1)], [vote(2)]);
     const { report: before, records } = await inspectReadOnly(directory);
-    // The mark of the closing never was, and of the group before it the value is missing.
-    const at = records.at(-1)?.offset as number;
-    modifyFile(segmentPath(directory), (bytes) => void bytes.fill(0, at + 32));
+    // Erase the closing sync marker and the value of the group before it.
+    const offset = records.at(-1)?.offset as number;
+    modifyFile(segmentPath(directory), (bytes) => void bytes.fill(0, offset + 32));
     const { report } = await inspectReadOnly(directory);
     expect(before.tail?.torn).toBe(false);
-    expect(report.tail).toEqual({ file: segmentPath(directory), offset: at - 64, torn: true });
+    expect(report.tail).toEqual({ file: segmentPath(directory), offset: offset - 64, torn: true });
     expect(report).toMatchObject({ damage: [], stores: [{ lastSlot: 1 }] });
   });
 
-  test('of making a store is no damage', async () => {
+  test('does not report an unfinished store creation as damage', async () => {
     const directory = await createClosedLog();
     fs.rmSync(path.join(directory, 'identity'));
     modifyFile(segmentPath(directory), (bytes) => void bytes.fill(0, 4096));
@@ -292,8 +297,8 @@ describe('what a crash has left', () => {
   });
 });
 
-describe('what is no log', () => {
-  test.each(['', 'nowhere', 'a file'])('is refused: %s', async (name) => {
+describe('an unsupported path', () => {
+  test.each(['', 'nowhere', 'a file'])('rejects a path without a log: %s', async (name) => {
     const directory = createTempDirectory();
     fs.writeFileSync(path.join(directory, 'a file'), '');
     await expect(inspectReadOnly(path.join(directory, name))).rejects.toMatchObject({
@@ -304,7 +309,7 @@ describe('what is no log', () => {
     });
   });
 
-  test('and what another version wrote is left to that', async () => {
+  test('rejects a log with another format version', async () => {
     const directory = await createClosedLog();
     fs.writeFileSync(path.join(directory, 'identity'), '{"format":2}\n');
     await expect(inspectReadOnly(directory)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });

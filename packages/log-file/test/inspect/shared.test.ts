@@ -1,4 +1,4 @@
-/** A log of many groups: each is told as its own opening finds it. */
+/** Checks that inspecting a shared log agrees with recovery for each replica group. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { type LogStore, zeroBallot } from '@rsl/core/protocol';
@@ -23,7 +23,7 @@ interface Step {
   readonly length: number;
 }
 
-const step = fc.record<Step>({
+const stepArbitrary = fc.record<Step>({
   kind: fc.constantFrom('vote', 'vote', 'vote', 'decided', 'through', 'truncate', 'renew', 'fill'),
   group: fc.nat({ max: 2 }),
   slot: fc.integer({ min: 1, max: 12 }),
@@ -38,7 +38,7 @@ async function perform(log: LogStore, { kind, slot, length }: Step, round: numbe
   if (kind === 'renew') await log.renew();
 }
 
-/** Segments leave, and what counts of the others is copied forward. */
+/** Appends and truncates, so that segments are reclaimed and live records are copied forward. */
 async function fill(busy: LogStore): Promise<void> {
   for (const slot of range(busy.info().lastSlot + 1, busy.info().lastSlot + 20)) {
     await append(busy, [vote(slot, 1, 9 * KiB)]);
@@ -46,92 +46,103 @@ async function fill(busy: LogStore): Promise<void> {
   }
 }
 
-async function closedLog(steps: readonly Step[]): Promise<string> {
+async function createClosedSharedLog(steps: readonly Step[]): Promise<string> {
   const directory = createTempDirectory();
   const shared = createSharedLog(directory);
   const logs: LogStore[] = [];
   for (const group of groups) logs.push(await openGroup(shared, group));
-  for (const [i, each] of steps.entries()) {
-    if (each.kind === 'fill') await fill(logs[3] as LogStore);
-    else await perform(logs[each.group] as LogStore, each, i + 1);
+  for (const [i, step] of steps.entries()) {
+    if (step.kind === 'fill') await fill(logs[3] as LogStore);
+    else await perform(logs[step.group] as LogStore, step, i + 1);
   }
   for (const log of logs) await log.close();
   return directory;
 }
 
-/** Looks, then opens all groups: they say the same. */
-async function expectAgreement(directory: string, life: 'first' | 'later'): Promise<number> {
+/** Checks that inspection and recovery agree on every group. Returns the number of findings. */
+async function expectAgreement(directory: string, incarnation: 'first' | 'later'): Promise<number> {
   const { report } = await inspectReadOnly(directory);
-  const others = report.damage.filter(
+  const structuralDamage = report.damage.filter(
     ({ problem }) => !/^the value of slot \d+ fails/.test(problem),
   );
   const shared = createSharedLog(directory);
-  const opened: RecoveredGroup[] = [];
+  const recovered: RecoveredGroup[] = [];
   try {
-    for (const group of groups) opened.push(await recoverGroup(shared, group));
-    for (const [i, { log, records }] of opened.entries()) {
+    for (const group of groups) recovered.push(await recoverGroup(shared, group));
+    for (const [i, { log, records }] of recovered.entries()) {
       expect(log.info().created).toBe(false);
-      expectReportMatchesLog(report, groups[i] as string, log, records, log.info().position, life);
+      expectReportMatchesLog(
+        report,
+        groups[i] as string,
+        log,
+        records,
+        log.info().position,
+        incarnation,
+      );
     }
-    expect(others).toEqual([]);
+    expect(structuralDamage).toEqual([]);
   } catch (error) {
     if ((error as { code?: string }).code !== 'RSL_LOG_CORRUPT') throw error;
-    expect(others).not.toEqual([]);
+    expect(structuralDamage).not.toEqual([]);
   } finally {
-    for (const { log } of opened) await log.close();
+    for (const { log } of recovered) await log.close();
   }
   return report.damageCount;
 }
 
 test(
-  'every group is told as it is opened, also when values are lost',
+  'agrees with recovery for every group, even when values are lost',
   async () => {
-    const counts = { sound: 0, damaged: 0 };
-    const bits = fc.array(fc.nat({ max: 9_999 }), { maxLength: 3 });
+    const counts = { intact: 0, damaged: 0 };
+    const positionsArbitrary = fc.array(fc.nat({ max: 9_999 }), { maxLength: 3 });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 30, size: 'max' }), bits, async (steps, all) => {
-        const directory = await closedLog(steps);
-        const isRenewed = steps.some(({ kind }) => kind === 'renew');
-        const names = fs.readdirSync(directory).filter((name) => name.endsWith('.log'));
-        for (const [i, part] of all.entries()) {
-          const file = path.join(directory, names[i % names.length] as string);
-          const bytes = fs.readFileSync(file);
-          const used = bytes.findLastIndex((byte) => byte !== 0) + 1;
-          const at = Math.floor((part / 10_000) * used);
-          bytes[at] = (bytes[at] as number) ^ 16;
-          fs.writeFileSync(file, bytes);
-        }
-        const damages = await expectAgreement(directory, isRenewed ? 'later' : 'first');
-        counts[damages === 0 ? 'sound' : 'damaged'] += 1;
-        fs.rmSync(directory, { recursive: true });
-      }),
+      fc.asyncProperty(
+        fc.array(stepArbitrary, { maxLength: 30, size: 'max' }),
+        positionsArbitrary,
+        async (steps, positions) => {
+          const directory = await createClosedSharedLog(steps);
+          const isRenewed = steps.some(({ kind }) => kind === 'renew');
+          const names = fs.readdirSync(directory).filter((name) => name.endsWith('.log'));
+          for (const [i, position] of positions.entries()) {
+            const file = path.join(directory, names[i % names.length] as string);
+            const bytes = fs.readFileSync(file);
+            const usedBytes = bytes.findLastIndex((byte) => byte !== 0) + 1;
+            const offset = Math.floor((position / 10_000) * usedBytes);
+            bytes[offset] = (bytes[offset] as number) ^ 16;
+            fs.writeFileSync(file, bytes);
+          }
+          const damageCount = await expectAgreement(directory, isRenewed ? 'later' : 'first');
+          counts[damageCount === 0 ? 'intact' : 'damaged'] += 1;
+          fs.rmSync(directory, { recursive: true });
+        },
+      ),
       runParameters(703, 60),
     );
-    expect(counts.sound).toBeGreaterThan(10);
+    expect(counts.intact).toBeGreaterThan(10);
     expect(counts.damaged).toBeGreaterThan(10);
   },
   propertyTimeoutMs,
 );
 
-test('what was learned and is lost stays lost in the next life', async () => {
+test('still reports a lost decided value after a renewal', async () => {
   const learned = { group: 1, slot: 1, length: 8 * KiB } as const;
-  const directory = await closedLog([
+  const directory = await createClosedSharedLog([
     { ...learned, kind: 'decided' },
     { ...learned, kind: 'vote' },
     { ...learned, kind: 'renew' },
   ]);
   const { records } = await inspectReadOnly(directory);
-  const at = records.find(({ record }) => record.kind === 'decided')?.offset ?? 0;
+  const offset = records.find(({ record }) => record.kind === 'decided')?.offset ?? 0;
   modifyFile(segmentPath(directory), (bytes) => {
-    bytes[at + 4 * KiB] = (bytes[at + 4 * KiB] as number) ^ 16;
+    bytes[offset + 4 * KiB] = (bytes[offset + 4 * KiB] as number) ^ 16;
   });
-  // The vote was of the former life, and is nobody's any more (S2).
+  // The renewal discarded the vote, so the lost slot has no ballot.
   const { report } = await inspectReadOnly(directory);
   expect(report.stores[1]?.lost).toEqual([{ slot: 1, ballot: zeroBallot }]);
   expect(await expectAgreement(directory, 'later')).toBe(1);
 });
 
-test('a shared log says so, and whose each record is', async () => {
+test('identifies a shared log and the owner of each record', async () => {
   const directory = createTempDirectory();
   const shared = createSharedLog(directory);
   const a = await openGroup(shared, 'a');

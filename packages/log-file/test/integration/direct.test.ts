@@ -1,4 +1,4 @@
-// Past the page cache a log is the same log.
+/** Tests that a log behaves the same with direct I/O. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { silentLogger } from '@rsl/core';
@@ -23,15 +23,15 @@ import { openGroup, createSharedLog } from '../shared/fixture.ts';
 
 const direct = { direct: true, segmentBytes: 256 * KiB, writeBytesMax: 64 * KiB } as const;
 
-/** Asked in another way than the log does: a log that never goes past the cache must not skip. */
-function isPossible(): boolean {
+/** Independent of the log's own probe, so that a broken probe cannot make these tests skip. */
+function probeDirectIo(): boolean {
   const { O_CREAT, O_WRONLY } = fs.constants;
   let fd: number | undefined;
   try {
     fd = fs.openSync(path.join(createDirectoryOnDisk(), 'a'), O_CREAT | O_WRONLY | directFlag);
-    fs.writeSync(fd, 'no block');
+    fs.writeSync(fd, 'unaligned');
   } catch {
-    // Where that is taken, these tests could not fail.
+    // The unaligned write must fail; otherwise these tests could not catch alignment bugs.
     if (fd !== undefined) return true;
   } finally {
     if (fd !== undefined) fs.closeSync(fd);
@@ -39,32 +39,32 @@ function isPossible(): boolean {
   return false;
 }
 
-const possible = isPossible();
+const isSupported = probeDirectIo();
 const needsDirectWrites = ({ skip }: TestContext): void =>
-  skip(!possible, 'TMPDIR must be on a disk that supports O_DIRECT');
+  skip(!isSupported, 'TMPDIR must be on a disk that supports O_DIRECT');
 
-/** Of the one segment that this process has open for writing. */
-function flagsIn(directory: string): { isDirect: boolean; isSynced: boolean } {
-  const all = fs.readdirSync('/proc/self/fd').flatMap((fd) => {
+/** Returns the open flags of the only segment that this process has open for writing. */
+function readSegmentFlags(directory: string): { isDirect: boolean; isSynced: boolean } {
+  const allFlags = fs.readdirSync('/proc/self/fd').flatMap((fd) => {
     try {
       const file = fs.readlinkSync(`/proc/self/fd/${fd}`);
       if (!file.startsWith(`${directory}/`) || !file.endsWith('.log')) return [];
       const info = fs.readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8');
       return [Number.parseInt(/flags:\s+(\d+)/.exec(info)?.[1] ?? '', 8)];
     } catch {
-      return []; // That of the listing itself.
+      return []; // The descriptor that readdirSync used is already closed.
     }
   });
-  const written = all.filter((flags) => (flags & fs.constants.O_RDWR) !== 0);
-  expect(written).toHaveLength(1);
-  const has = (flag: number): boolean => ((written[0] as number) & flag) !== 0;
+  const writable = allFlags.filter((flags) => (flags & fs.constants.O_RDWR) !== 0);
+  expect(writable).toHaveLength(1);
+  const has = (flag: number): boolean => ((writable[0] as number) & flag) !== 0;
   return { isDirect: has(directFlag), isSynced: has(fs.constants.O_DSYNC) };
 }
 
-describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
+describe.each(['thread', 'inline'] as const)('direct I/O with sync: %s', (sync) => {
   beforeEach(needsDirectWrites);
 
-  // A thread takes long to start for each of them, and writes from the same memory.
+  // Starting a thread for each case is slow, and the thread writes from the same buffers.
   for (const { name, run } of sync === 'inline' ? logStoreCases : []) {
     test(name, () => {
       const directory = createDirectoryOnDisk();
@@ -72,29 +72,32 @@ describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
     });
   }
 
-  test('a value that is larger than a write, and than a segment', async () => {
+  test('stores values larger than a write and larger than a segment', async () => {
     const directory = createDirectoryOnDisk();
     const { log } = await openAndRecover(directory, { ...direct, sync });
     const votes = [vote(1, 1, 100 * KiB + 1), vote(2, 1, MiB + 1), vote(3)];
-    for (const one of votes) await append(log, [one]);
+    for (const record of votes) await append(log, [record]);
     await log.close();
-    const again = await openAndRecover(directory, { ...direct, sync: 'inline' });
-    expect(formatRecords(again.records)).toEqual(formatRecords(votes));
-    await again.log.close();
+    const reopened = await openAndRecover(directory, { ...direct, sync: 'inline' });
+    expect(formatRecords(reopened.records)).toEqual(formatRecords(votes));
+    await reopened.log.close();
   });
 
-  // No loss of power in a virtual machine notices: what reaches its disk counts as durable there.
-  test.each([true, false])('every segment is synced all the same (S1); direct: %s', async (is) => {
-    const directory = createDirectoryOnDisk();
-    const { log } = await openAndRecover(directory, { ...direct, sync, direct: is });
-    for (const slot of range(1, 4)) {
-      expect(flagsIn(directory)).toEqual({ isDirect: is, isSynced: true });
-      await append(log, [vote(slot, 1, 200 * KiB)]);
-    }
-    await log.close();
-  });
+  // A simulated power failure cannot check this: a VM treats whatever reaches its disk as durable.
+  test.each([true, false])(
+    'opens every segment with O_DSYNC (S1); direct: %s',
+    async (isDirect) => {
+      const directory = createDirectoryOnDisk();
+      const { log } = await openAndRecover(directory, { ...direct, sync, direct: isDirect });
+      for (const slot of range(1, 4)) {
+        expect(readSegmentFlags(directory)).toEqual({ isDirect, isSynced: true });
+        await append(log, [vote(slot, 1, 200 * KiB)]);
+      }
+      await log.close();
+    },
+  );
 
-  test('a reader that has cached what lay ahead sees what is written there later', async () => {
+  test('reads new writes even after read-ahead has cached their blocks', async () => {
     const directory = createDirectoryOnDisk();
     const { log } = await openAndRecover(directory, { ...direct, sync, segmentBytes: 2 * MiB });
     const votes = range(1, 300).map((slot) => vote(slot, 1, 100 + 53 * slot));
@@ -102,16 +105,16 @@ describe.each(['thread', 'inline'] as const)('written by: %s', (sync) => {
     for (let slot = 1; slot < votes.length; slot += 1) {
       const next = append(log, votes.slice(slot, slot + 1));
       const [read] = await Promise.all([log.read(slot, slot, MiB), next]);
-      expect(read.map((one) => one.value.bytes.length)).toEqual([100 + 53 * slot]);
+      expect(read.map((stored) => stored.value.bytes.length)).toEqual([100 + 53 * slot]);
     }
     await log.close();
-    const again = await openAndRecover(directory, { ...direct, sync: 'inline', direct: false });
-    expect(formatRecords(again.records)).toEqual(formatRecords(votes));
-    await again.log.close();
+    const reopened = await openAndRecover(directory, { ...direct, sync: 'inline', direct: false });
+    expect(formatRecords(reopened.records)).toEqual(formatRecords(votes));
+    await reopened.log.close();
   });
 });
 
-describe('one group of a shared log', () => {
+describe('direct I/O in a shared log', () => {
   beforeEach(needsDirectWrites);
 
   for (const { name, run } of logStoreCases) {
@@ -122,7 +125,7 @@ describe('one group of a shared log', () => {
   }
 });
 
-test('the zeros of the next segment go past the cache as well', async (context) => {
+test('preallocates segments with direct I/O', async (context) => {
   needsDirectWrites(context);
   const real = createFileSystem('durable');
   const open = vi.fn<FileSystem['open']>(real.open);
@@ -130,24 +133,24 @@ test('the zeros of the next segment go past the cache as well', async (context) 
   const { log } = await openAndRecover(createDirectoryOnDisk(), options, { ...real, open });
   open.mockClear();
   for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 200 * KiB)]);
-  const created = open.mock.calls.filter(([, how]) => how === 'create');
+  const created = open.mock.calls.filter(([, mode]) => mode === 'create');
   expect(new Set(created.map(([, , isDirect]) => isDirect))).toEqual(new Set([true]));
   await log.close();
 });
 
-test('a medium that takes no direct writes is written through the cache, and that is told', async ({
-  skip,
-}) => {
+test('falls back to the page cache with a warning if O_DIRECT is unsupported', async ({ skip }) => {
   const directory = mountRamfs() ?? skip(mountSkipReason);
   const warn = vi.fn();
   const context = createContext({ logger: { ...silentLogger, warn } });
   const { log } = await openAndRecover(directory, direct, undefined, context);
   for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 200 * KiB)]);
-  expect(flagsIn(directory)).toEqual({ isDirect: false, isSynced: true });
-  expect(warn.mock.calls).toEqual([[{ directory }, expect.stringContaining('page cache is used')]]);
+  expect(readSegmentFlags(directory)).toEqual({ isDirect: false, isSynced: true });
+  expect(warn.mock.calls).toEqual([
+    [{ directory }, expect.stringContaining('using the page cache')],
+  ]);
   await log.close();
 });
 
-test.each([{ direct: 'yes' }, { direct: true, sync: 'none' }])('%o is refused', (options) => {
+test.each([{ direct: 'yes' }, { direct: true, sync: 'none' }])('rejects %o', (options) => {
   expect(() => fileLog('somewhere', options as FileLogOptions)).toThrow(/direct/);
 });

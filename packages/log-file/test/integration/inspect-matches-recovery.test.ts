@@ -1,4 +1,4 @@
-/** What looking tells is what opening finds, whatever there is to be found. */
+/** Checks that inspection agrees with recovery after random crashes and random corruption. */
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -18,13 +18,13 @@ import {
   type InspectionResult,
 } from '../inspect/fixture.ts';
 
-async function live(actions: readonly Action[]) {
+async function recordHistory(actions: readonly Action[]) {
   const directory = createTempDirectory();
   const files = new CrashFileSystem(directory);
-  const player = new HistoryRunner(directory, files);
-  await player.open();
-  for (const action of actions) await player.run(action);
-  await player.close();
+  const runner = new HistoryRunner(directory, files);
+  await runner.open();
+  for (const action of actions) await runner.run(action);
+  await runner.close();
   const contents = readDiskImage(directory);
   fs.rmSync(directory, { recursive: true });
   return { contents, files };
@@ -32,38 +32,40 @@ async function live(actions: readonly Action[]) {
 
 const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code;
 
-/** Looks, then opens: they say the same. */
+/** Inspects the image, then opens it, and checks that the results agree. */
 async function expectAgreement(
   contents: DiskImage,
 ): Promise<InspectionResult['report'] | undefined> {
   const directory = writeDiskImage(contents);
   try {
-    return await agreed(directory);
+    return await compareInspectionWithRecovery(directory);
   } finally {
     fs.rmSync(directory, { recursive: true });
   }
 }
 
-async function agreed(directory: string): Promise<InspectionResult['report'] | undefined> {
-  const looked = await inspectReadOnly(directory).catch(codeOf);
+async function compareInspectionWithRecovery(
+  directory: string,
+): Promise<InspectionResult['report'] | undefined> {
+  const inspected = await inspectReadOnly(directory).catch(codeOf);
   const opened = await openAndRecover(directory).catch(codeOf);
-  if (typeof looked === 'string') {
-    if (looked === 'RSL_WRONG_STORE') expect(opened).toBe('RSL_WRONG_STORE');
-    // There is nothing yet: opening makes it.
-    else expect([looked, typeof opened]).toEqual(['RSL_INVALID_OPTION', 'object']);
+  if (typeof inspected === 'string') {
+    if (inspected === 'RSL_WRONG_STORE') expect(opened).toBe('RSL_WRONG_STORE');
+    // The directory has no log yet, so opening creates one.
+    else expect([inspected, typeof opened]).toEqual(['RSL_INVALID_OPTION', 'object']);
     return undefined;
   }
-  const { report } = looked as InspectionResult;
+  const { report } = inspected as InspectionResult;
   if (typeof opened === 'string') {
     expect(opened).toBe('RSL_LOG_CORRUPT');
     expect(report.damageCount).toBeGreaterThan(0);
     return report;
   }
   const { log, records } = opened as Awaited<ReturnType<typeof openAndRecover>>;
-  const others = report.damage.filter(
+  const structuralDamage = report.damage.filter(
     ({ problem }) => !/^the value of slot \d+ fails/.test(problem),
   );
-  expect(others).toEqual([]);
+  expect(structuralDamage).toEqual([]);
   if (report.damageCount === 0) expect(log.info().damaged.size).toBe(0);
   if (log.info().created) expect(report.identity).toBeUndefined();
   else {
@@ -75,18 +77,20 @@ async function agreed(directory: string): Promise<InspectionResult['report'] | u
 }
 
 test(
-  'whatever a crash leaves is no damage, and holds what opening finds',
+  'reports no damage after any crash, and the same state as recovery',
   async () => {
     let torn = 0;
     const seeds = fc.nat({ max: 2 ** 31 });
     await fc.assert(
       fc.asyncProperty(historyArbitrary(20), seeds, async (actions, seed) => {
-        const { files } = await live(actions);
+        const { files } = await recordHistory(actions);
         const random = seededRandom(seed);
-        const some: SurvivalPredicate = () => random.nextInt(2) === 0;
-        for (const [at, step] of files.steps.entries()) {
+        const randomlyLost: SurvivalPredicate = () => random.nextInt(2) === 0;
+        for (const [crashStep, step] of files.steps.entries()) {
           if (step.kind === 'note') continue;
-          const report = await expectAgreement(crashImageAt(files, at, some, some).contents);
+          const report = await expectAgreement(
+            crashImageAt(files, crashStep, randomlyLost, randomlyLost).contents,
+          );
           expect(report?.damage ?? []).toEqual([]);
           if (report?.tail?.torn === true) torn += 1;
         }
@@ -98,19 +102,23 @@ test(
   propertyTimeoutMs,
 );
 
-const part = fc.nat({ max: 9_999 }).map((n) => n / 10_000);
-const rot = fc.record({ file: fc.nat({ max: 3 }), at: part, bits: fc.nat({ max: 8 }) });
+const fraction = fc.nat({ max: 9_999 }).map((n) => n / 10_000);
+const corruptionArbitrary = fc.record({
+  file: fc.nat({ max: 3 }),
+  position: fraction,
+  bit: fc.nat({ max: 8 }),
+});
 
-/** One bit, or a whole sector. */
-function spoil(
+/** Flips a bit, or zeroes a sector if `bit` is 8. `position` is a fraction of the used bytes. */
+function corrupt(
   contents: DiskImage,
-  { file, at, bits }: { file: number; at: number; bits: number },
+  { file, position, bit }: { file: number; position: number; bit: number },
 ) {
   const names = [...contents.keys()].filter((name) => /\.log$|^identity$/.test(name)).toSorted();
   const bytes = contents.get(names[file % names.length] as string) as Buffer;
-  const used = bytes.findLastIndex((byte) => byte !== 0) + 1;
-  const offset = Math.floor(at * used);
-  if (bits < 8) bytes[offset] = (bytes[offset] as number) ^ (1 << bits);
+  const usedBytes = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  const offset = Math.floor(position * usedBytes);
+  if (bit < 8) bytes[offset] = (bytes[offset] as number) ^ (1 << bit);
   else {
     const sector = offset - (offset % 512);
     bytes.fill(0, sector, Math.min(sector + 512, bytes.length));
@@ -118,29 +126,29 @@ function spoil(
 }
 
 test(
-  'damage is listed if and only if opening finds some',
+  'reports damage if and only if recovery finds it',
   async () => {
-    const counts = { sound: 0, damaged: 0, several: 0 };
-    const rots = fc.array(fc.array(rot, { minLength: 1, maxLength: 4 }), {
+    const counts = { intact: 0, damaged: 0, several: 0 };
+    const casesArbitrary = fc.array(fc.array(corruptionArbitrary, { minLength: 1, maxLength: 4 }), {
       minLength: 1,
       maxLength: 40,
       size: 'max',
     });
     await fc.assert(
-      fc.asyncProperty(historyArbitrary(25), rots, async (actions, all) => {
-        const { contents } = await live(actions);
-        for (const some of all) {
-          const spoilt: DiskImage = new Map([...contents].map(([n, b]) => [n, Buffer.from(b)]));
-          for (const one of some) spoil(spoilt, one);
-          const report = await expectAgreement(spoilt);
+      fc.asyncProperty(historyArbitrary(25), casesArbitrary, async (actions, cases) => {
+        const { contents } = await recordHistory(actions);
+        for (const corruptions of cases) {
+          const corrupted: DiskImage = new Map([...contents].map(([n, b]) => [n, Buffer.from(b)]));
+          for (const corruption of corruptions) corrupt(corrupted, corruption);
+          const report = await expectAgreement(corrupted);
           if (report === undefined) continue;
-          counts[report.damageCount === 0 ? 'sound' : 'damaged'] += 1;
+          counts[report.damageCount === 0 ? 'intact' : 'damaged'] += 1;
           if (report.damageCount > 1) counts.several += 1;
         }
       }),
       runParameters(702, 20),
     );
-    expect(counts.sound).toBeGreaterThan(20);
+    expect(counts.intact).toBeGreaterThan(20);
     expect(counts.damaged).toBeGreaterThan(100);
     expect(counts.several).toBeGreaterThan(50);
   },

@@ -1,3 +1,4 @@
+/** Tests locking and crash recovery with real child processes. */
 import { type ChildProcess, fork } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -25,58 +26,60 @@ afterEach(() => {
 
 interface Child {
   readonly child: ChildProcess;
-  readonly said: string[];
-  /** Resolves with the first line that it says and that `wanted` likes. */
-  hear(wanted: (line: string) => boolean): Promise<string>;
-  gone(): Promise<number | null>;
+  readonly messages: string[];
+  /** Resolves with the first past or future message that matches. */
+  waitForMessage(matches: (line: string) => boolean): Promise<string>;
+  waitForExit(): Promise<number | null>;
 }
 
-function start(what: string, directory: string): Child {
+function startChild(mode: string, directory: string): Child {
   const file = new URL('../child.ts', import.meta.url);
-  const child = fork(file, [what, directory], { execArgv: process.execArgv, stdio: 'inherit' });
+  const child = fork(file, [mode, directory], { execArgv: process.execArgv, stdio: 'inherit' });
   children.push(child);
-  const said: string[] = [];
-  const waiting: { wanted: (line: string) => boolean; resolve: (line: string) => void }[] = [];
+  const messages: string[] = [];
+  const waiters: { matches: (line: string) => boolean; resolve: (line: string) => void }[] = [];
   child.on('message', (line: string) => {
-    said.push(line);
-    for (const { wanted, resolve } of waiting) if (wanted(line)) resolve(line);
+    messages.push(line);
+    for (const { matches, resolve } of waiters) if (matches(line)) resolve(line);
   });
   const exit = new Promise<number | null>((resolve) => child.once('exit', resolve));
   return {
     child,
-    said,
-    hear: (wanted) =>
+    messages,
+    waitForMessage: (matches) =>
       new Promise((resolve) => {
-        const before = said.find(wanted);
-        if (before !== undefined) resolve(before);
-        else waiting.push({ wanted, resolve });
+        const earlier = messages.find(matches);
+        if (earlier !== undefined) resolve(earlier);
+        else waiters.push({ matches, resolve });
       }),
-    gone: () => exit,
+    waitForExit: () => exit,
   };
 }
 
-const is = (wanted: string) => (line: string) => line === wanted;
-const anything = () => true;
+const equals = (expected: string) => (line: string) => line === expected;
+const anyMessage = () => true;
 
-describe('one process for each directory (S7)', () => {
-  test('a second process is refused, and let in when the first was killed', async () => {
+describe('the directory lock (S7)', () => {
+  test('excludes a second process until the first is killed', async () => {
     const directory = createTempDirectory();
-    const first = start('rest', directory);
-    await first.hear(is('open'));
+    const first = startChild('idle', directory);
+    await first.waitForMessage(equals('open'));
     first.child.kill('SIGSTOP');
-    expect(await start('rest', directory).hear(anything)).toBe('RSL_STORAGE_LOCKED');
+    expect(await startChild('idle', directory).waitForMessage(anyMessage)).toBe(
+      'RSL_STORAGE_LOCKED',
+    );
     await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
 
     first.child.kill('SIGKILL');
-    await first.gone();
+    await first.waitForExit();
     const { log } = await openAndRecover(directory);
     await log.close();
   });
 
-  test('the message names the process that has it, also if that is busy', async () => {
+  test("names the holder's PID in the error, unless the holder is unresponsive", async () => {
     const directory = createTempDirectory();
-    const first = start('block', directory);
-    await first.hear(is('open'));
+    const first = startChild('block', directory);
+    await first.waitForMessage(equals('open'));
     await expect(openFileLog(directory)).rejects.toThrow(/is used by another process/);
     const other = createTempDirectory();
     const { log } = await openAndRecover(other);
@@ -84,12 +87,12 @@ describe('one process for each directory (S7)', () => {
     await log.close();
   });
 
-  test('of many that come at the same time after a crash exactly one gets in', async () => {
+  test('is granted to exactly one of many contenders after a crash', async () => {
     const directory = createTempDirectory();
-    const first = start('block', directory);
-    await first.hear(is('open'));
+    const first = startChild('block', directory);
+    await first.waitForMessage(equals('open'));
     first.child.kill('SIGKILL');
-    await first.gone();
+    await first.waitForExit();
     for (let round = 0; round < 10; round++) {
       const results = await Promise.allSettled(range(1, 12).map(() => openFileLog(directory)));
       const logs = results.flatMap((r) => (r.status === 'fulfilled' ? [r.value] : []));
@@ -101,12 +104,14 @@ describe('one process for each directory (S7)', () => {
       }
       await logs[0]?.close();
     }
-    const racers = range(1, 4).map(() => start('block', directory));
-    const said = await Promise.all(racers.map((racer) => racer.hear(anything)));
-    expect(said.sort()).toEqual([...Array<string>(3).fill('RSL_STORAGE_LOCKED'), 'open']);
+    const contenders = range(1, 4).map(() => startChild('block', directory));
+    const outcomes = await Promise.all(
+      contenders.map((contender) => contender.waitForMessage(anyMessage)),
+    );
+    expect(outcomes.sort()).toEqual([...Array<string>(3).fill('RSL_STORAGE_LOCKED'), 'open']);
   });
 
-  test('in a directory whose path is longer than the address of a socket', async () => {
+  test('works in a directory whose path is too long for a socket address', async () => {
     const directory = path.join(createTempDirectory(), 'd'.repeat(100), 'e'.repeat(100));
     const { log } = await openAndRecover(directory);
     await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
@@ -114,7 +119,7 @@ describe('one process for each directory (S7)', () => {
     await (await openAndRecover(directory)).log.close();
   });
 
-  test('names of earlier owners do not pile up', async () => {
+  test('does not accumulate stale lock files', async () => {
     const directory = createTempDirectory();
     for (const _ of range(1, 5)) await (await openAndRecover(directory)).log.close();
     const locks = fs.readdirSync(directory).filter((name) => name.startsWith('lock.'));
@@ -122,40 +127,44 @@ describe('one process for each directory (S7)', () => {
   });
 });
 
-test('kill -9 in the middle: everything that was said to be durable is there', async () => {
+test('recovers every acknowledged append after kill -9', async () => {
   const directory = createTempDirectory();
   let before = 0;
   for (const round of range(1, 4)) {
-    const child = start('append', directory);
-    await child.hear((line) => Number(line) >= before + round * 150);
+    const child = startChild('append', directory);
+    await child.waitForMessage((line) => Number(line) >= before + round * 150);
     child.child.kill('SIGKILL');
-    await child.gone();
-    const durable = Math.max(...child.said.map(Number).filter((n) => !Number.isNaN(n)));
+    await child.waitForExit();
+    const durable = Math.max(...child.messages.map(Number).filter((n) => !Number.isNaN(n)));
     const { log, records } = await openAndRecover(directory, {
       ...smallOptions,
       segmentBytes: 256 * 1024,
     });
     expect(records.length).toBeGreaterThanOrEqual(durable);
-    const wanted = range(1, records.length).map((n) => formatRecord(vote(n, 1, (n * 97) % 9_000)));
-    expect(formatRecords(records)).toEqual(wanted);
+    const expected = range(1, records.length).map((n) =>
+      formatRecord(vote(n, 1, (n * 97) % 9_000)),
+    );
+    expect(formatRecords(records)).toEqual(expected);
     before = records.length;
     await log.close();
   }
 });
 
-test('an open log at rest does not keep its process alive', async () => {
-  const child = start('rest', createTempDirectory());
-  await child.hear(is('open'));
-  expect(await child.gone()).toBe(0);
+test('does not keep the process alive while the log is idle', async () => {
+  const child = startChild('idle', createTempDirectory());
+  await child.waitForMessage(equals('open'));
+  expect(await child.waitForExit()).toBe(0);
 });
 
-test('the same again on another thread: module, name and options', async () => {
+test('can be recreated on another thread from its remote descriptor', async () => {
   const directory = createTempDirectory();
   const { remote } = fileLog(directory, { segmentBytes: 65_536 });
   expect(structuredClone(remote)).toEqual(remote);
   const module = (await import(remote?.module as string)) as Record<string, unknown>;
-  const make = module[remote?.name as string] as (options: unknown) => ReturnType<typeof fileLog>;
-  const log = await make(remote?.options).open(createContext());
+  const createPort = module[remote?.name as string] as (
+    options: unknown,
+  ) => ReturnType<typeof fileLog>;
+  const log = await createPort(remote?.options).open(createContext());
   await recoverRecords(log);
   await append(log, [vote(1)]);
   await log.close();

@@ -1,3 +1,4 @@
+/** Runs the LogStore conformance suite against one replica group of a shared log. */
 import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
@@ -11,14 +12,14 @@ import {
   createSharedLog,
 } from '../shared/fixture.ts';
 
-const kinds: Record<string, FileLogOptions> = {
-  'written by a thread': { sync: 'thread', segmentBytes: 4 * MiB },
-  'written inline': { sync: 'inline', segmentBytes: MiB },
-  'written inline, small segments': { ...smallOptions, segmentBytes: 256 * KiB },
+const variants: Record<string, FileLogOptions> = {
+  'writer thread': { sync: 'thread', segmentBytes: 4 * MiB },
+  'inline writes': { sync: 'inline', segmentBytes: MiB },
+  'inline writes, small segments': { ...smallOptions, segmentBytes: 256 * KiB },
 };
 
-for (const [kind, options] of Object.entries(kinds)) {
-  describe(`one group of a shared log, ${kind}`, () => {
+for (const [variant, options] of Object.entries(variants)) {
+  describe(`one group of a shared log, ${variant}`, () => {
     for (const { name, run } of logStoreCases) {
       test(name, () => {
         const shared = createSharedLog(createTempDirectory(), options);
@@ -27,7 +28,7 @@ for (const [kind, options] of Object.entries(kinds)) {
     }
   });
 
-  describe(`beside groups that write as often, ${kind}`, () => {
+  describe(`interleaved with other groups' appends, ${variant}`, () => {
     for (const { name, run } of logStoreCases) {
       test(name, async () => {
         const shared = createSharedLog(createTempDirectory(), options);
@@ -45,8 +46,8 @@ for (const [kind, options] of Object.entries(kinds)) {
   });
 }
 
-describe('a shared log that is closed whenever one of its groups is', () => {
-  // So that each restart reads the whole log from the medium.
+describe('a shared log that closes completely on each restart', () => {
+  // Each restart then has to recover the whole log from disk.
   for (const { name, run } of logStoreCases) {
     test(name, () => {
       const shared = createSharedLog(createTempDirectory(), {
@@ -55,15 +56,15 @@ describe('a shared log that is closed whenever one of its groups is', () => {
       });
       return run(async () => {
         const log = await openGroup(shared, 'test');
-        const noise = await BackgroundGroup.start(shared);
-        const closing = () => Promise.all([log.close(), noise.close()]).then(() => undefined);
-        return { ...withBackgroundGroups(log, [noise]), close: closing };
+        const background = await BackgroundGroup.start(shared);
+        const close = () => Promise.all([log.close(), background.close()]).then(() => undefined);
+        return { ...withBackgroundGroups(log, [background]), close };
       });
     });
   }
 });
 
-describe('a medium that fails', () => {
+describe('a failing disk', () => {
   for (const { name, run } of failingLogStoreCases) {
     test(name, () =>
       run(async () => {
@@ -83,30 +84,30 @@ describe('a medium that fails', () => {
   }
 });
 
-describe('a medium that gets full', () => {
+describe('a full disk', () => {
   for (const { name, run } of fullLogStoreCases) {
     test(name, () =>
       run(async () => {
-        const medium = fillable();
-        const shared = createSharedLog(createTempDirectory(), smallOptions, medium.files);
+        const disk = createFillableDisk();
+        const shared = createSharedLog(createTempDirectory(), smallOptions, disk.files);
         await recoverGroup(shared, 'other');
         const log = await openGroup(shared, 'test');
-        return { log, fill: medium.fill, free: medium.free };
+        return { log, fill: disk.fill, free: disk.free };
       }),
     );
   }
 });
 
-/** A file that is made when it is full is refused. */
-function fillable() {
+/** Simulates a disk on which no segment can be allocated between `fill` and `free`. */
+function createFillableDisk() {
   const real = createFileSystem('none');
   let isFull = false;
   const files: FileSystem = {
     ...real,
-    open(file, how) {
-      const grows = how === 'create' && file.includes('draft');
-      if (grows && isFull) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
-      return real.open(file, how);
+    open(file, mode) {
+      const isAllocation = mode === 'create' && file.includes('draft');
+      if (isAllocation && isFull) throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' });
+      return real.open(file, mode);
     },
   };
   return { files, fill: () => void (isFull = true), free: () => void (isFull = false) };

@@ -1,10 +1,10 @@
-/** The LogStore conformance suite with a writer thread, which every open has to start. */
+/** Runs the LogStore conformance suite with a writer thread. Slow, because each open starts one. */
 import { logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { fileLog } from '../../src/index.ts';
 import { createContext, KiB, createTempDirectory } from '../fixture.ts';
 
-describe('written by a thread', () => {
+describe('writer thread', () => {
   for (const { name, run } of logStoreCases) {
     test(name, () => {
       const directory = createTempDirectory();

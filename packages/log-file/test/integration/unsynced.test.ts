@@ -1,4 +1,4 @@
-// A log that is not synced: what a process leaves is there, what a machine leaves is refused.
+/** Tests that an unsynced log survives a process crash, but is rejected after a machine crash. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -21,45 +21,45 @@ import {
 } from '../fixture.ts';
 
 const unsynced: FileLogOptions = { ...smallOptions, sync: 'none' };
-const markOf = (directory: string): string => path.join(directory, 'unsynced');
+const flagFileOf = (directory: string): string => path.join(directory, 'unsynced');
 
-/** With one vote in it, as a process leaves it that was killed. */
-async function abandoned(): Promise<string> {
+/** Returns the directory of an unsynced log whose process was killed after appending one vote. */
+async function createKilledLog(): Promise<string> {
   const directory = createTempDirectory();
   const file = new URL('../child.ts', import.meta.url);
-  const child = fork(file, ['abandon', directory], { execArgv: process.execArgv });
-  let said = '';
-  while (said !== 'appended') [said] = (await once(child, 'message')) as [string];
+  const child = fork(file, ['unsynced', directory], { execArgv: process.execArgv });
+  let message = '';
+  while (message !== 'appended') [message] = (await once(child, 'message')) as [string];
   child.kill('SIGKILL');
   await once(child, 'exit');
   return directory;
 }
 
-/** As if the machine had lost power while the log was open, and everything was on the medium. */
-const losePower = (directory: string): void =>
-  fs.writeFileSync(markOf(directory), '00000000-0000-4000-8000-000000000000\n');
+/** Simulates a reboot while the log was open, by writing another boot ID to the flag file. */
+const simulateReboot = (directory: string): void =>
+  fs.writeFileSync(flagFileOf(directory), '00000000-0000-4000-8000-000000000000\n');
 
-describe('a log that is not synced', () => {
+describe('an unsynced log', () => {
   test.each(['none', 'thread'] as const)(
-    'has what was durable when its process is killed, whoever opens it next: %s',
+    'recovers acknowledged appends after its process is killed; reopened with sync: %s',
     async (sync) => {
-      const directory = await abandoned();
+      const directory = await createKilledLog();
       const { log, records } = await openAndRecover(directory, { ...smallOptions, sync });
       expect(formatRecords(records)).toEqual([formatRecord(vote(1))]);
-      // Once it is synced, a machine may stop as it likes.
-      expect(fs.existsSync(markOf(directory))).toBe(sync === 'none');
+      // Opening in a durable mode syncs the files, which clears the flag.
+      expect(fs.existsSync(flagFileOf(directory))).toBe(sync === 'none');
       await log.close();
-      expect(fs.existsSync(markOf(directory))).toBe(false);
+      expect(fs.existsSync(flagFileOf(directory))).toBe(false);
     },
     30_000,
   );
 
-  test('is refused for good when the machine has started anew', async () => {
-    // Votes may be gone that were counted, and nothing in the log says so (P1).
+  test('is rejected permanently after a reboot', async () => {
+    // Votes that a quorum counted may be lost, and the records themselves cannot show that.
     const directory = createTempDirectory();
     await (await openAndRecover(directory, unsynced)).log.close();
     expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: false });
-    losePower(directory);
+    simulateReboot(directory);
     expect(await inspectLog(directory)).toMatchObject({ mayHaveLostWrites: true, damage: [] });
     for (const sync of ['none', 'inline', 'thread'] as const) {
       const opening = openFileLog(directory, { ...smallOptions, sync });
@@ -67,18 +67,18 @@ describe('a log that is not synced', () => {
     }
   });
 
-  test('is like any other once it was closed', async () => {
+  test('opens normally after a clean close', async () => {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, unsynced);
     await append(log, [vote(1)]);
-    expect(fs.existsSync(markOf(directory))).toBe(true);
+    expect(fs.existsSync(flagFileOf(directory))).toBe(true);
     await log.close();
-    const again = await openAndRecover(directory);
-    expect(formatRecords(again.records)).toEqual([formatRecord(vote(1))]);
-    await again.log.close();
+    const reopened = await openAndRecover(directory);
+    expect(formatRecords(reopened.records)).toEqual([formatRecord(vote(1))]);
+    await reopened.log.close();
   });
 
-  test('that has failed is not vouched for when it is closed (S4)', async () => {
+  test('stays flagged as unsynced if it is closed after a failed write (S4)', async () => {
     const directory = createTempDirectory();
     const files = createFileSystem('none');
     let isFailing = false;
@@ -92,10 +92,10 @@ describe('a log that is not synced', () => {
     isFailing = true;
     await expect(append(log, [vote(1)])).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
     await log.close();
-    expect(fs.existsSync(markOf(directory))).toBe(true);
+    expect(fs.existsSync(flagFileOf(directory))).toBe(true);
   });
 
-  test('is refused once a sync has failed, for the next one would not say so (S4)', async () => {
+  test('is rejected after a failed fsync, because a retry would hide the error (S4)', async () => {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory, unsynced);
     const failure = Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' });
@@ -104,22 +104,22 @@ describe('a log that is not synced', () => {
     await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
   });
 
-  test('of another replica is left as it is', async () => {
+  test("does not flag another replica's directory", async () => {
     const directory = createTempDirectory();
     await (await openAndRecover(directory)).log.close();
     const other = openFileLog(directory, unsynced, undefined, createContext({ self: 2 }));
     await expect(other).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
-    expect(fs.existsSync(markOf(directory))).toBe(false);
+    expect(fs.existsSync(flagFileOf(directory))).toBe(false);
   });
 
-  test('of many groups has the same guard', async () => {
+  test('has the same protection when it is shared', async () => {
     const directory = createTempDirectory();
     const open = () => sharedFileLog(directory, unsynced).group().open(createContext());
     const log = await open();
-    expect(fs.existsSync(markOf(directory))).toBe(true);
+    expect(fs.existsSync(flagFileOf(directory))).toBe(true);
     await log.close();
-    expect(fs.existsSync(markOf(directory))).toBe(false);
-    losePower(directory);
+    expect(fs.existsSync(flagFileOf(directory))).toBe(false);
+    simulateReboot(directory);
     await expect(open()).rejects.toMatchObject({ code: 'RSL_LOG_UNSYNCED' });
   });
 });

@@ -1,12 +1,13 @@
+/** Builds and modifies in-memory images of a log directory. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { CrashFileSystem, SurvivalPredicate } from '../crash-file-system.ts';
 import { createTempDirectory } from '../fixture.ts';
 
-/** What is on a medium, by name. */
+/** The contents of each file, by name. */
 export type DiskImage = Map<string, Buffer>;
 
-const all: SurvivalPredicate = () => true;
+const always: SurvivalPredicate = () => true;
 
 export function readDiskImage(directory: string): DiskImage {
   const names = fs.readdirSync(directory, { withFileTypes: true }).filter((e) => e.isFile());
@@ -21,21 +22,21 @@ export function writeDiskImage(contents: DiskImage): string {
   return directory;
 }
 
-/** What a crash during step `at` leaves, and how many groups had been said to be durable. */
+/** Returns the image of a crash during `step`, and the number of groups acknowledged by then. */
 export function crashImageAt(
   files: CrashFileSystem,
-  at: number,
-  survives: SurvivalPredicate,
-  names: SurvivalPredicate,
+  step: number,
+  sectorSurvives: SurvivalPredicate,
+  entrySurvives: SurvivalPredicate,
 ): { contents: DiskImage; durable: number } {
   const directory = createTempDirectory();
-  const durable = files.writeCrashImage(directory, at, survives, names) ?? 0;
+  const durable = files.writeCrashImage(directory, step, sectorSurvives, entrySurvives) ?? 0;
   const contents = readDiskImage(directory);
   fs.rmSync(directory, { recursive: true });
   return { contents, durable };
 }
 
-/** The bytes that differ between an image and the next. */
+/** The bytes of one file that a write changes. */
 export interface WriteDiff {
   readonly before: DiskImage;
   readonly after: DiskImage;
@@ -43,10 +44,10 @@ export interface WriteDiff {
   readonly offsets: readonly number[];
 }
 
-/** What the write of step `at` changes, if it changes anything. */
-export function writeDiffAt(files: CrashFileSystem, at: number): WriteDiff | undefined {
-  const before = crashImageAt(files, at, () => false, all).contents;
-  const after = crashImageAt(files, at, all, all).contents;
+/** Returns the changes made by the write at `step`, or undefined if there are none. */
+export function writeDiffAt(files: CrashFileSystem, step: number): WriteDiff | undefined {
+  const before = crashImageAt(files, step, () => false, always).contents;
+  const after = crashImageAt(files, step, always, always).contents;
   for (const [name, bytes] of after) {
     const old = before.get(name) ?? Buffer.alloc(0);
     if (old.equals(bytes)) continue;
@@ -57,11 +58,14 @@ export function writeDiffAt(files: CrashFileSystem, at: number): WriteDiff | und
   return undefined;
 }
 
-/** The write is there up to a byte in its middle, and nothing behind that. */
-export function tearWrite({ before, after, name, offsets }: WriteDiff, part: number): DiskImage {
+/** Returns an image in which only the first `fraction` of the changed bytes was written. */
+export function tearWrite(
+  { before, after, name, offsets }: WriteDiff,
+  fraction: number,
+): DiskImage {
   const bytes = Buffer.from(after.get(name) ?? Buffer.alloc(0));
   const old = before.get(name) ?? Buffer.alloc(bytes.length);
-  for (const offset of offsets.slice(Math.floor(offsets.length * part))) {
+  for (const offset of offsets.slice(Math.floor(offsets.length * fraction))) {
     bytes[offset] = old[offset] ?? 0;
   }
   return new Map(before).set(name, bytes);

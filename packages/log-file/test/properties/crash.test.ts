@@ -1,3 +1,4 @@
+/** Property tests of crash recovery after random histories. */
 import fs from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -16,91 +17,98 @@ import { LogModel, highestRoundOf } from './model.ts';
 import { propertyTimeoutMs, runParameters } from './runs.ts';
 
 const allLost: SurvivalPredicate = () => false;
-const allThere: SurvivalPredicate = () => true;
+const noneLost: SurvivalPredicate = () => true;
 
-interface Life {
+interface Recording {
   readonly files: CrashFileSystem;
   readonly model: LogModel;
 }
 
-async function live(actions: readonly Action[]): Promise<Life> {
+async function recordHistory(actions: readonly Action[]): Promise<Recording> {
   const directory = createTempDirectory();
   const files = new CrashFileSystem(directory);
-  const player = new HistoryRunner(directory, files);
-  await player.open();
-  for (const action of actions) await player.run(action);
-  await player.close();
+  const runner = new HistoryRunner(directory, files);
+  await runner.open();
+  for (const action of actions) await runner.run(action);
+  await runner.close();
   fs.rmSync(directory, { recursive: true });
-  return { files, model: player.model };
+  return { files, model: runner.model };
 }
 
 /**
- * Opens what a crash has left: all that was durable is there, nothing else than what was appended,
- * and the log works on. Gives the second life, which may crash in its turn.
+ * Opens a crash image, and checks that it has every durable append, has nothing that was not
+ * appended, and accepts new appends. Returns a recording of this run, so that it can crash too.
  */
-async function reopen(contents: DiskImage, durable: number, model: LogModel): Promise<Life> {
+async function reopen(contents: DiskImage, durable: number, model: LogModel): Promise<Recording> {
   const directory = writeDiskImage(contents);
   const files = new CrashFileSystem(directory);
-  const probe = new HistoryRunner(directory, files, new Recovered(model, durable));
-  await probe.open();
+  const runner = new HistoryRunner(directory, files, new CrashedLogModel(model, durable));
+  await runner.open();
   for (const slot of [0, 1, 2]) {
-    await probe.run({ kind: 'read', ahead: slot, slots: 9 });
+    await runner.run({ kind: 'read', ahead: slot, slots: 9 });
   }
-  probe.append([
+  runner.append([
     { kind: 'vote', ahead: 1, round: 2, length: 4_000 },
     { kind: 'decided', ahead: 0 },
   ]);
-  probe.append([{ kind: 'promise' }]);
-  await probe.run({ kind: 'reopen' });
-  await probe.close();
+  runner.append([{ kind: 'promise' }]);
+  await runner.run({ kind: 'reopen' });
+  await runner.close();
   fs.rmSync(directory, { recursive: true });
-  return { files, model: probe.model };
+  return { files, model: runner.model };
 }
 
-/** What a log must give back of which at least `durable` groups were durable. */
-class Recovered extends LogModel {
+/** A model that accepts, on the first recovery, any prefix of at least `durable` groups. */
+class CrashedLogModel extends LogModel {
   #durable: number | undefined;
-  constructor(of: LogModel, durable: number) {
+  constructor(source: LogModel, durable: number) {
     super();
-    this.copyFrom(of);
+    this.copyFrom(source);
     this.#durable = durable;
   }
 
-  override expectRecovered(...[records, firstSlot, all]: Parameters<LogModel['expectRecovered']>) {
-    if (this.#durable === undefined) return super.expectRecovered(records, firstSlot, all);
-    const kept = LogModel.countRecoveredGroups(records);
-    expect(kept, 'groups that are there').toBeGreaterThanOrEqual(this.#durable);
+  override expectRecovered(
+    ...[records, firstSlot, groupCount]: Parameters<LogModel['expectRecovered']>
+  ) {
+    if (this.#durable === undefined) return super.expectRecovered(records, firstSlot, groupCount);
+    const recoveredCount = LogModel.countRecoveredGroups(records);
+    expect(recoveredCount, 'recovered groups').toBeGreaterThanOrEqual(this.#durable);
     this.expectFirstSlot(firstSlot, this.#durable);
     this.#durable = undefined;
-    super.expectRecovered(records, firstSlot, kept);
-    this.rollBackTo(kept, firstSlot);
+    super.expectRecovered(records, firstSlot, recoveredCount);
+    this.rollBackTo(recoveredCount, firstSlot);
   }
 }
 
-async function checked(where: string, run: () => Promise<unknown>): Promise<void> {
+async function withLabel(label: string, run: () => Promise<unknown>): Promise<void> {
   try {
     await run();
   } catch (error) {
-    throw new Error(`${where}: ${String(error)}`, { cause: error });
+    throw new Error(`${label}: ${String(error)}`, { cause: error });
   }
 }
 
 test(
-  'whatever a crash leaves of any history, what was durable is there and nothing else',
+  'recovers every durable append, and nothing that was not appended, after any crash',
   async () => {
     const seeds = fc.nat({ max: 2 ** 31 });
     await fc.assert(
       fc.asyncProperty(historyArbitrary(25), seeds, async (actions, seed) => {
-        const { files, model } = await live(actions);
+        const { files, model } = await recordHistory(actions);
         const random = seededRandom(seed);
-        const some: SurvivalPredicate = () => random.nextInt(2) === 0;
-        for (const [at, step] of files.steps.entries()) {
+        const randomlyLost: SurvivalPredicate = () => random.nextInt(2) === 0;
+        for (const [crashStep, step] of files.steps.entries()) {
           if (step.kind === 'note') continue;
-          const survives = [allLost, some, allThere][random.nextInt(3)] ?? some;
-          await checked(`crash at step ${at}, ${step.kind}`, async () => {
-            const { contents, durable } = crashImageAt(files, at, survives, some);
+          const survives = [allLost, randomlyLost, noneLost][random.nextInt(3)] ?? randomlyLost;
+          await withLabel(`crash at step ${crashStep}, ${step.kind}`, async () => {
+            const { contents, durable } = crashImageAt(files, crashStep, survives, randomlyLost);
             const second = await reopen(contents, durable, model);
-            await crashAgain(second, durable, random.nextInt(second.files.steps.length), some);
+            await crashAgain(
+              second,
+              durable,
+              random.nextInt(second.files.steps.length),
+              randomlyLost,
+            );
           });
         }
       }),
@@ -110,31 +118,36 @@ test(
   propertyTimeoutMs,
 );
 
-/** A second crash, in the middle of recovering from the first or soon after. */
+/** Checks a second crash, during or soon after the recovery from the first. */
 async function crashAgain(
-  life: Life,
+  recording: Recording,
   durable: number,
-  at: number,
-  some: SurvivalPredicate,
+  crashStep: number,
+  randomlyLost: SurvivalPredicate,
 ): Promise<void> {
-  const { contents, durable: then } = crashImageAt(life.files, at, some, some);
-  await reopen(contents, Math.max(durable, then), life.model);
+  const { contents, durable: durableAtCrash } = crashImageAt(
+    recording.files,
+    crashStep,
+    randomlyLost,
+    randomlyLost,
+  );
+  await reopen(contents, Math.max(durable, durableAtCrash), recording.model);
 }
 
 test(
-  'a write that is torn at any byte is there as a whole or not at all',
+  'recovers an append completely or not at all if its write is torn at any byte',
   async () => {
-    const parts = fc.nat({ max: 100 }).map((n) => n / 100);
+    const fractions = fc.nat({ max: 100 }).map((n) => n / 100);
     await fc.assert(
-      fc.asyncProperty(historyArbitrary(20), parts, async (actions, part) => {
-        const { files, model } = await live(actions);
-        for (const [at, step] of files.steps.entries()) {
+      fc.asyncProperty(historyArbitrary(20), fractions, async (actions, fraction) => {
+        const { files, model } = await recordHistory(actions);
+        for (const [crashStep, step] of files.steps.entries()) {
           if (step.kind !== 'write') continue;
-          const changes = writeDiffAt(files, at);
-          if (changes === undefined) continue;
-          const { durable } = crashImageAt(files, at, allLost, allThere);
-          await checked(`torn at step ${at}, part ${part}`, () =>
-            reopen(tearWrite(changes, part), durable, model),
+          const diff = writeDiffAt(files, crashStep);
+          if (diff === undefined) continue;
+          const { durable } = crashImageAt(files, crashStep, allLost, noneLost);
+          await withLabel(`torn at step ${crashStep}, fraction ${fraction}`, () =>
+            reopen(tearWrite(diff, fraction), durable, model),
           );
         }
       }),
@@ -144,20 +157,20 @@ test(
   propertyTimeoutMs,
 );
 
-test('a promise that a vote raised outlives the slot of that vote', async () => {
-  // The slot is forgotten while its segment is still there.
+test("retains the promise raised by a vote after the vote's slot is truncated", async () => {
+  // The slot is truncated, but its segment is not reclaimed.
   const model = new LogModel();
-  const player = new HistoryRunner(
+  const runner = new HistoryRunner(
     createTempDirectory(),
     Object.assign(createFileSystem('none'), { note() {} }),
     model,
   );
-  await player.open();
-  player.append([{ kind: 'vote', ahead: 0, round: 1, length: 0 }]);
-  await player.run({ kind: 'truncate', by: 1 });
-  player.append([]);
-  await player.close();
-  const { records, log } = await openAndRecover(player.directory);
+  await runner.open();
+  runner.append([{ kind: 'vote', ahead: 0, round: 1, length: 0 }]);
+  await runner.run({ kind: 'truncate', by: 1 });
+  runner.append([]);
+  await runner.close();
+  const { records, log } = await openAndRecover(runner.directory);
   await log.close();
   expect(highestRoundOf(records)).toBe(1);
 });

@@ -1,3 +1,4 @@
+/** Generates random histories of log operations, and runs them against a log and a model. */
 import { crc32 } from 'node:zlib';
 import type { LogRecord, LogStore, Value } from '@rsl/core/protocol';
 import fc, { type Arbitrary } from 'fast-check';
@@ -6,6 +7,7 @@ import type { FileSystem } from '../../src/format/file-system.ts';
 import { createContext, openAndRecover, seededRandom, smallOptions } from '../fixture.ts';
 import { LogModel, formatValue } from './model.ts';
 
+/** `ahead` is a slot, relative to the log's first slot. */
 type RecordSpec =
   | {
       readonly kind: 'vote';
@@ -19,9 +21,9 @@ type RecordSpec =
   | { readonly kind: 'bootstrap' }
   | { readonly kind: 'decided-through' };
 
-/** What is asked of a log, one thing after the other. */
+/** One operation of a history. */
 export type Action =
-  /** Not waited for: several may be under way. */
+  /** Not awaited, so several appends may be in flight. `settle` waits for them. */
   | { readonly kind: 'append'; readonly records: readonly RecordSpec[] }
   | { readonly kind: 'settle' | 'reopen' }
   | { readonly kind: 'truncate'; readonly by: number }
@@ -29,7 +31,7 @@ export type Action =
 
 type Weighted = { readonly weight: number; readonly arbitrary: Arbitrary<RecordSpec> };
 
-const one = <K extends string>(kind: K) => fc.constant(kind);
+const literal = <K extends string>(kind: K) => fc.constant(kind);
 const ahead = fc.integer({ min: -1, max: 8 });
 const length = fc.oneof(
   { weight: 6, arbitrary: fc.integer({ min: 0, max: 700 }) },
@@ -38,36 +40,39 @@ const length = fc.oneof(
 );
 const round = fc.integer({ min: 1, max: 4 });
 const record = fc.oneof<Weighted[]>(
-  { weight: 6, arbitrary: fc.record({ kind: one('vote'), ahead, round, length }) },
-  { weight: 2, arbitrary: fc.record({ kind: one('decided'), ahead }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('promise') }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('decided-through') }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('configuration') }) },
-  { weight: 1, arbitrary: fc.record({ kind: one('bootstrap') }) },
+  { weight: 6, arbitrary: fc.record({ kind: literal('vote'), ahead, round, length }) },
+  { weight: 2, arbitrary: fc.record({ kind: literal('decided'), ahead }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('promise') }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('decided-through') }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('configuration') }) },
+  { weight: 1, arbitrary: fc.record({ kind: literal('bootstrap') }) },
 );
 const records = fc.array(record, { maxLength: 4 });
 
-export const historyArbitrary = (actions: number): Arbitrary<Action[]> =>
+export const historyArbitrary = (actionsMax: number): Arbitrary<Action[]> =>
   fc.array(
     fc.oneof(
-      { weight: 10, arbitrary: fc.record({ kind: one('append'), records }) },
-      { weight: 5, arbitrary: fc.record({ kind: one('settle') }) },
-      { weight: 3, arbitrary: fc.record({ kind: one('truncate'), by: fc.nat({ max: 6 }) }) },
-      { weight: 2, arbitrary: fc.record({ kind: one('read'), ahead, slots: fc.nat({ max: 8 }) }) },
-      { weight: 1, arbitrary: fc.record({ kind: one('reopen') }) },
+      { weight: 10, arbitrary: fc.record({ kind: literal('append'), records }) },
+      { weight: 5, arbitrary: fc.record({ kind: literal('settle') }) },
+      { weight: 3, arbitrary: fc.record({ kind: literal('truncate'), by: fc.nat({ max: 6 }) }) },
+      {
+        weight: 2,
+        arbitrary: fc.record({ kind: literal('read'), ahead, slots: fc.nat({ max: 8 }) }),
+      },
+      { weight: 1, arbitrary: fc.record({ kind: literal('reopen') }) },
     ),
-    { maxLength: actions, size: 'max' },
+    { maxLength: actionsMax, size: 'max' },
   );
 
-/** A log, what it was given, and what it has said to be durable. */
+/** Applies actions to a log and to a model, and checks that they agree. */
 export class HistoryRunner {
   readonly model = new LogModel();
   readonly directory: string;
   readonly #files: FileSystem & { note(durable: number): void };
   #log: LogStore | undefined;
-  #waiting: Promise<void>[] = [];
-  readonly #rounds = new Map<number, number>();
-  #promised = 0;
+  #pendingAppends: Promise<void>[] = [];
+  readonly #lastRoundBySlot = new Map<number, number>();
+  #promisedRound = 0;
 
   constructor(
     directory: string,
@@ -80,7 +85,7 @@ export class HistoryRunner {
   }
 
   async open(): Promise<void> {
-    // The store's name and salts are the same each time, so that a failure is the same again.
+    // A fixed seed fixes the store ID and the salts, which makes failures reproducible.
     const context = createContext({ random: seededRandom(7) });
     const opened = await openAndRecover(this.directory, smallOptions, this.#files, context);
     this.#log = opened.log;
@@ -117,7 +122,7 @@ export class HistoryRunner {
     const number = this.model.groups.length + 1;
     const group = [
       { kind: 'start', count: number, nonce: number } as const,
-      ...specs.map((spec, i) => this.#record(spec, number * 8 + i)),
+      ...specs.map((spec, i) => this.#createRecord(spec, number * 8 + i)),
     ];
     this.model.append(group);
     let returned = false;
@@ -132,11 +137,11 @@ export class HistoryRunner {
       });
     });
     returned = true;
-    this.#waiting.push(done);
+    this.#pendingAppends.push(done);
   }
 
   async settle(): Promise<void> {
-    await Promise.all(this.#waiting.splice(0));
+    await Promise.all(this.#pendingAppends.splice(0));
   }
 
   async close(): Promise<void> {
@@ -145,11 +150,14 @@ export class HistoryRunner {
     await closing;
   }
 
-  #record(spec: RecordSpec, salt: number): LogRecord {
+  #createRecord(spec: RecordSpec, salt: number): LogRecord {
     const { model } = this;
     if (spec.kind === 'promise') {
-      this.#promised = Math.max(this.#promised, model.promisedRound) + 1;
-      return { kind: 'promise', ballot: { configuration: 1, round: this.#promised, proposer: 1 } };
+      this.#promisedRound = Math.max(this.#promisedRound, model.promisedRound) + 1;
+      return {
+        kind: 'promise',
+        ballot: { configuration: 1, round: this.#promisedRound, proposer: 1 },
+      };
     }
     if (spec.kind === 'decided-through') return { kind: spec.kind, slot: model.firstSlot + 1 };
     if (spec.kind === 'configuration' || spec.kind === 'bootstrap') {
@@ -161,20 +169,20 @@ export class HistoryRunner {
       };
     }
     const slot = Math.max(1, model.firstSlot + spec.ahead);
-    // A slot has one decided value.
+    // The value depends only on the slot, because a slot has a single decided value.
     if (spec.kind === 'decided') {
-      return { kind: 'decided', slot, value: valueOf((slot * 977) % 5_000, slot) };
+      return { kind: 'decided', slot, value: randomValue((slot * 977) % 5_000, slot) };
     }
-    const value = valueOf(spec.length, salt);
-    // Nobody votes in a lower ballot, or for a second value in one (P1, P3).
-    const round = Math.max(spec.round, (this.#rounds.get(slot) ?? 0) + 1);
-    this.#rounds.set(slot, round);
+    const value = randomValue(spec.length, salt);
+    // An acceptor never votes in a lower ballot, or for two values in the same ballot.
+    const round = Math.max(spec.round, (this.#lastRoundBySlot.get(slot) ?? 0) + 1);
+    this.#lastRoundBySlot.set(slot, round);
     const ballot = { configuration: 1, round, proposer: 2 };
     return { kind: 'vote', slot, vote: { ballot, value } };
   }
 }
 
-function valueOf(length: number, salt: number): Value {
+function randomValue(length: number, salt: number): Value {
   const random = seededRandom(salt);
   const bytes = Uint8Array.from({ length }, () => random.nextInt(256));
   return { bytes, checksum: crc32(bytes) };

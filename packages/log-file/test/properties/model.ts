@@ -1,26 +1,30 @@
+/** A reference model of a log, for the property tests. */
 import { crc32 } from 'node:zlib';
 import type { Ballot, LogRecord, StoredValue, Value } from '@rsl/core/protocol';
 import { expect } from 'vitest';
 import { formatRecords } from '../fixture.ts';
 
-type OfSlot = Extract<LogRecord, { kind: 'vote' | 'decided' }>;
+type SlotRecord = Extract<LogRecord, { kind: 'vote' | 'decided' }>;
 
-export const isSlotRecord = (record: LogRecord): record is OfSlot =>
+export const isSlotRecord = (record: LogRecord): record is SlotRecord =>
   record.kind === 'vote' || record.kind === 'decided';
 
-const shown = (slot: number, ballot: Ballot | undefined, { bytes, checksum }: Value): string =>
-  `${slot} ${ballot?.round ?? 'decided'} ${bytes.length} ${checksum} ${crc32(bytes)}`;
+const formatSlotValue = (
+  slot: number,
+  ballot: Ballot | undefined,
+  { bytes, checksum }: Value,
+): string => `${slot} ${ballot?.round ?? 'decided'} ${bytes.length} ${checksum} ${crc32(bytes)}`;
 
 export const formatValue = ({ slot, ballot, value }: StoredValue): string =>
-  shown(slot, ballot, value);
+  formatSlotValue(slot, ballot, value);
 
-/** Every append of a log since it was made, and what follows from that list alone. */
+/** Stores every append, and derives the expected state from that list alone. */
 export class LogModel {
   readonly groups: (readonly LogRecord[])[] = [];
-  /** So many groups were said to be durable. */
+  /** The number of groups acknowledged as durable. */
   durable = 0;
   firstSlot = 1;
-  /** What was forgotten before each group was given to the log. */
+  /** The value of `firstSlot` when each group was appended. */
   readonly #firstSlots: number[] = [];
 
   append(group: readonly LogRecord[]): void {
@@ -32,37 +36,38 @@ export class LogModel {
     this.firstSlot = Math.max(this.firstSlot, before);
   }
 
-  /** As if the groups behind the first `kept` had never been: a crash has lost them. */
-  rollBackTo(kept: number, firstSlot: number): void {
-    this.groups.length = kept;
-    this.#firstSlots.length = kept;
-    this.durable = kept;
+  /** Discards all but the first `groupCount` groups, as a crash does. */
+  rollBackTo(groupCount: number, firstSlot: number): void {
+    this.groups.length = groupCount;
+    this.#firstSlots.length = groupCount;
+    this.durable = groupCount;
     this.firstSlot = firstSlot;
   }
 
-  /** Begins as that one is. */
-  copyFrom(of: LogModel): void {
-    this.groups.push(...of.groups);
-    this.#firstSlots.push(...of.#firstSlots);
-    this.durable = of.durable;
-    this.firstSlot = of.firstSlot;
+  copyFrom(source: LogModel): void {
+    this.groups.push(...source.groups);
+    this.#firstSlots.push(...source.#firstSlots);
+    this.durable = source.durable;
+    this.firstSlot = source.firstSlot;
   }
 
   get promisedRound(): number {
     return highestRoundOf(this.groups.flat());
   }
 
-  /** The newest vote, or the newest decided value if there is one (P11). */
+  /** Returns the slot's newest decided value, or else its newest vote. */
   value(slot: number): string | undefined {
-    const all = this.groups.flat().filter((r): r is OfSlot => isSlotRecord(r) && r.slot === slot);
-    const record = all.findLast((r) => r.kind === 'decided') ?? all.at(-1);
+    const slotRecords = this.groups
+      .flat()
+      .filter((r): r is SlotRecord => isSlotRecord(r) && r.slot === slot);
+    const record = slotRecords.findLast((r) => r.kind === 'decided') ?? slotRecords.at(-1);
     if (record === undefined || slot < this.firstSlot) return undefined;
     return record.kind === 'decided'
-      ? shown(slot, undefined, record.value)
-      : shown(slot, record.vote.ballot, record.vote.value);
+      ? formatSlotValue(slot, undefined, record.value)
+      : formatSlotValue(slot, record.vote.ballot, record.vote.value);
   }
 
-  /** From `from` up to `to`, or before the first that is not there. */
+  /** Returns the values of `from` … `to`, stopping at the first missing slot. */
   values(from: number, to: number): readonly string[] {
     const values: string[] = [];
     for (let slot = from; slot <= to; slot += 1) {
@@ -73,49 +78,49 @@ export class LogModel {
     return values;
   }
 
-  /** How many groups a log has that gives back these records. */
+  /** Each group begins with a start record whose count is the group's number. */
   static countRecoveredGroups(records: readonly LogRecord[]): number {
     return Math.max(0, ...records.map((r) => (r.kind === 'start' ? r.count : 0)));
   }
 
-  /** `firstSlot` was asked for, and what was forgotten before a durable group stays forgotten. */
+  /** Checks that no extra slots were truncated, and that truncations before durable groups hold. */
   expectFirstSlot(firstSlot: number, durable: number): void {
     expect(firstSlot).toBeLessThanOrEqual(this.firstSlot);
     expect(firstSlot).toBeGreaterThanOrEqual(this.#firstSlots[durable - 1] ?? 1);
   }
 
-  /** These are the records of the first `kept` groups, from firstSlot on, and nothing else. */
-  expectRecovered(records: readonly LogRecord[], firstSlot: number, kept: number): void {
-    const given = this.groups.slice(0, kept).flat();
-    expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(given));
-    this.expectRecoveredExceptPromise(records, firstSlot, given);
+  /** Checks that `records` match the first `groupCount` groups, from `firstSlot` on. */
+  expectRecovered(records: readonly LogRecord[], firstSlot: number, groupCount: number): void {
+    const appended = this.groups.slice(0, groupCount).flat();
+    expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(appended));
+    this.expectRecoveredExceptPromise(records, firstSlot, appended);
   }
 
-  /** The same but for the promise, which a vote that cannot be read raises as well. */
+  /** Like `expectRecovered`, but skips the promise, which a lost vote also raises. */
   expectRecoveredExceptPromise(
     records: readonly LogRecord[],
     firstSlot: number,
-    given: readonly LogRecord[],
+    appended: readonly LogRecord[],
   ): void {
-    const ofSlots = (all: readonly LogRecord[]) =>
-      formatRecords(all.filter((r) => isSlotRecord(r) && r.slot >= firstSlot));
-    expect(ofSlots(records)).toEqual(ofSlots(given));
+    const formatSlotRecords = (list: readonly LogRecord[]) =>
+      formatRecords(list.filter((r) => isSlotRecord(r) && r.slot >= firstSlot));
+    expect(formatSlotRecords(records)).toEqual(formatSlotRecords(appended));
     expect(records.filter((r) => isSlotRecord(r) && r.slot < firstSlot)).toEqual([]);
     for (const kind of ['start', 'configuration', 'bootstrap'] as const) {
-      const newest = (all: readonly LogRecord[]) => all.findLast((r) => r.kind === kind);
-      expect(newest(records), `the newest ${kind}`).toEqual(newest(given));
+      const newest = (list: readonly LogRecord[]) => list.findLast((r) => r.kind === kind);
+      expect(newest(records), `the newest ${kind}`).toEqual(newest(appended));
     }
-    expect(throughOf(records), 'decided-through').toBe(throughOf(given));
-    // Nothing that was never appended. A promise may say the ballot of a vote that is gone.
-    const known = new Set(given.map((r) => JSON.stringify(r)));
+    expect(decidedThroughOf(records), 'decided-through').toBe(decidedThroughOf(appended));
+    // Every other record must have been appended. A promise may instead come from a truncated vote.
+    const appendedJson = new Set(appended.map((r) => JSON.stringify(r)));
     for (const record of records) {
       if (isSlotRecord(record) || record.kind === 'promise') continue;
-      expect(known).toContain(JSON.stringify(record));
+      expect(appendedJson).toContain(JSON.stringify(record));
     }
   }
 }
 
-/** A vote raises the promise: the highest round of either. */
+/** Returns the promised round. Votes count, because a vote implies a promise. */
 export const highestRoundOf = (records: readonly LogRecord[]): number =>
   Math.max(
     0,
@@ -124,5 +129,5 @@ export const highestRoundOf = (records: readonly LogRecord[]): number =>
     ),
   );
 
-const throughOf = (records: readonly LogRecord[]): number =>
+const decidedThroughOf = (records: readonly LogRecord[]): number =>
   Math.max(0, ...records.map((r) => (r.kind === 'decided-through' ? r.slot : 0)));

@@ -1,3 +1,4 @@
+/** Tests recovery when a crash interrupts a shared log's large carry-over group. */
 import type { LogStore, StoreVersion } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
@@ -14,25 +15,25 @@ import { openGroup, recoverGroup, createSharedLog } from './fixture.ts';
 
 const options = { ...smallOptions, segmentBytes: 512 * KiB, syncMarkerDelayMs: 60_000 };
 
-/** Fails what is written to the second segment once that has its name: a crash there. */
-function endingAtNextSegment(): FileSystem {
+/** Simulates a crash by failing all writes to the second segment after its rename. */
+function failAtSecondSegment(): FileSystem {
   const real = createFileSystem('none');
-  let next: number | undefined;
+  let secondSegmentFd: number | undefined;
   return {
     ...real,
-    open(file, how) {
-      const fd = real.open(file, how);
-      if (file.endsWith('0000000002.log')) next = fd;
+    open(file, mode) {
+      const fd = real.open(file, mode);
+      if (file.endsWith('0000000002.log')) secondSegmentFd = fd;
       return fd;
     },
     write(fd, bytes, position) {
-      if (fd === next) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
+      if (fd === secondSegmentFd) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
       real.write(fd, bytes, position);
     },
   };
 }
 
-const standings = (count: number): StoreVersion[] =>
+const createStoreVersions = (count: number): StoreVersion[] =>
   range(1, count).map((n) => ({
     store: n.toString(16).padStart(16, '0'),
     count: n,
@@ -40,28 +41,28 @@ const standings = (count: number): StoreVersion[] =>
     position: n,
   }));
 
-test('what groups carry on is written at an opening, too, however much it is', async () => {
+test('writes a carry-over group larger than writeBytesMax after reopening', async () => {
   const directory = createTempDirectory();
-  const shared = createSharedLog(directory, options, endingAtNextSegment());
+  const shared = createSharedLog(directory, options, failAtSecondSegment());
   const logs: LogStore[] = [];
   for (const n of range(1, 20)) logs.push(await openGroup(shared, `group ${n}`));
   const [first] = logs as [LogStore];
-  // Together more than `writeBytesMax`.
+  // Together these records exceed `writeBytesMax`.
   for (const log of logs)
-    await append(log, [{ kind: 'store-versions', storeVersions: standings(200) }]);
-  const filled = (async () => {
+    await append(log, [{ kind: 'store-versions', storeVersions: createStoreVersions(200) }]);
+  const filling = (async () => {
     for (const slot of range(1, 20)) await append(first, [vote(slot, 1, 30 * KiB)]);
   })();
-  await expect(filled).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
-  const stored = first.info().lastSlot;
-  expect(stored).toBeGreaterThan(5);
+  await expect(filling).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  const lastSlot = first.info().lastSlot;
+  expect(lastSlot).toBeGreaterThan(5);
   for (const log of logs) await log.close();
 
   const { log, records } = await recoverGroup(createSharedLog(directory, options), 'group 1');
   const votes = records.filter(({ kind }) => kind === 'vote');
   expect(formatRecords(votes)).toEqual(
-    formatRecords(range(1, stored).map((slot) => vote(slot, 1, 30 * KiB))),
+    formatRecords(range(1, lastSlot).map((slot) => vote(slot, 1, 30 * KiB))),
   );
-  await append(log, [vote(stored + 1)]);
+  await append(log, [vote(lastSlot + 1)]);
   await log.close();
 });

@@ -1,3 +1,4 @@
+/** Tests which records compaction copies out of a shared log's oldest segment. */
 import type { LogRecord } from '@rsl/core/protocol';
 import { silentLogger } from '@rsl/core';
 import { expect, test } from 'vitest';
@@ -21,12 +22,12 @@ import {
   vote,
 } from '../fixture.ts';
 
-/** A log with these records of one group in its oldest segment, and what is copied out of it. */
-async function logOf(records: readonly LogRecord[]) {
+/** Opens a log with `records` in its oldest segment. `copy` compacts it and returns the copies. */
+async function openLogWith(records: readonly LogRecord[]) {
   const directory = createTempDirectory();
   const files = createFileSystem('none');
   prepareDirectory(directory, files);
-  const parts = await openLogComponents({
+  const components = await openLogComponents({
     directory,
     options: resolveOptions(directory, smallOptions),
     context: createContext(),
@@ -34,7 +35,7 @@ async function logOf(records: readonly LogRecord[]) {
     lock: await lockDirectory(directory),
     createState: (store) => new SharedLogState(store),
   });
-  const { groupSync, state } = parts;
+  const { groupSync, state } = components;
   const append = (group: EncodedGroup) =>
     new Promise<void>((resolve, reject) => {
       groupSync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
@@ -45,7 +46,7 @@ async function logOf(records: readonly LogRecord[]) {
   for (const slot of range(100, 112)) await append(buildAppendGroup([vote(slot, 1, 9 * KiB)], 1));
   const owner = state.owners.get(1) as Owner;
   const copied: FileRecord[] = [];
-  const copying = new CopyForward({
+  const copyForward = new CopyForward({
     state,
     groupSync: {
       append(group, done) {
@@ -59,24 +60,24 @@ async function logOf(records: readonly LogRecord[]) {
     isLowOnSpace: () => true,
   });
   async function copy(): Promise<string[]> {
-    copying.noteActivity();
-    copying.startIfDue();
-    await copying.stop();
+    copyForward.noteActivity();
+    copyForward.startIfDue();
+    await copyForward.stop();
     return formatRecords(copied as LogRecord[]);
   }
   const close = async () => {
     owner.pending.length = 0;
     await groupSync.drain();
-    parts.diskMonitor.close();
-    await parts.writer.close();
+    components.diskMonitor.close();
+    await components.writer.close();
     groupSync.close();
-    await parts.lock.release();
+    await components.lock.release();
   };
   return { owner, copy, close };
 }
 
-test('what counts is copied, and nothing else', async () => {
-  const { copy, close } = await logOf([
+test('copies only live values', async () => {
+  const { copy, close } = await openLogWith([
     vote(1, 1),
     { kind: 'promise', ballot: { configuration: 1, round: 9, proposer: 2 } },
     vote(2, 1, 0),
@@ -90,15 +91,15 @@ test('what counts is copied, and nothing else', async () => {
   await close();
 });
 
-test('a slot that is voted for meanwhile is not copied: the copy would be newer', async () => {
-  const { owner, copy, close } = await logOf([vote(1, 1), vote(2, 1)]);
+test('skips a slot with a pending vote, which the copy would override', async () => {
+  const { owner, copy, close } = await openLogWith([vote(1, 1), vote(2, 1)]);
   owner.pending.push([{ kind: 'start', count: 1, nonce: 1 }, vote(1, 5)]);
   expect(await copy()).toEqual(formatRecords([vote(2, 1)]));
   await close();
 });
 
-test('a group that is renewed meanwhile is not copied into its next life (S2)', async () => {
-  const { owner, copy, close } = await logOf([vote(1, 1), vote(2, 1)]);
+test("skips a group's votes while it is being renewed (S2)", async () => {
+  const { owner, copy, close } = await openLogWith([vote(1, 1), vote(2, 1)]);
   owner.isRenewing = true;
   expect(await copy()).toEqual([]);
   await close();

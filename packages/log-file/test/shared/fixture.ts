@@ -1,4 +1,4 @@
-/** What the tests of shared logs have in common: openings, and groups that write all the time. */
+/** Helpers that open shared logs and generate background traffic from other replica groups. */
 import type { LogRecord, LogStore, PortContext } from '@rsl/core/protocol';
 import type { FileSystem } from '../../src/format/file-system.ts';
 import type { FileLogOptions } from '../../src/options.ts';
@@ -26,8 +26,8 @@ export const createSharedLog = (
 export const openGroup = (
   shared: SharedFileLog,
   group: string,
-  change: Partial<PortContext> = {},
-): Promise<LogStore> => shared.group().open(createContext({ group, ...change }));
+  overrides: Partial<PortContext> = {},
+): Promise<LogStore> => shared.group().open(createContext({ group, ...overrides }));
 
 export interface RecoveredGroup {
   readonly log: LogStore;
@@ -37,13 +37,13 @@ export interface RecoveredGroup {
 export async function recoverGroup(
   shared: SharedFileLog,
   group: string,
-  change: Partial<PortContext> = {},
+  overrides: Partial<PortContext> = {},
 ): Promise<RecoveredGroup> {
-  const log = await openGroup(shared, group, change);
+  const log = await openGroup(shared, group, overrides);
   return { log, records: await recoverRecords(log) };
 }
 
-/** Another group that votes, learns and truncates whenever it is told to. */
+/** A replica group that generates votes, decided values and truncations on demand. */
 export class BackgroundGroup {
   readonly #log: LogStore;
   #slot: number;
@@ -61,7 +61,7 @@ export class BackgroundGroup {
     const slot = ++this.#slot;
     const length = slot % 7 === 0 ? 9 * KiB : slot % 300;
     const records = [vote(slot, 1, length), ...(slot % 5 === 0 ? [decidedRecord(slot - 1)] : [])];
-    // Whether the medium is full, or fails, the tested group finds out.
+    // Errors are ignored: the group under test observes a full or failing disk itself.
     this.#log.append([...records, { kind: 'decided-through', slot }], () => {});
     if (slot % 20 === 0) this.#log.truncate(slot - 10);
   }
@@ -71,7 +71,7 @@ export class BackgroundGroup {
   }
 }
 
-/** The log of one group, in whose every append others append as well. */
+/** Wraps a log so that the other groups append before and after each of its appends. */
 export function withBackgroundGroups(log: LogStore, others: readonly BackgroundGroup[]): LogStore {
   return {
     recover: (visit) => log.recover(visit),

@@ -1,3 +1,4 @@
+/** Checks the encoding of the records that only a shared log contains. */
 import { expect, test } from 'vitest';
 import { byteViewOf } from '@rsl/storage';
 import {
@@ -19,7 +20,7 @@ const entry: OwnerEntry = {
 };
 const ballot = { configuration: 1, round: 5, proposer: 2 };
 
-test('what a shared log stores is stored in these bytes', () => {
+test('encodes shared-log records as the golden bytes', () => {
   const group = buildAppendGroup(
     [
       vote(4, 3, 2),
@@ -32,17 +33,17 @@ test('what a shared log stores is stored in these bytes', () => {
     true,
   );
   const memory = byteViewOf(new Uint8Array(group.bytes));
-  const head = {
+  const header = {
     number: 1,
     syncedSegment: 1,
     syncedOffset: 0,
     firstSlot: 1,
     oldestNeededSegment: 1,
   };
-  encodeGroup(memory, 0, group, { ...head, isCarryOver: false, offset: 0 });
+  encodeGroup(memory, 0, group, { ...header, isCarryOver: false, offset: 0 });
   const headers = Array.from({ length: 5 }, (_, i) => {
-    const at = groupHeaderBytes + i * recordHeaderBytes;
-    return Buffer.from(memory.bytes.subarray(at, at + recordHeaderBytes)).toString('hex');
+    const offset = groupHeaderBytes + i * recordHeaderBytes;
+    return Buffer.from(memory.bytes.subarray(offset, offset + recordHeaderBytes)).toString('hex');
   });
   expect(headers).toEqual([
     '02010200010000000300000002000000e547277b010000000400000000000000',
@@ -58,9 +59,9 @@ test('what a shared log stores is stored in these bytes', () => {
   );
 });
 
-test('an owner is what was written, or nothing', () => {
+test('round-trips an owner entry and rejects malformed ones', () => {
   expect(decodeOwner(encodeOwner(entry))).toEqual(entry);
-  const broken = [
+  const malformed = [
     { ...entry, group: 1 },
     { ...entry, replica: -1 },
     { ...entry, store: 'x' },
@@ -69,8 +70,8 @@ test('an owner is what was written, or nothing', () => {
     { ...entry, copied: 'no' },
     null,
   ];
-  for (const one of broken) {
-    expect(decodeOwner(Buffer.from(JSON.stringify(one)))).toBeUndefined();
+  for (const candidate of malformed) {
+    expect(decodeOwner(Buffer.from(JSON.stringify(candidate)))).toBeUndefined();
   }
   expect(decodeOwner(Buffer.from('{'))).toBeUndefined();
 });

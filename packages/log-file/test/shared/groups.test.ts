@@ -1,3 +1,4 @@
+/** Tests how replica groups share one log: batching, isolation, lifecycle and copy detection. */
 import fs from 'node:fs';
 import type { LogStore } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
@@ -19,73 +20,73 @@ import { openGroup, recoverGroup, createSharedLog } from './fixture.ts';
 
 const options = { ...smallOptions, segmentBytes: 1024 * KiB, syncMarkerDelayMs: 60_000 };
 
-/** Counts what is written to segments; `fail` makes it fail from then on. */
-function counted() {
+/** Counts writes, except those at offset 0. Writes fail while `disk.failing` is set. */
+function createCountingFileSystem() {
   const real = createFileSystem('none');
-  const seen = { writes: 0, failing: false };
+  const disk = { writes: 0, failing: false };
   const files: FileSystem = {
     ...real,
     write(fd, bytes, position) {
-      if (seen.failing) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
-      if (position > 0) seen.writes += 1;
+      if (disk.failing) throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO' });
+      if (position > 0) disk.writes += 1;
       real.write(fd, bytes, position);
     },
   };
-  return { files, seen };
+  return { files, disk };
 }
 
-const names = (count: number): string[] => range(1, count).map((n) => `group ${n}`);
+const groupNames = (count: number): string[] => range(1, count).map((n) => `group ${n}`);
 
 describe('many groups in one log', () => {
-  test('what all of them append in one turn is one write and one sync', async () => {
-    const { files, seen } = counted();
+  test("batches all groups' appends from one turn into a single write", async () => {
+    const { files, disk } = createCountingFileSystem();
     const shared = createSharedLog(createTempDirectory(), options, files);
-    const logs = await Promise.all(names(100).map((group) => openGroup(shared, group)));
+    const logs = await Promise.all(groupNames(100).map((group) => openGroup(shared, group)));
     await append(logs[0] as LogStore, [vote(1)]);
-    const before = seen.writes;
+    const before = disk.writes;
     await Promise.all(logs.map((log, i) => append(log, [vote(2, 1, i)])));
-    expect(seen.writes - before).toBe(1);
+    expect(disk.writes - before).toBe(1);
     for (const log of logs) await log.close();
   });
 
-  test('their stores are made in one write, too', async () => {
-    const { files, seen } = counted();
+  test('creates the stores of concurrently opened groups in a single write', async () => {
+    const { files, disk } = createCountingFileSystem();
     const shared = createSharedLog(createTempDirectory(), options, files);
     const first = await openGroup(shared, 'first');
     await append(first, [vote(1)]);
-    const before = seen.writes;
-    const logs = await Promise.all(names(50).map((group) => openGroup(shared, group)));
-    expect(seen.writes - before).toBe(1);
+    const before = disk.writes;
+    const logs = await Promise.all(groupNames(50).map((group) => openGroup(shared, group)));
+    expect(disk.writes - before).toBe(1);
     expect(new Set(logs.map((log) => log.info().store)).size).toBe(50);
     for (const log of [first, ...logs]) await log.close();
   });
 
-  test('each finds its own records, its own store and its own position', async () => {
+  test("recovers each group's own records, store ID and position", async () => {
     const directory = createTempDirectory();
     const shared = createSharedLog(directory, options);
-    const found = new Map<string, ReturnType<LogStore['info']>>();
-    for (const [i, group] of names(9).entries()) {
+    const infoByGroup = new Map<string, ReturnType<LogStore['info']>>();
+    for (const [i, group] of groupNames(9).entries()) {
       const { log } = await recoverGroup(shared, group);
       for (const slot of range(1, i)) await append(log, [vote(slot, i, 50)]);
-      found.set(group, log.info());
+      infoByGroup.set(group, log.info());
       await log.close();
     }
-    const again = createSharedLog(directory, options);
-    const held = await openGroup(again, 'another');
-    for (const [i, group] of names(9).entries()) {
-      const { log, records } = await recoverGroup(again, group);
+    const reopened = createSharedLog(directory, options);
+    const keepOpen = await openGroup(reopened, 'another');
+    for (const [i, group] of groupNames(9).entries()) {
+      const { log, records } = await recoverGroup(reopened, group);
       expect(formatRecords(records)).toEqual(
         formatRecords(range(1, i).map((slot) => vote(slot, i, 50))),
       );
-      const { store, position, lastSlot } = found.get(group) as ReturnType<LogStore['info']>;
+      const { store, position, lastSlot } = infoByGroup.get(group) as ReturnType<LogStore['info']>;
       expect(log.info()).toMatchObject({ store, position, lastSlot, created: false });
       await log.close();
     }
-    await held.close();
+    await keepOpen.close();
   });
 
-  test('a position counts a group’s own appends only (S2a)', async () => {
-    // If it counted those of others, an older copy would look newer as soon as they append.
+  test("advances a group's position only with its own appends (S2a)", async () => {
+    // Otherwise the appends of other groups would hide that a group was rolled back.
     const shared = createSharedLog(createTempDirectory(), options);
     const [a, b] = [await openGroup(shared, 'a'), await openGroup(shared, 'b')];
     await append(a, [vote(1)]);
@@ -96,86 +97,87 @@ describe('many groups in one log', () => {
     for (const log of [a, b]) await log.close();
   });
 
-  test('a medium that fails, fails for all, with one error (S4)', async () => {
-    const { files, seen } = counted();
+  test('fails all groups with the same error when the disk fails (S4)', async () => {
+    const { files, disk } = createCountingFileSystem();
     const shared = createSharedLog(createTempDirectory(), options, files);
-    const logs = await Promise.all(names(3).map((group) => openGroup(shared, group)));
+    const logs = await Promise.all(groupNames(3).map((group) => openGroup(shared, group)));
     for (const log of logs) await append(log, [vote(1)]);
-    seen.failing = true;
+    disk.failing = true;
     const errors: unknown[] = [];
-    const failed = (log: LogStore) => append(log, [vote(2)]).catch((e: unknown) => errors.push(e));
-    await failed(logs[0] as LogStore);
-    for (const log of logs) await failed(log);
+    const collectError = (log: LogStore) =>
+      append(log, [vote(2)]).catch((e: unknown) => errors.push(e));
+    await collectError(logs[0] as LogStore);
+    for (const log of logs) await collectError(log);
     expect(new Set(errors).size).toBe(1);
     expect(errors[0]).toMatchObject({ code: 'RSL_STORAGE_FAILED' });
     for (const log of logs) await log.close();
-    // When all have closed it, it can be opened anew.
-    seen.failing = false;
+    // The log can be reopened once all groups have closed it.
+    disk.failing = false;
     const { log, records } = await recoverGroup(shared, 'group 2');
     expect(formatRecords(records)).toEqual(formatRecords([vote(1)]));
     await log.close();
   });
 
-  test('one that lets too much wait is refused, and stops nobody else', async () => {
+  test('rejects a group with too many pending bytes, without stopping the others', async () => {
     const shared = createSharedLog(createTempDirectory(), {
       ...options,
       waitingBytesMax: 1024 * KiB,
     });
-    const [hasty, calm] = [await openGroup(shared, 'hasty'), await openGroup(shared, 'calm')];
-    const told = range(1, 20).map((slot) =>
-      append(hasty, [vote(slot, 1, 90_000)]).then(
+    const [busy, quiet] = [await openGroup(shared, 'busy'), await openGroup(shared, 'quiet')];
+    const results = range(1, 20).map((slot) =>
+      append(busy, [vote(slot, 1, 90_000)]).then(
         () => slot,
         (error: { code?: string }) => error.code,
       ),
     );
-    // It would fit by itself, but its caller cannot know that what is before it was refused.
-    const behind = append(hasty, [vote(50, 1, 1)]);
-    const empty = append(hasty, []);
-    const outcomes = await Promise.all(told);
-    await expect(behind).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
+    // This append would fit, but it was made before the caller could see the earlier rejection.
+    const small = append(busy, [vote(50, 1, 1)]);
+    const empty = append(busy, []);
+    const outcomes = await Promise.all(results);
+    await expect(small).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
     await expect(empty).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-    const full = outcomes.indexOf('RSL_STORAGE_FULL');
-    expect(full).toBeGreaterThan(3);
-    // Nothing behind the one that was refused is stored.
-    expect(new Set(outcomes.slice(full))).toEqual(new Set(['RSL_STORAGE_FULL']));
-    await append(calm, [vote(1)]);
-    await append(hasty, [vote(full + 1)]);
-    expect(hasty.info().lastSlot).toBe(full + 1);
-    for (const log of [hasty, calm]) await log.close();
+    const firstRejected = outcomes.indexOf('RSL_STORAGE_FULL');
+    expect(firstRejected).toBeGreaterThan(3);
+    // Every append after the first rejected one is rejected too.
+    expect(new Set(outcomes.slice(firstRejected))).toEqual(new Set(['RSL_STORAGE_FULL']));
+    await append(quiet, [vote(1)]);
+    await append(busy, [vote(firstRejected + 1)]);
+    expect(busy.info().lastSlot).toBe(firstRejected + 1);
+    for (const log of [busy, quiet]) await log.close();
   });
 });
 
-test('groups that let too much wait together hear that there is no room', async () => {
-  // None of them has a queue that is too long; a disk that stands still must not stop them all.
+test('reports no free space while the groups together have too many pending bytes', async () => {
+  // No single queue is too long, so this backpressure is what lets the groups ride out a stall.
   const shared = createSharedLog(createTempDirectory(), {
     ...options,
     waitingBytesMax: 1024 * KiB,
   });
-  const logs = await Promise.all(names(8).map((group) => openGroup(shared, group)));
-  const calm = await openGroup(shared, 'calm');
-  expect(calm.info().bytesFree).toBeGreaterThan(1024 * KiB);
-  const all = logs.map((log) => append(log, [vote(1, 1, 90_000)]));
-  expect(calm.info().bytesFree).toBe(0);
-  await Promise.all(all);
-  expect(calm.info().bytesFree).toBeGreaterThan(1024 * KiB);
-  for (const log of [...logs, calm]) await log.close();
+  const logs = await Promise.all(groupNames(8).map((group) => openGroup(shared, group)));
+  const quiet = await openGroup(shared, 'quiet');
+  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
+  const appends = logs.map((log) => append(log, [vote(1, 1, 90_000)]));
+  expect(quiet.info().bytesFree).toBe(0);
+  await Promise.all(appends);
+  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
+  for (const log of [...logs, quiet]) await log.close();
 });
 
-describe('a shared log is opened', () => {
-  test('by the first of its groups, and closed by the last', async () => {
+describe('opening a shared log', () => {
+  test('locks the directory from the first open until the last close', async () => {
     const directory = createTempDirectory();
     const shared = sharedFileLog(directory, options);
     expect(fs.readdirSync(directory)).toEqual([]);
     const [a, b] = await Promise.all([openGroup(shared, 'a'), openGroup(shared, 'b')]);
-    const another = () => openGroup(sharedFileLog(directory, options), 'c');
+    const openAnother = () => openGroup(sharedFileLog(directory, options), 'c');
     await a.close();
-    await expect(another()).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
+    await expect(openAnother()).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
     await append(b, [vote(1)]);
     await b.close();
-    await (await another()).close();
+    await (await openAnother()).close();
   });
 
-  test('again while the last one leaves, and a third time', async () => {
+  test('succeeds while the last group is still closing', async () => {
     const shared = createSharedLog(createTempDirectory(), options);
     let log = await openGroup(shared, 'a');
     for (const slot of range(1, 3)) {
@@ -190,20 +192,20 @@ describe('a shared log is opened', () => {
     await log.close();
   });
 
-  test('in vain for all who wait, and then once more', async () => {
+  test('fails for all waiting groups, and can then be retried', async () => {
     const directory = createTempDirectory();
     const shared = createSharedLog(directory, options);
     const holder = await openGroup(createSharedLog(directory, options), 'a');
-    const opens = names(3).map((group) => openGroup(shared, group));
+    const opens = groupNames(3).map((group) => openGroup(shared, group));
     for (const outcome of await Promise.allSettled(opens)) {
       expect(outcome).toMatchObject({ reason: { code: 'RSL_STORAGE_LOCKED' } });
     }
     await holder.close();
-    const logs = await Promise.all(names(3).map((group) => openGroup(shared, group)));
+    const logs = await Promise.all(groupNames(3).map((group) => openGroup(shared, group)));
     for (const log of logs) await log.close();
   });
 
-  test('by one replica of a group at a time, and by none with another id (S7, S8)', async () => {
+  test('rejects a group that is already open, or a different replica ID (S7, S8)', async () => {
     const shared = createSharedLog(createTempDirectory(), options);
     const log = await openGroup(shared, 'a');
     await expect(openGroup(shared, 'a')).rejects.toMatchObject({ code: 'RSL_STORAGE_LOCKED' });
@@ -216,7 +218,7 @@ describe('a shared log is opened', () => {
     await other.close();
   });
 
-  test('and is none of one group, nor the other way round (S8)', async () => {
+  test("rejects a single replica's directory, and vice versa (S8)", async () => {
     const directory = createTempDirectory();
     await (await openGroup(createSharedLog(directory, options), 'test')).close();
     await expect(fileLog(directory, options).open(createContext())).rejects.toMatchObject({
@@ -229,7 +231,7 @@ describe('a shared log is opened', () => {
     });
   });
 
-  test('with room for a segment more than one group needs', () => {
+  test('requires storeBytesMax to allow four segments', () => {
     const storeBytesMax = 3 * 64 * KiB;
     expect(() => sharedFileLog('x', { segmentBytes: 64 * KiB, storeBytesMax })).toThrow(
       'at least 4 segments',
@@ -237,7 +239,7 @@ describe('a shared log is opened', () => {
   });
 });
 
-test('a truncation is durable when the group is closed, though the log stays open', async () => {
+test("makes a group's truncation durable on close, even if the log stays open", async () => {
   const directory = createTempDirectory();
   const shared = createSharedLog(directory, options);
   const [a, b] = [await openGroup(shared, 'a'), await openGroup(shared, 'b')];
@@ -255,48 +257,48 @@ test('a truncation is durable when the group is closed, though the log stays ope
 });
 
 describe('copied files (S2a)', () => {
-  test('are so for each group until it is renewed, however often they are opened', async () => {
+  test('are reported to each group on every open until that group is renewed', async () => {
     const directory = createTempDirectory();
     const shared = createSharedLog(directory, options);
-    for (const group of names(3)) {
+    for (const group of groupNames(3)) {
       const { log } = await recoverGroup(shared, group);
       await append(log, [vote(1), { kind: 'decided-through', slot: 1 }]);
       await log.close();
     }
-    const copy = createSharedLog(copyOf(directory), options);
-    const verdicts = async () => {
-      const all: string[] = [];
-      for (const group of names(3)) {
+    const copy = createSharedLog(copyDirectory(directory), options);
+    const readCopyStatuses = async () => {
+      const statuses: string[] = [];
+      for (const group of groupNames(3)) {
         const { log } = await recoverGroup(copy, group);
-        all.push(log.info().copied);
+        statuses.push(log.info().copied);
         await log.close();
       }
-      return all;
+      return statuses;
     };
-    expect(await verdicts()).toEqual(['files', 'files', 'files']);
+    expect(await readCopyStatuses()).toEqual(['files', 'files', 'files']);
     const { log } = await recoverGroup(copy, 'group 2');
     const { store } = log.info();
     expect(await log.renew()).not.toBe(store);
     await log.close();
-    expect(await verdicts()).toEqual(['files', 'no', 'files']);
+    expect(await readCopyStatuses()).toEqual(['files', 'no', 'files']);
   });
 
-  test('are not when the operator says that they were moved', async () => {
+  test('are not reported after an open with moved: true', async () => {
     const directory = createTempDirectory();
     const { log } = await recoverGroup(createSharedLog(directory, options), 'a');
     const { store } = log.info();
     await log.close();
-    const copy = copyOf(directory);
+    const copy = copyDirectory(directory);
     const moved = await openGroup(createSharedLog(copy, { ...options, moved: true }), 'a');
     expect(moved.info()).toMatchObject({ copied: 'no', store });
     await moved.close();
-    const again = await openGroup(createSharedLog(copy, options), 'a');
-    expect(again.info()).toMatchObject({ copied: 'no', store });
-    await again.close();
+    const reopened = await openGroup(createSharedLog(copy, options), 'a');
+    expect(reopened.info()).toMatchObject({ copied: 'no', store });
+    await reopened.close();
   });
 });
 
-function copyOf(directory: string): string {
+function copyDirectory(directory: string): string {
   const copy = createTempDirectory();
   for (const name of fs.readdirSync(directory)) {
     if (!name.startsWith('lock')) fs.copyFileSync(`${directory}/${name}`, `${copy}/${name}`);
@@ -304,10 +306,10 @@ function copyOf(directory: string): string {
   return copy;
 }
 
-test('a shared log of a thread serves many groups at once', async () => {
+test('serves many groups concurrently with a writer thread', async () => {
   const directory = createTempDirectory();
   const shared = sharedFileLog(directory, { segmentBytes: 1024 * KiB });
-  const logs = await Promise.all(names(20).map((group) => openGroup(shared, group)));
+  const logs = await Promise.all(groupNames(20).map((group) => openGroup(shared, group)));
   let done = 0;
   for (const slot of range(1, 50)) {
     for (const log of logs) log.append([vote(slot)], () => void (done += 1));

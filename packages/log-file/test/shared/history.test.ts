@@ -1,3 +1,4 @@
+/** Property test of crash recovery in a shared log, after random histories of several groups. */
 import fs from 'node:fs';
 import type { LogRecord, LogStore, StoredValue } from '@rsl/core/protocol';
 import fc from 'fast-check';
@@ -29,12 +30,12 @@ type Action =
       readonly decidedThrough: number;
     }
   | { readonly kind: 'truncate' | 'renew' | 'reopen'; readonly group: Group; readonly by: number }
-  /** Another group fills segments, so that those of the others leave. */
+  /** An extra group fills segments, which forces the others' records to be copied forward. */
   | { readonly kind: 'fill'; readonly slots: number }
   | { readonly kind: 'restart' };
 
-const group = fc.constantFrom(...groups);
-const values = fc.array(
+const groupArbitrary = fc.constantFrom(...groups);
+const valuesArbitrary = fc.array(
   fc.tuple(
     fc.integer({ min: 1, max: slotMax }),
     fc.nat({ max: 4 }),
@@ -42,13 +43,13 @@ const values = fc.array(
   ),
   { maxLength: 4 },
 );
-const action: fc.Arbitrary<Action> = fc.oneof(
+const actionArbitrary: fc.Arbitrary<Action> = fc.oneof(
   {
     weight: 8,
     arbitrary: fc.record({
       kind: fc.constant('append' as const),
-      group,
-      values,
+      group: groupArbitrary,
+      values: valuesArbitrary,
       decidedThrough: fc.nat({ max: slotMax }),
     }),
   },
@@ -56,7 +57,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
     weight: 3,
     arbitrary: fc.record({
       kind: fc.constantFrom('truncate' as const, 'renew' as const, 'reopen' as const),
-      group,
+      group: groupArbitrary,
       by: fc.integer({ min: 1, max: 3 }),
     }),
   },
@@ -70,194 +71,199 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ kind: 'restart' as const }) },
 );
 
-interface Value {
+interface ExpectedValue {
   readonly isDecided: boolean;
-  readonly shape: string;
+  readonly formatted: string;
 }
 
-/** What a group has stored after each of its appends. */
-class Told {
+/** The expected state of a group after an append or a renewal. */
+class GroupState {
   readonly store: string;
   readonly count: number;
   readonly decidedThrough: number;
-  readonly values: ReadonlyMap<number, Value>;
+  readonly values: ReadonlyMap<number, ExpectedValue>;
 
   constructor(
     store: string,
     count = 0,
     decidedThrough = 0,
-    all: ReadonlyMap<number, Value> = new Map(),
+    values: ReadonlyMap<number, ExpectedValue> = new Map(),
   ) {
     this.store = store;
     this.count = count;
     this.decidedThrough = decidedThrough;
-    this.values = all;
+    this.values = values;
   }
 
-  after(records: readonly LogRecord[]): Told {
-    const all = new Map(this.values);
+  after(records: readonly LogRecord[]): GroupState {
+    const values = new Map(this.values);
     let { count, decidedThrough } = this;
     for (const record of records) {
       if (record.kind === 'start') count = record.count;
       if (record.kind === 'decided-through') decidedThrough = Math.max(decidedThrough, record.slot);
       if (record.kind !== 'vote' && record.kind !== 'decided') continue;
       const isDecided = record.kind === 'decided';
-      if (isDecided || all.get(record.slot)?.isDecided !== true) {
-        all.set(record.slot, { isDecided, shape: formatRecord(record) });
+      if (isDecided || values.get(record.slot)?.isDecided !== true) {
+        values.set(record.slot, { isDecided, formatted: formatRecord(record) });
       }
     }
-    return new Told(this.store, count, decidedThrough, all);
+    return new GroupState(this.store, count, decidedThrough, values);
   }
 
-  /** Another life: of the votes only what is decided stays (S2). */
-  renewed(store: string): Told {
-    const kept = [...this.values].filter(
+  /** A renewal retains only decided values. */
+  renewed(store: string): GroupState {
+    const retained = [...this.values].filter(
       ([slot, { isDecided }]) => isDecided || slot <= this.decidedThrough,
     );
-    return new Told(store, this.count, this.decidedThrough, new Map(kept));
+    return new GroupState(store, this.count, this.decidedThrough, new Map(retained));
   }
 }
 
-const shapeOfStored = ({ slot, ballot, value }: StoredValue): string =>
+const formatStoredValue = ({ slot, ballot, value }: StoredValue): string =>
   formatRecord(
     ballot === undefined
       ? { kind: 'decided', slot, value }
       : { kind: 'vote', slot, vote: { ballot, value } },
   );
 
-/** One group, and everything that it may be found as after a crash. */
-class Player {
-  readonly told: Told[];
+/** Drives one group, and records every state that it could recover to after a crash. */
+class GroupRunner {
+  readonly states: GroupState[];
   log: LogStore;
-  before = 1;
-  /** How many of `told` were told to be durable. */
+  firstSlot = 1;
+  /** The index in `states` of the last acknowledged state. */
   durable = 0;
 
   constructor(log: LogStore) {
     this.log = log;
-    this.told = [new Told(log.info().store)];
+    this.states = [new GroupState(log.info().store)];
   }
 
-  get last(): Told {
-    return this.told.at(-1) as Told;
+  get last(): GroupState {
+    return this.states.at(-1) as GroupState;
   }
 
-  async append({ values: given, decidedThrough }: Extract<Action, { kind: 'append' }>) {
+  async append({ values, decidedThrough }: Extract<Action, { kind: 'append' }>) {
     const records: LogRecord[] = [{ kind: 'start', count: this.last.count + 1, nonce: 1 }];
-    for (const [slot, round, length] of given) {
+    for (const [slot, round, length] of values) {
       records.push(round === 0 ? decidedRecord(slot, length) : vote(slot, round, length));
     }
     if (decidedThrough > 0) records.push({ kind: 'decided-through', slot: decidedThrough });
-    this.told.push(this.last.after(records));
+    this.states.push(this.last.after(records));
     await append(this.log, records);
-    this.durable = this.told.length - 1;
+    this.durable = this.states.length - 1;
   }
 
   async renew(): Promise<void> {
     const store = await this.log.renew();
-    this.told.push(this.last.renewed(store));
-    this.durable = this.told.length - 1;
+    this.states.push(this.last.renewed(store));
+    this.durable = this.states.length - 1;
   }
 }
 
-interface Life {
+interface Recording {
   readonly files: CrashFileSystem;
-  readonly players: ReadonlyMap<Group, Player>;
-  /** Of each note: how much of each group was durable. */
+  readonly runners: ReadonlyMap<Group, GroupRunner>;
+  /** Each group's `durable` index, by note. */
   readonly notes: readonly ReadonlyMap<Group, number>[];
 }
 
-async function live(actions: readonly Action[]): Promise<Life> {
+async function recordHistory(actions: readonly Action[]): Promise<Recording> {
   const directory = createTempDirectory();
   const files = new CrashFileSystem(directory);
   let shared = createSharedLog(directory, smallOptions, files);
-  const players = new Map<Group, Player>();
-  for (const name of groups) players.set(name, new Player((await recoverGroup(shared, name)).log));
+  const runners = new Map<Group, GroupRunner>();
+  for (const name of groups)
+    runners.set(name, new GroupRunner((await recoverGroup(shared, name)).log));
   let filler = await openGroup(shared, 'filler');
   const notes: ReadonlyMap<Group, number>[] = [];
   const note = () =>
-    files.note(notes.push(new Map([...players].map(([name, { durable }]) => [name, durable]))) - 1);
+    files.note(notes.push(new Map([...runners].map(([name, { durable }]) => [name, durable]))) - 1);
   note();
-  const reopen = async (name: Group, player: Player) => {
+  const reopen = async (name: Group, runner: GroupRunner) => {
     const { log, records } = await recoverGroup(shared, name);
-    player.log = log;
-    await expectTold(log, records, player, player.told.length - 1);
+    runner.log = log;
+    await expectRecoveredState(log, records, runner, runner.states.length - 1);
   };
-  for (const each of actions) {
-    if (each.kind === 'fill') {
-      for (const _ of range(1, each.slots)) {
+  for (const action of actions) {
+    if (action.kind === 'fill') {
+      for (const _ of range(1, action.slots)) {
         const slot = filler.info().lastSlot + 1;
         await append(filler, [vote(slot, 1, 9 * KiB)]);
         filler.truncate(slot);
       }
-    } else if (each.kind === 'restart') {
-      for (const { log } of players.values()) await log.close();
+    } else if (action.kind === 'restart') {
+      for (const { log } of runners.values()) await log.close();
       await filler.close();
       shared = createSharedLog(directory, smallOptions, files);
-      for (const [name, player] of players) await reopen(name, player);
+      for (const [name, runner] of runners) await reopen(name, runner);
       filler = await openGroup(shared, 'filler');
     } else {
-      const player = players.get(each.group) as Player;
-      if (each.kind === 'append') await player.append(each);
-      else if (each.kind === 'renew') await player.renew();
-      else if (each.kind === 'reopen') {
-        await player.log.close();
-        await reopen(each.group, player);
+      const runner = runners.get(action.group) as GroupRunner;
+      if (action.kind === 'append') await runner.append(action);
+      else if (action.kind === 'renew') await runner.renew();
+      else if (action.kind === 'reopen') {
+        await runner.log.close();
+        await reopen(action.group, runner);
       } else {
-        player.before += each.by;
-        player.log.truncate(player.before);
+        runner.firstSlot += action.by;
+        runner.log.truncate(runner.firstSlot);
       }
     }
     note();
   }
-  for (const { log } of players.values()) await log.close();
+  for (const { log } of runners.values()) await log.close();
   await filler.close();
   fs.rmSync(directory, { recursive: true });
-  return { files, players, notes };
+  return { files, runners, notes };
 }
 
-/** It is what the group had stored after one of its appends, and not before `durable` of them. */
-async function expectTold(
+/** Checks that the log matches one of the group's states, no older than index `durable`. */
+async function expectRecoveredState(
   log: LogStore,
   records: readonly LogRecord[],
-  { told, before }: Player,
+  { states, firstSlot: requestedFirstSlot }: GroupRunner,
   durable: number,
 ): Promise<void> {
   const { store, firstSlot, damaged } = log.info();
   const counts = records.map((record) => (record.kind === 'start' ? record.count : 0));
   const count = Math.max(0, ...counts);
-  const at = told.findLastIndex((each) => each.store === store && each.count === count);
-  expect(at, 'what was durable').toBeGreaterThanOrEqual(durable);
-  expect(firstSlot).toBeLessThanOrEqual(before);
+  const index = states.findLastIndex((state) => state.store === store && state.count === count);
+  expect(index, 'the recovered state').toBeGreaterThanOrEqual(durable);
+  expect(firstSlot).toBeLessThanOrEqual(requestedFirstSlot);
   expect(damaged.size).toBe(0);
-  const { values: wanted, decidedThrough } = told[at] as Told;
+  const { values, decidedThrough } = states[index] as GroupState;
   for (let slot = firstSlot; slot <= slotMax; slot++) {
-    const shapes = (await log.read(slot, slot, 1e9)).map(shapeOfStored);
-    const { shape } = wanted.get(slot) ?? {};
-    expect(shapes, `slot ${slot}`).toEqual(shape === undefined ? [] : [shape]);
-    // What is visited last of a slot is what counts of it, or a vote behind a decided value.
+    const stored = (await log.read(slot, slot, 1e9)).map(formatStoredValue);
+    const expected = values.get(slot)?.formatted;
+    expect(stored, `slot ${slot}`).toEqual(expected === undefined ? [] : [expected]);
+    // Replay must agree: the slot's last decided value wins, or else its last vote.
     const visited = records.filter((r) => 'slot' in r && r.slot === slot && 'kind' in r);
-    const ofSlot = visited.filter((r) => r.kind === 'vote' || r.kind === 'decided');
-    const newest = ofSlot.findLast((r) => r.kind === 'decided') ?? ofSlot.at(-1);
-    expect(newest && formatRecord(newest), `visited of slot ${slot}`).toBe(shape);
+    const slotRecords = visited.filter((r) => r.kind === 'vote' || r.kind === 'decided');
+    const newest = slotRecords.findLast((r) => r.kind === 'decided') ?? slotRecords.at(-1);
+    expect(newest && formatRecord(newest), `replayed slot ${slot}`).toBe(expected);
   }
-  const through = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
-  expect(Math.max(0, ...through)).toBe(decidedThrough);
+  const decidedSlots = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
+  expect(Math.max(0, ...decidedSlots)).toBe(decidedThrough);
 }
 
-async function expectImage({ files, players, notes }: Life, at: number, some: SurvivalPredicate) {
+async function checkCrashImage(
+  { files, runners, notes }: Recording,
+  crashStep: number,
+  randomlyLost: SurvivalPredicate,
+) {
   const directory = createTempDirectory();
-  const noted = files.writeCrashImage(directory, at, some, some) ?? 0;
+  const lastNote = files.writeCrashImage(directory, crashStep, randomlyLost, randomlyLost) ?? 0;
   for (const _ of range(1, 2)) {
-    // Those that were not made yet are made now, and find nothing.
+    // A group whose store did not survive the crash is created again, empty.
     const shared = createSharedLog(directory, smallOptions);
     const logs: LogStore[] = [];
-    for (const [name, player] of players) {
+    for (const [name, runner] of runners) {
       const { log, records } = await recoverGroup(shared, name);
       logs.push(log);
       if (log.info().created) expect(records).toEqual([]);
-      else if (noted > 0 || player.told.some(({ store }) => store === log.info().store)) {
-        await expectTold(log, records, player, notes[noted]?.get(name) ?? 0);
+      else if (lastNote > 0 || runner.states.some(({ store }) => store === log.info().store)) {
+        await expectRecoveredState(log, records, runner, notes[lastNote]?.get(name) ?? 0);
       }
     }
     for (const log of logs) await log.close();
@@ -266,20 +272,24 @@ async function expectImage({ files, players, notes }: Life, at: number, some: Su
 }
 
 test(
-  'whatever a crash leaves of groups that append, truncate, renew and pass each other by',
+  'recovers each group after any crash during appends, truncations, renewals and compaction',
   async () => {
     const seeds = fc.nat({ max: 2 ** 31 });
     await fc.assert(
       fc.asyncProperty(
-        fc.array(action, { minLength: 5, maxLength: 30, size: 'max' }),
+        fc.array(actionArbitrary, { minLength: 5, maxLength: 30, size: 'max' }),
         seeds,
         async (actions, seed) => {
-          const life = await live(actions);
+          const recording = await recordHistory(actions);
 
           const random = seededRandom(seed);
-          const some: SurvivalPredicate = () => random.nextInt(2) === 0;
+          const randomlyLost: SurvivalPredicate = () => random.nextInt(2) === 0;
           for (let i = 0; i < 12; i++) {
-            await expectImage(life, random.nextInt(life.files.steps.length), some);
+            await checkCrashImage(
+              recording,
+              random.nextInt(recording.files.steps.length),
+              randomlyLost,
+            );
           }
         },
       ),

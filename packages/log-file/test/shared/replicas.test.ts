@@ -1,10 +1,11 @@
+/** Runs real replicas on a shared log. */
 import { type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { sharedFileLog } from '../../src/index.ts';
 import { KiB, createTempDirectory } from '../fixture.ts';
 
-/** A group of one member, whose state is the sum of its commands. */
+/** Starts the only member of a group whose state is the sum of its commands. */
 async function start(
   group: string,
   log: ReturnType<ReturnType<typeof sharedFileLog>['group']>,
@@ -25,7 +26,7 @@ async function start(
   return replica;
 }
 
-test('replicas of many groups share a log, and find their own states in it again', async () => {
+test("restores each group's own state after a restart", async () => {
   const shared = sharedFileLog(createTempDirectory(), { segmentBytes: 1024 * KiB });
   const groups = ['red', 'green', 'blue'];
   const addresses = { memory: 'memory:1' };

@@ -1,3 +1,4 @@
+/** Tests how SharedLogState recovers lost values and invalid owner records. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -11,12 +12,12 @@ import { type EncodedGroup, buildAppendGroup } from '../../src/format/record.ts'
 import { SharedLogState } from '../../src/shared/shared-log-state.ts';
 import { createContext, KiB, range, smallOptions, createTempDirectory, vote } from '../fixture.ts';
 
-/** The parts of a shared log, without what copies forward. */
-async function opened(directory: string) {
+/** Opens the components of a shared log, without compaction. */
+async function openComponents(directory: string) {
   const files = createFileSystem('none');
   prepareDirectory(directory, files);
   const lock = await lockDirectory(directory);
-  const parts = await openLogComponents({
+  const components = await openLogComponents({
     directory,
     options: resolveOptions(directory, smallOptions),
     context: createContext(),
@@ -27,15 +28,15 @@ async function opened(directory: string) {
     await lock.release();
     throw error;
   });
-  const { groupSync, state } = parts;
+  const { groupSync, state } = components;
   const append = (group: EncodedGroup) =>
     new Promise<void>((resolve, reject) => {
       groupSync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });
   const close = async () => {
     await groupSync.drain();
-    parts.diskMonitor.close();
-    await parts.writer.close();
+    components.diskMonitor.close();
+    await components.writer.close();
     groupSync.close();
     await lock.release();
   };
@@ -51,50 +52,50 @@ const entry = {
   copied: false,
 };
 
-function rot(directory: string, record: LogRecord): void {
-  if (record.kind !== 'vote') throw new Error('a vote is a vote');
+function corruptValue(directory: string, record: LogRecord): void {
+  if (record.kind !== 'vote') throw new Error('expected a vote');
   const file = path.join(directory, '0000000001.log');
   const stored = fs.readFileSync(file);
-  const at = stored.indexOf(record.vote.value.bytes);
-  stored[at + 1] = (stored[at + 1] as number) ^ 4;
+  const offset = stored.indexOf(record.vote.value.bytes);
+  stored[offset + 1] = (stored[offset + 1] as number) ^ 4;
   fs.writeFileSync(file, stored);
 }
 
-test('a segment in which nothing but a lost value is stays until that is noted (S3)', async () => {
+test('retains a segment with a lost value until the loss is copied forward (S3)', async () => {
   const directory = createTempDirectory();
-  const first = await opened(directory);
+  const first = await openComponents(directory);
   await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
   await first.append(buildAppendGroup([vote(1, 1, 300)], 1));
   for (const slot of range(10, 20))
     await first.append(buildAppendGroup([vote(slot, 1, 9 * KiB)], 1));
-  // Everything else in it is voted for again.
+  // Supersede all other votes in the first segment.
   for (const slot of range(10, 20))
     await first.append(buildAppendGroup([vote(slot, 2, 9 * KiB)], 1));
   await first.close();
-  rot(directory, vote(1, 1, 300));
-  const again = await opened(directory);
-  expect(again.state.segments[0]?.sequence).toBe(1);
-  expect(again.state.live.bytesIn(1)).toBe(0);
-  expect(again.state.oldestNeededSegment()).toBe(1);
-  again.state.segmentsWithLostValues.delete(1);
-  expect(again.state.oldestNeededSegment()).toBeGreaterThan(1);
-  await again.close();
+  corruptValue(directory, vote(1, 1, 300));
+  const reopened = await openComponents(directory);
+  expect(reopened.state.segments[0]?.sequence).toBe(1);
+  expect(reopened.state.live.bytesIn(1)).toBe(0);
+  expect(reopened.state.oldestNeededSegment()).toBe(1);
+  reopened.state.segmentsWithLostValues.delete(1);
+  expect(reopened.state.oldestNeededSegment()).toBeGreaterThan(1);
+  await reopened.close();
 });
 
-test('a record of a group that nobody has made is damage (S6)', async () => {
+test('treats a record with an unknown owner as corruption (S6)', async () => {
   const directory = createTempDirectory();
-  const first = await opened(directory);
+  const first = await openComponents(directory);
   await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
   await first.append(buildAppendGroup([vote(1)], 9));
   await first.close();
-  await expect(opened(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  await expect(openComponents(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
 
-test('an owner’s number is not given to another group (S8)', async () => {
+test('treats an owner number reused by another group as corruption (S8)', async () => {
   const directory = createTempDirectory();
-  const first = await opened(directory);
+  const first = await openComponents(directory);
   await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
   await first.append(buildAppendGroup([{ kind: 'owner', owner: { ...entry, group: 'b' } }], 1));
   await first.close();
-  await expect(opened(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  await expect(openComponents(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });

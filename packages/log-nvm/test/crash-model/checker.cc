@@ -1,5 +1,5 @@
-// The log on persistent memory against everything that a crash or a bad medium may do to it:
-// checker ROUNDS FIRST_SEED. One line for each part; exit code 1 with the first violation.
+// Checks the log against simulated crashes and device corruption. Usage: checker ROUNDS FIRST_SEED.
+// Prints one summary line per check, or exits with code 1 at the first violation.
 #include <cstdlib>
 #include <iostream>
 
@@ -10,23 +10,24 @@ namespace {
 
 /** Runs one round's `count` seeds. A fixed amount of work gives the same result at any speed. */
 template <class Run>
-void runSeeds(std::uint64_t first, std::uint64_t round, std::uint64_t count, const char* what,
+void runSeeds(std::uint64_t first, std::uint64_t round, std::uint64_t count, const char* name,
               Run run) {
   for (std::uint64_t seed = first + round * count; seed < first + (round + 1) * count; seed += 1) {
     try {
       run(seed);
     } catch (const Violation& violation) {
-      std::cout << "VIOLATION " << what << ", seed " << seed << ": " << violation.what()
+      std::cout << "VIOLATION " << name << ", seed " << seed << ": " << violation.what()
                 << std::endl;
       std::exit(1);
     }
   }
 }
 
-void print(const char* what, const Counts& c) {
-  std::cout << what << ": " << c.commits << " commits, " << c.crashPoints << " crash points, "
-            << c.images << " images, " << c.kills << " kills, " << c.powerCuts << " power cuts, "
-            << c.refused << " refused for want of room, 0 violations" << std::endl;
+void print(const char* name, const CrashCounts& counts) {
+  std::cout << name << ": " << counts.commits << " commits, " << counts.crashPoints
+            << " crash points, " << counts.images << " images, " << counts.kills << " kills, "
+            << counts.powerCuts << " power cuts, " << counts.refused
+            << " rejected as full, 0 violations" << std::endl;
 }
 
 }  // namespace
@@ -34,24 +35,24 @@ void print(const char* what, const Counts& c) {
 int main(int argc, char** argv) {
   const std::uint64_t rounds = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 25;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
-  Counts memory, disk;
-  Verdicts v;
-  // Every round runs all three parts, so a bug that only the last part finds is found early.
+  CrashCounts memory, disk;
+  FaultCounts faults;
+  // Every round runs all three checks, so a bug that only the last one detects is found early.
   for (std::uint64_t round = 0; round < rounds; round += 1) {
     runSeeds(first, round, 10, "persistent memory",
-             [&](std::uint64_t seed) { World<8>(seed, memory).run(60); });
+             [&](std::uint64_t seed) { CrashSimulation<8>(seed, memory).run(60); });
     runSeeds(first, round, 15, "sectors",
-             [&](std::uint64_t seed) { World<512>(seed, disk).run(60); });
+             [&](std::uint64_t seed) { CrashSimulation<512>(seed, disk).run(60); });
     runSeeds(first, round, 1, "faults", [&](std::uint64_t seed) {
-      Faults(seed, v).run(20'000);
-      if (v.wrong > 0)
-        throw Violation(std::to_string(v.wrong) + " of " + std::to_string(v.faults) +
-                        " faults went unnoticed");
+      FaultInjector(seed, faults).run(20'000);
+      if (faults.undetected > 0)
+        throw Violation(std::to_string(faults.undetected) + " of " + std::to_string(faults.faults) +
+                        " faults were not detected");
     });
   }
   print("persistent memory", memory);
   print("sectors", disk);
-  std::cout << "faults: " << v.faults << ", of which " << v.refused << " refused, " << v.lostValues
-            << " values said to be lost, " << v.harmless << " without effect, 0 unnoticed"
-            << std::endl;
+  std::cout << "faults: " << faults.faults << " injected, " << faults.refused
+            << " rejected on open, " << faults.lostValues << " reported as lost values, "
+            << faults.harmless << " harmless, 0 undetected" << std::endl;
 }

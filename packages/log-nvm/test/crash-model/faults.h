@@ -1,5 +1,5 @@
-// Damage of the medium: it is noticed, or changes nothing. Never does a log open with something
-// else than what was stored in it.
+// Injects corruption into a device. Every fault must be either detected or harmless: a log must
+// never open with contents other than those that were stored.
 #pragma once
 #include <random>
 #include <string>
@@ -7,12 +7,12 @@
 
 #include "state.h"
 
-struct Verdicts {
-  std::uint64_t faults = 0, refused = 0, lostValues = 0, harmless = 0, wrong = 0;
+struct FaultCounts {
+  std::uint64_t faults = 0, refused = 0, lostValues = 0, harmless = 0, undetected = 0;
 };
 
-/** A medium that keeps what it is told, at once. */
-struct Memory {
+/** A device on which every store is immediately durable. */
+struct MemoryDevice {
   std::string content;
   std::uint64_t bytes() const { return content.size(); }
   bool load(std::uint64_t at, void* to, std::uint64_t length) const {
@@ -27,49 +27,51 @@ struct Memory {
   bool fence() { return true; }
 };
 
-class Faults {
+class FaultInjector {
  public:
-  Faults(std::uint64_t seed, Verdicts& verdicts) : random_(seed), verdicts_(verdicts) {
-    medium_.content.resize(rsl::layout::retainedAt + 2 * keptBytes + ringBytes);
-    rsl::Log<Memory> log(medium_);
-    if (log.create(random_(), ringBytes, keptBytes) != rsl::Outcome::ok) throw Violation("create");
-    // A few laps, so that everything has an older life.
-    while (log.now().tail < 4 * ringBytes) grow(log);
-    truth_ = openAndLook(medium_).state;
+  FaultInjector(std::uint64_t seed, FaultCounts& counts) : random_(seed), counts_(counts) {
+    device_.content.resize(rsl::layout::retainedAt + 2 * retainedBytes + ringBytes);
+    rsl::Log<MemoryDevice> log(device_);
+    if (log.create(random_(), ringBytes, retainedBytes) != rsl::Status::ok)
+      throw Violation("failed to create the log");
+    // Wrap around a few times, so that every line has stale versions.
+    while (log.current().tail < 4 * ringBytes) appendRandom(log);
+    expected_ = openAndRead(device_).state;
   }
 
-  /** What stands in the file of a small log that has been used for a while. */
-  static std::string soundLog() {
-    Verdicts none;
-    return Faults(1, none).medium_.content;
+  /** Returns the contents of a small, valid log that has wrapped around. */
+  static std::string validLog() {
+    FaultCounts unused;
+    return FaultInjector(1, unused).device_.content;
   }
 
-  void run(int manyBits) {
+  void run(int multiBitFaults) {
     const std::uint64_t line = rsl::layout::lineBytes;
-    for (std::uint64_t at = 0; at < medium_.content.size(); at += line) {
+    for (std::uint64_t at = 0; at < device_.content.size(); at += line) {
       if (!isUsed(at)) continue;
-      const std::string sound = medium_.content.substr(at, line);
-      for (std::uint64_t bit = 0; bit < 8 * line; bit++) flip(at, bit), judge(), put(at, sound);
-      put(at, std::string(line, 0)), judge();
-      put(at, randomLine()), judge();
-      for (const std::string& older : history_) put(at, older.substr(at, line)), judge();
-      put(at, sound);
+      const std::string original = device_.content.substr(at, line);
+      for (std::uint64_t bit = 0; bit < 8 * line; bit++)
+        flip(at, bit), checkFault(), put(at, original);
+      put(at, std::string(line, 0)), checkFault();
+      put(at, randomLine()), checkFault();
+      for (const std::string& older : history_) put(at, older.substr(at, line)), checkFault();
+      put(at, original);
     }
-    const std::string sound = medium_.content;
-    for (int i = 0; i < manyBits; i++) {
-      const std::uint64_t at = random_() % (sound.size() / line) * line;
+    const std::string original = device_.content;
+    for (int i = 0; i < multiBitFaults; i++) {
+      const std::uint64_t at = random_() % (original.size() / line) * line;
       if (!isUsed(at)) continue;
       for (std::uint64_t n = 2 + random_() % 20; n > 0; n--) flip(at, random_() % (8 * line));
-      judge();
-      medium_.content = sound;
+      checkFault();
+      device_.content = original;
     }
   }
 
  private:
-  static constexpr std::uint64_t ringBytes = 4096, keptBytes = 256;
+  static constexpr std::uint64_t ringBytes = 4096, retainedBytes = 256;
 
-  void grow(rsl::Log<Memory>& log) {
-    std::string records, kept(keptBytes, static_cast<char>(random_()));
+  void appendRandom(rsl::Log<MemoryDevice>& log) {
+    std::string records, retained(retainedBytes, static_cast<char>(random_()));
     for (std::uint64_t n = 1 + random_() % 3; n > 0; n--) {
       std::string value(random_() % 300, 0);
       for (char& byte : value) byte = static_cast<char>(random_());
@@ -83,31 +85,31 @@ class Faults {
       records.append(value).resize(rsl::roundUp(records.size(), sizeof record));
     }
     rsl::Change change;
-    change.head = log.now().head;
+    change.head = log.current().head;
     change.firstSlot = slot_ / 2 + 1;
-    change.kept = reinterpret_cast<const std::uint8_t*>(kept.data());
-    change.keptLength = keptBytes - random_() % 99;
+    change.retained = reinterpret_cast<const std::uint8_t*>(retained.data());
+    change.retainedLength = retainedBytes - random_() % 99;
     for (const std::uint64_t end : ends_)
-      if (end + ringBytes / 2 < log.now().tail) change.head = std::max(change.head, end);
-    if (log.commit(change) != rsl::Outcome::ok) throw Violation("no room was given back");
-    history_.push_back(medium_.content);
-    change.kept = nullptr;
+      if (end + ringBytes / 2 < log.current().tail) change.head = std::max(change.head, end);
+    if (log.commit(change) != rsl::Status::ok) throw Violation("failed to free space");
+    history_.push_back(device_.content);
+    change.retained = nullptr;
     change.records = reinterpret_cast<std::uint8_t*>(records.data());
     change.recordsBytes = records.size();
-    if (log.commit(change) != rsl::Outcome::ok) throw Violation("no room");
-    history_.push_back(medium_.content);
+    if (log.commit(change) != rsl::Status::ok) throw Violation("failed to append");
+    history_.push_back(device_.content);
   }
 
-  /** Pages have one line in use each, in front of what is kept. */
+  /** Before the retained areas, only the first line of each block is used. */
   static bool isUsed(std::uint64_t at) {
     return at >= rsl::layout::retainedAt || at % rsl::layout::blockBytes == 0;
   }
 
   void put(std::uint64_t at, const std::string& line) {
-    medium_.content.replace(at, line.size(), line);
+    device_.content.replace(at, line.size(), line);
   }
   void flip(std::uint64_t at, std::uint64_t bit) {
-    medium_.content[at + bit / 8] ^= static_cast<char>(1 << bit % 8);
+    device_.content[at + bit / 8] ^= static_cast<char>(1 << bit % 8);
   }
   std::string randomLine() {
     std::string line(rsl::layout::lineBytes, 0);
@@ -115,24 +117,24 @@ class Faults {
     return line;
   }
 
-  void judge() {
-    Memory copy = medium_;
-    const Finding found = openAndLook(copy, &truth_);
-    verdicts_.faults += 1;
-    if (!found.isOpen)
-      verdicts_.refused += 1;
-    else if (!(found.state == truth_))
-      verdicts_.wrong += 1;
-    else if (found.damaged > 0)
-      verdicts_.lostValues += 1;
+  void checkFault() {
+    MemoryDevice copy = device_;
+    const Recovery recovery = openAndRead(copy, &expected_);
+    counts_.faults += 1;
+    if (!recovery.isOpen)
+      counts_.refused += 1;
+    else if (!(recovery.state == expected_))
+      counts_.undetected += 1;
+    else if (recovery.damaged > 0)
+      counts_.lostValues += 1;
     else
-      verdicts_.harmless += 1;
+      counts_.harmless += 1;
   }
 
   std::mt19937_64 random_;
-  Verdicts& verdicts_;
-  Memory medium_;
-  State truth_;
+  FaultCounts& counts_;
+  MemoryDevice device_;
+  State expected_;
   std::vector<std::string> history_;
   std::vector<std::uint64_t> ends_;
   std::uint64_t slot_ = 0;

@@ -1,10 +1,10 @@
-// Opening whatever stands in a file (libFuzzer). The input changes bytes of a sound log, whose
-// parts are sealed again: so wrong lengths and positions get behind the checksums.
+// A libFuzzer target that opens arbitrary files. Most inputs modify a valid log and then recompute
+// its checksums, so that invalid lengths and positions reach the code after the checksum tests.
 #include "faults.h"
 
 namespace {
 
-/** Seals again whatever stands at `at`, with the id that the superblock says. */
+/** Recomputes the checksum of the structure at `at`, seeded with the log's `id`. */
 template <class Part>
 void seal(std::string& content, std::uint64_t at, std::uint64_t id) {
   Part part;
@@ -23,7 +23,7 @@ void sealAll(std::string& content) {
   for (const std::uint64_t at : {header0At, header1At}) {
     seal<rsl::Header>(content, at, superblock.id);
     std::memcpy(&header, content.data() + at, sizeof header);
-    const std::uint64_t word = header.word(superblock.id);
+    const std::uint64_t word = header.commitWord(superblock.id);
     for (const std::uint64_t wordAt : {commitWordAAt, commitWordBAt}) {
       std::memcpy(content.data() + wordAt, &word, sizeof word);
     }
@@ -36,18 +36,18 @@ void sealAll(std::string& content) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static const std::string sound = Faults::soundLog();
-  Memory medium{sound};
+  static const std::string original = FaultInjector::validLog();
+  MemoryDevice device{original};
   if (size > 0 && data[0] % 8 == 0) {
-    medium.content.assign(reinterpret_cast<const char*>(data), size);
+    device.content.assign(reinterpret_cast<const char*>(data), size);
   } else {
-    // Three bytes say where, the fourth what.
+    // Each edit is a three-byte offset followed by the new byte.
     for (std::size_t i = 1; i + 4 <= size; i += 4) {
       const std::uint32_t at = data[i] | data[i + 1] << 8 | data[i + 2] << 16;
-      medium.content[at % medium.content.size()] = static_cast<char>(data[i + 3]);
+      device.content[at % device.content.size()] = static_cast<char>(data[i + 3]);
     }
-    if (size > 0 && data[0] % 8 > 1) sealAll(medium.content);
+    if (size > 0 && data[0] % 8 > 1) sealAll(device.content);
   }
-  openAndLook(medium);
+  openAndRead(device);
   return 0;
 }

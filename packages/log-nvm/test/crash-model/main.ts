@@ -1,8 +1,8 @@
 /**
  * `npm run check -- nvm-model`: checks the C++ core of @rsl/log-nvm against simulated crashes and
- * media damage, fuzzes it, and then inserts bugs that the checker must find.
+ * device corruption, fuzzes it, and then inserts bugs that the checker must find.
  *   --small      fewer rounds and half of the bugs; the halves alternate daily
- *   --rounds N   how much the checker does; a round takes about half a second
+ *   --rounds N   the number of checker rounds; each takes about half a second
  *   --seed N     the first seed
  *   --only NAME  only the bugs whose name contains NAME
  *   --layout     regenerates native/layout.h from src/layout.ts
@@ -34,10 +34,10 @@ const { values: options } = parseArgs({
   },
 });
 
-/** What the checker has said; the first line is the violation if it has found one. */
+/** The result of a checker run. If there is a violation, `output` starts with it. */
 interface Verdict {
   readonly isViolated: boolean;
-  readonly said: string;
+  readonly output: string;
 }
 
 if (options.layout) writeFileSync(join(root, core, 'layout.h'), generateLayoutHeader());
@@ -49,7 +49,7 @@ else {
       counts[await fuzz(folder)] += 1;
     }
     // If the unchanged core fails, every inserted bug would seem to be found.
-    if (counts.failed === 0) await breakCore(folder);
+    if (counts.failed === 0) await checkMutants(folder);
     console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
     process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
   } finally {
@@ -59,13 +59,13 @@ else {
 
 async function checkCore(folder: string): Promise<keyof typeof counts> {
   const rounds = options.rounds ?? (options.small ? '25' : '300');
-  if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be at least 1, but is ${rounds}.`);
-  const { isViolated, said } = await check(join(folder, 'core'), [], rounds);
-  console.log(said);
+  if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be at least 1, got ${rounds}`);
+  const { isViolated, output } = await runChecker(join(folder, 'core'), [], rounds);
+  console.log(output);
   return isViolated ? 'failed' : 'passed';
 }
 
-/** Opens what libFuzzer makes of a log, under sanitizers; skipped, and said, without clang++. */
+/** Opens fuzzed logs under libFuzzer and sanitizers. Reports a skip if clang++ is missing. */
 async function fuzz(folder: string): Promise<keyof typeof counts> {
   const program = join(folder, 'fuzz');
   const flags = ['-std=c++17', '-O1', '-g', '-fsanitize=fuzzer,address,undefined'];
@@ -90,7 +90,7 @@ async function fuzz(folder: string): Promise<keyof typeof counts> {
       cwd: folder,
       maxBuffer: 64 * 1024 * 1024,
     });
-    console.log(`fuzzing: ${/Done .*/.exec(stderr)?.[0] ?? stderr}, no error of memory`);
+    console.log(`fuzzing: ${/Done .*/.exec(stderr)?.[0] ?? stderr}, no memory errors`);
     return 'passed';
   } catch (error) {
     console.log(`VIOLATION fuzzing: ${String((error as { stderr?: unknown }).stderr)}`);
@@ -98,40 +98,40 @@ async function fuzz(folder: string): Promise<keyof typeof counts> {
   }
 }
 
-/** Counts each bug as a case. One is compiled while the one before is looked for. */
-async function breakCore(folder: string): Promise<void> {
+/** Counts each bug as a test case. Compiles the next bug while the previous one is checked. */
+async function checkMutants(folder: string): Promise<void> {
   const today = new Date().getDate();
   const names = Object.keys(mutants)
     .filter((name) => name.includes(options.only ?? ''))
     .filter((_, i) => !options.small || i % 2 === today % 2);
   const report = async (name: string, verdict: Promise<Verdict>): Promise<void> => {
-    const { isViolated, said } = await verdict;
+    const { isViolated, output } = await verdict;
     counts[isViolated ? 'passed' : 'failed'] += 1;
-    console.log(`${name.padEnd(48)} ${isViolated ? said : 'NOT NOTICED'}`);
+    console.log(`${name.padEnd(48)} ${isViolated ? output : 'NOT DETECTED'}`);
   };
-  let before = Promise.resolve();
+  let previousReport = Promise.resolve();
   for (const [i, name] of names.entries()) {
-    const verdict = check(join(folder, `bug-${i}`), mutants[name] ?? [], roundsPerBugMax, [
+    const verdict = runChecker(join(folder, `bug-${i}`), mutants[name] ?? [], roundsPerBugMax, [
       '-O1',
       '-w',
     ]);
-    await before;
-    before = report(name, verdict);
+    await previousReport;
+    previousReport = report(name, verdict);
   }
-  await before;
+  await previousReport;
 }
 
-/** Compiles a copy of core and checker with these edits, and runs it. */
-async function check(
+/** Applies `edits` to a copy of the core, then compiles and runs the checker against it. */
+async function runChecker(
   folder: string,
   edits: readonly Edit[],
   rounds: string,
   flags: readonly string[] = [],
 ): Promise<Verdict> {
-  for (const part of [core, 'packages/log-nvm/test/crash-model']) {
-    cpSync(join(root, part), join(folder, part), { recursive: true });
+  for (const directory of [core, 'packages/log-nvm/test/crash-model']) {
+    cpSync(join(root, directory), join(folder, directory), { recursive: true });
   }
-  for (const [file, from, to] of edits) edit(join(folder, core, file), from, to);
+  for (const [file, from, to] of edits) applyEdit(join(folder, core, file), from, to);
   const program = join(folder, 'checker');
   compile({
     sources: [join(folder, 'packages/log-nvm/test/crash-model/checker.cc')],
@@ -139,17 +139,21 @@ async function check(
     flags,
   });
   try {
-    return { isViolated: false, said: (await run(program, [rounds, options.seed])).stdout.trim() };
+    return {
+      isViolated: false,
+      output: (await run(program, [rounds, options.seed])).stdout.trim(),
+    };
   } catch (error) {
-    const said = String((error as { stdout?: unknown }).stdout);
-    const at = said.indexOf('VIOLATION ');
-    if (at < 0) throw error;
-    return { isViolated: true, said: said.slice(at).trim() };
+    const stdout = String((error as { stdout?: unknown }).stdout);
+    const start = stdout.indexOf('VIOLATION ');
+    if (start < 0) throw error;
+    return { isViolated: true, output: stdout.slice(start).trim() };
   }
 }
 
-function edit(file: string, from: string, to: string): void {
+function applyEdit(file: string, from: string, to: string): void {
   const parts = readFileSync(file, 'utf8').split(from);
-  if (parts.length !== 2) throw new Error(`${file}: ${parts.length - 1} times, not once: ${from}`);
+  if (parts.length !== 2)
+    throw new Error(`${file}: expected one match, found ${parts.length - 1}: ${from}`);
   writeFileSync(file, parts.join(to));
 }

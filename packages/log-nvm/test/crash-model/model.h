@@ -1,6 +1,6 @@
-// A medium that remembers what a crash may leave of it. Units are torn by no crash: words of eight
-// bytes for persistent memory, whose order nobody promises, or sectors for a disk behind the page
-// cache. Each store that is not durable yet may have arrived, or not, independently of all others.
+// A device model that tracks the states that a crash could produce. A unit is written atomically:
+// it is an 8-byte word on persistent memory, or a sector on a disk with a page cache. Each unit
+// with stores that are not yet durable may hold any of its versions, independently of the others.
 #pragma once
 #include <array>
 #include <cstdint>
@@ -18,30 +18,32 @@ class Model {
 
   explicit Model(std::uint64_t bytes) : durable_((bytes + unitBytes - 1) / unitBytes) {}
 
-  /** Runs after each store, flush and fence: a crash may come there. */
-  std::function<void()> crash = [] {};
+  /** Called after each store, flush and fence, which are the possible crash points. */
+  std::function<void()> onCrashPoint = [] {};
 
   std::uint64_t bytes() const { return durable_.size() * unitBytes; }
 
-  /** As a process sees it: the newest of everything. */
+  /** Reads as a running process does: the newest version of each unit. */
   bool load(std::uint64_t at, void* to, std::uint64_t length) const {
-    each(at, length, [&](std::uint64_t i, std::uint64_t from, std::uint64_t done, std::uint64_t n) {
-      std::memcpy(static_cast<std::uint8_t*>(to) + done, newest(i).data() + from, n);
-    });
+    forEachUnit(
+        at, length, [&](std::uint64_t i, std::uint64_t from, std::uint64_t done, std::uint64_t n) {
+          std::memcpy(static_cast<std::uint8_t*>(to) + done, newest(i).data() + from, n);
+        });
     return true;
   }
 
   void store(std::uint64_t at, const void* from, std::uint64_t length) {
-    if (at % 8 != 0 || length % 8 != 0) throw "a store is of whole words";
-    each(at, length, [&](std::uint64_t i, std::uint64_t to, std::uint64_t done, std::uint64_t n) {
-      Unit next = newest(i);
-      std::memcpy(next.data() + to, static_cast<const std::uint8_t*>(from) + done, n);
-      pending_[i].versions.push_back(next);
-    });
-    crash();
+    if (at % 8 != 0 || length % 8 != 0) throw "a store must consist of whole words";
+    forEachUnit(
+        at, length, [&](std::uint64_t i, std::uint64_t to, std::uint64_t done, std::uint64_t n) {
+          Unit next = newest(i);
+          std::memcpy(next.data() + to, static_cast<const std::uint8_t*>(from) + done, n);
+          pending_[i].versions.push_back(next);
+        });
+    onCrashPoint();
   }
 
-  /** Whole lines; of what was stored there so far. */
+  /** Flushes whole cache lines. Later stores to them need another flush. */
   void flush(std::uint64_t at, std::uint64_t length) {
     const std::uint64_t line = rsl::layout::lineBytes;
     const std::uint64_t end = (at + length + line - 1) / line * line;
@@ -49,7 +51,7 @@ class Model {
     for (auto i = pending_.lower_bound(at / line * line / unitBytes); i != last; ++i) {
       i->second.flushed = i->second.versions.size();
     }
-    crash();
+    onCrashPoint();
   }
 
   bool fence() {
@@ -60,41 +62,41 @@ class Model {
       flushed = 0;
       i = versions.empty() ? pending_.erase(i) : std::next(i);
     }
-    crash();
+    onCrashPoint();
     return true;
   }
 
-  /** What is there if no crash changes any of it; null if one may. */
+  /** Returns the range's bytes if it has no pending stores, or else null. */
   const std::uint8_t* settled(std::uint64_t at, std::uint64_t length) const {
     const auto next = pending_.lower_bound(at / unitBytes);
     const bool isPending = next != pending_.end() && next->first * unitBytes < at + length;
     return isPending ? nullptr : durable_[0].data() + at;
   }
 
-  /** What unit `i` may hold after a crash, each once; the oldest first. */
-  std::vector<const Unit*> possible(std::uint64_t i) const {
-    std::vector<const Unit*> found{&durable_[i]};
+  /** Returns the distinct values that unit `i` may hold after a crash, oldest first. */
+  std::vector<const Unit*> possibleValues(std::uint64_t i) const {
+    std::vector<const Unit*> values{&durable_[i]};
     const auto pending = pending_.find(i);
-    if (pending == pending_.end()) return found;
+    if (pending == pending_.end()) return values;
     for (const Unit& version : pending->second.versions) {
       bool known = false;
-      for (const Unit* other : found) known = known || *other == version;
-      if (!known) found.push_back(&version);
+      for (const Unit* other : values) known = known || *other == version;
+      if (!known) values.push_back(&version);
     }
-    return found;
+    return values;
   }
 
   std::uint64_t units() const { return durable_.size(); }
 
-  /** What no crash changes any more. */
+  /** Makes `value` the unit's durable contents, and discards its pending stores. */
   void settle(std::uint64_t i, const Unit& value) {
     pending_.erase(i);
     durable_[i] = value;
   }
 
-  /** Calls with unit, offset in it, what was done before, and how much of it. */
+  /** Calls `visit(unit, offset in the unit, bytes visited so far, length)` for each unit. */
   template <class Visit>
-  static void each(std::uint64_t at, std::uint64_t length, Visit visit) {
+  static void forEachUnit(std::uint64_t at, std::uint64_t length, Visit visit) {
     for (std::uint64_t done = 0; done < length;) {
       const std::uint64_t from = (at + done) % unitBytes;
       const std::uint64_t n = std::min<std::uint64_t>(unitBytes - from, length - done);
@@ -106,7 +108,7 @@ class Model {
  private:
   struct Pending {
     std::vector<Unit> versions;
-    /** So many of them are durable after the next fence, or something newer. */
+    /** The number of flushed versions. The next fence makes the last of them durable. */
     std::size_t flushed = 0;
   };
 
@@ -120,18 +122,18 @@ class Model {
 };
 
 /**
- * What a crash leaves. A unit is decided when recovery reads it first, so that all images that
- * matter can be gone through, one after the other ("lazy", as Jaaru does).
+ * A device's contents after a crash. A unit's value is chosen lazily when recovery first reads it,
+ * as in the Jaaru model checker, so that only the images that recovery can distinguish are tried.
  */
 template <std::size_t unitBytes>
 class Image {
  public:
   using Unit = typename Model<unitBytes>::Unit;
 
-  /** Which of the possible values each decision takes; grows with the decisions. */
+  /** The selected index among a unit's possible values. One is added per choice point. */
   struct Choice {
-    std::size_t taken;
-    std::size_t of;
+    std::size_t index;
+    std::size_t count;
   };
 
   Image(const Model<unitBytes>& model, std::vector<Choice>& choices)
@@ -140,25 +142,25 @@ class Image {
   std::uint64_t bytes() const { return model_.bytes(); }
 
   bool load(std::uint64_t at, void* to, std::uint64_t length) {
-    const auto next = decided_.lower_bound(at / unitBytes);
-    const bool isDecided = next != decided_.end() && next->first * unitBytes < at + length;
-    if (const std::uint8_t* settled = isDecided ? nullptr : model_.settled(at, length)) {
+    const auto next = chosen_.lower_bound(at / unitBytes);
+    const bool isChosen = next != chosen_.end() && next->first * unitBytes < at + length;
+    if (const std::uint8_t* settled = isChosen ? nullptr : model_.settled(at, length)) {
       std::memcpy(to, settled, length);
       return true;
     }
-    Model<unitBytes>::each(
+    Model<unitBytes>::forEachUnit(
         at, length, [&](std::uint64_t i, std::uint64_t from, std::uint64_t done, std::uint64_t n) {
-          std::memcpy(static_cast<std::uint8_t*>(to) + done, decided(i).data() + from, n);
+          std::memcpy(static_cast<std::uint8_t*>(to) + done, chosen(i).data() + from, n);
         });
     return true;
   }
 
   void store(std::uint64_t at, const void* from, std::uint64_t length) {
-    Model<unitBytes>::each(
+    Model<unitBytes>::forEachUnit(
         at, length, [&](std::uint64_t i, std::uint64_t to, std::uint64_t done, std::uint64_t n) {
-          Unit next = decided(i);
+          Unit next = chosen(i);
           std::memcpy(next.data() + to, static_cast<const std::uint8_t*>(from) + done, n);
-          decided_[i] = next;
+          chosen_[i] = next;
         });
   }
 
@@ -166,17 +168,17 @@ class Image {
   bool fence() { return true; }
 
  private:
-  const Unit& decided(std::uint64_t i) {
-    const auto known = decided_.find(i);
-    if (known != decided_.end()) return known->second;
-    const auto possible = model_.possible(i);
-    if (possible.size() == 1) return *possible[0];
-    if (next_ == choices_.size()) choices_.push_back({0, possible.size()});
-    return decided_[i] = *possible[choices_[next_++].taken];
+  const Unit& chosen(std::uint64_t i) {
+    const auto known = chosen_.find(i);
+    if (known != chosen_.end()) return known->second;
+    const auto values = model_.possibleValues(i);
+    if (values.size() == 1) return *values[0];
+    if (next_ == choices_.size()) choices_.push_back({0, values.size()});
+    return chosen_[i] = *values[choices_[next_++].index];
   }
 
   const Model<unitBytes>& model_;
   std::vector<Choice>& choices_;
   std::size_t next_ = 0;
-  std::map<std::uint64_t, Unit> decided_;
+  std::map<std::uint64_t, Unit> chosen_;
 };

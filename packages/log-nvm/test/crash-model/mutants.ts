@@ -1,78 +1,90 @@
-/** Bugs that somebody might make in the core, each of which the checker must notice. */
+/** Plausible bugs in the C++ core, each of which the checker must detect. */
 
-/** What takes the place of what, in `packages/log-nvm/native`; it stands there exactly once. */
-export type Edit = readonly [file: 'log.h' | 'parts.h', from: string, to: string];
+/** Replaces text that must occur exactly once in a file of `packages/log-nvm/native`. */
+export type Edit = readonly [file: 'log.h' | 'format.h', from: string, to: string];
 
-const namesHeader = '    if (!medium_.fence()) return fail();\n    name(next);';
-const writesHeader = '    write(headerAt(1 - active_), &next, sizeof next);\n';
-const writesRing = '      write(at, records + done, n);';
+const fenceAndCommit = '    if (!device_.fence()) return fail();\n    writeCommitWords(next);';
+const headerWrite = '    write(headerAt(1 - active_), &next, sizeof next);\n';
+const ringWrite = '      write(at, records + done, n);';
 
 export const mutants: Readonly<Record<string, readonly Edit[]>> = {
-  'no fence before the word': [['log.h', namesHeader, '    name(next);']],
-  'no fence behind the word': [
-    ['log.h', 'name(next);\n    if (!medium_.fence()) return fail();', 'name(next);'],
-  ],
-  'records are not flushed': [['log.h', writesRing, '      medium_.store(at, records + done, n);']],
-  'only the first line of a batch is flushed': [
-    ['log.h', writesRing, '      medium_.store(at, records + done, n); medium_.flush(at, 64);'],
-  ],
-  'what begins the ring anew is not flushed': [
+  'no fence before the commit word': [['log.h', fenceAndCommit, '    writeCommitWords(next);']],
+  'no fence after the commit word': [
     [
       'log.h',
-      writesRing,
-      '      medium_.store(at, records + done, n); if (!done) medium_.flush(at, n);',
+      'writeCommitWords(next);\n    if (!device_.fence()) return fail();',
+      'writeCommitWords(next);',
+    ],
+  ],
+  'records are not flushed': [['log.h', ringWrite, '      device_.store(at, records + done, n);']],
+  'only the first line of a batch is flushed': [
+    ['log.h', ringWrite, '      device_.store(at, records + done, n); device_.flush(at, 64);'],
+  ],
+  'the part after a wraparound is not flushed': [
+    [
+      'log.h',
+      ringWrite,
+      '      device_.store(at, records + done, n); if (!done) device_.flush(at, n);',
     ],
   ],
   'the header is not flushed': [
-    ['log.h', writesHeader, '    medium_.store(headerAt(1 - active_), &next, sizeof next);\n'],
+    ['log.h', headerWrite, '    device_.store(headerAt(1 - active_), &next, sizeof next);\n'],
   ],
-  'the word is not flushed': [
-    ['log.h', 'write(at, &word, sizeof word)', 'medium_.store(at, &word, sizeof word)'],
+  'the commit word is not flushed': [
+    ['log.h', 'write(at, &word, sizeof word)', 'device_.store(at, &word, sizeof word)'],
   ],
-  'the word before the header': [['log.h', writesHeader, `    name(next);\n${writesHeader}`]],
-  'the header behind the fence': [
-    ['log.h', writesHeader, ''],
+  'the commit word is written before the header': [
+    ['log.h', headerWrite, `    writeCommitWords(next);\n${headerWrite}`],
+  ],
+  'the header is written after the fence': [
+    ['log.h', headerWrite, ''],
     [
       'log.h',
-      namesHeader,
-      `    if (!medium_.fence()) return fail();\n${writesHeader}    name(next);`,
+      fenceAndCommit,
+      `    if (!device_.fence()) return fail();\n${headerWrite}    writeCommitWords(next);`,
     ],
   ],
-  'the header in place': [
-    ['log.h', writesHeader, '    write(headerAt(active_), &next, sizeof next);\n'],
+  'the header is overwritten in place': [
+    ['log.h', headerWrite, '    write(headerAt(active_), &next, sizeof next);\n'],
     ['log.h', '    active_ = 1 - active_;\n', ''],
   ],
-  'room that this commit gives back is used by it': [
+  'a commit uses the space that it frees': [
     [
       'log.h',
-      'tail - now_.head > superblock_.ringBytes) return',
+      'tail - current_.head > superblock_.ringBytes) return',
       'tail - change.head > superblock_.ringBytes) return',
     ],
   ],
-  'what is full is written': [['log.h', ') return Outcome::full;', ') {}']],
-  'what is kept is written in place': [
-    ['log.h', 'next.keptArea = 1 - now_.keptArea', 'next.keptArea = now_.keptArea'],
-  ],
-  'opening mends no word': [['log.h', '    name(now_);\n    for', '    for']],
-  'one word is believed': [
+  'a full ring is overwritten': [['log.h', ') return Status::full;', ') {}']],
+  'the retained area is overwritten in place': [
     [
       'log.h',
-      'named(0, 0) && named(1, 0) ? 0 : named(0, 1) && named(1, 1)',
-      'named(0, 0) ? 0 : named(0, 1)',
+      'next.retainedArea = 1 - current_.retainedArea',
+      'next.retainedArea = current_.retainedArea',
     ],
   ],
-  'the word says only which of the two': [
+  'open does not rewrite the commit words': [
+    ['log.h', '    writeCommitWords(current_);\n    for', '    for'],
+  ],
+  'a single commit word is trusted': [
     [
-      'parts.h',
+      'log.h',
+      'selects(0, 0) && selects(1, 0) ? 0 : selects(0, 1) && selects(1, 1)',
+      'selects(0, 0) ? 0 : selects(0, 1)',
+    ],
+  ],
+  'the commit word has only the sequence parity': [
+    [
+      'format.h',
       'return Crc64::of(&sequence, sizeof sequence, id);',
       'const std::uint64_t odd = sequence & 1; return Crc64::of(&odd, sizeof odd, id);',
     ],
   ],
-  'the older header, if the newer is damaged': [
+  'a corrupt header falls back to the older one': [
     [
       'log.h',
-      'if (!sound[0] || !sound[1] || !(named(0, newer) || named(1, newer))) return false;',
-      'if (!sound[0] && !sound[1]) return false;',
+      'if (!valid[0] || !valid[1] || !(selects(0, newer) || selects(1, newer))) return false;',
+      'if (!valid[0] && !valid[1]) return false;',
     ],
   ],
   'values are not checked': [
@@ -82,16 +94,16 @@ export const mutants: Readonly<Record<string, readonly Edit[]>> = {
       'true',
     ],
   ],
-  'records are not checked': [
-    ['parts.h', 'position == at && headerChecksum == checksumOf(*this, id)', 'position == at'],
+  'record headers are not checked': [
+    ['format.h', 'position == at && headerChecksum == checksumOf(*this, id)', 'position == at'],
   ],
-  'a record of another lap counts': [
-    ['parts.h', 'position == at && headerChecksum', 'headerChecksum'],
+  'a record from an earlier lap is accepted': [
+    ['format.h', 'position == at && headerChecksum', 'headerChecksum'],
   ],
-  'what is kept is not checked': [
+  'the retained area is not checked': [
     [
       'log.h',
-      'return Crc64::of(to, now_.keptLength, superblock_.id) == now_.keptChecksum;',
+      'return Crc64::of(to, current_.retainedLength, superblock_.id) == current_.retainedChecksum;',
       'return true;',
     ],
   ],

@@ -1,4 +1,4 @@
-// What a log holds, as its users see it, and how to find out.
+// The observable state of a log, and functions that read it back.
 #pragma once
 #include <cstdint>
 #include <stdexcept>
@@ -6,7 +6,7 @@
 
 #include "../../native/log.h"
 
-/** Something that must never be. */
+/** Thrown when the log breaks one of its guarantees. */
 struct Violation : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -15,56 +15,56 @@ struct State {
   std::uint64_t head = 0;
   std::uint64_t tail = 0;
   std::uint64_t firstSlot = 1;
-  std::string kept;
-  /** From head to tail, as in the ring. */
+  std::string retained;
+  /** The ring's bytes from head to tail. */
   std::string records;
 
   bool operator==(const State& other) const {
     return head == other.head && tail == other.tail && firstSlot == other.firstSlot &&
-           kept == other.kept && records == other.records;
+           retained == other.retained && records == other.records;
   }
 };
 
-/** What somebody finds who opens the log. */
-struct Finding {
+/** The result of opening a log and reading all of it. */
+struct Recovery {
   bool isOpen = false;
-  /** Records whose value is said to be lost; it counts as what was stored. */
+  /** The number of values reported as lost. */
   int damaged = 0;
   State state;
 };
 
-/** Reads everything, as the store does when it opens. `truth` fills in what is said to be lost. */
-template <class Medium>
-Finding lookAt(rsl::Log<Medium>& log, const State* truth = nullptr) {
-  Finding found;
-  const rsl::Header& now = log.now();
-  State& state = found.state;
-  state.head = now.head;
-  state.tail = now.tail;
-  state.firstSlot = now.firstSlot;
-  state.kept.resize(now.keptLength);
-  if (!log.readKept(reinterpret_cast<std::uint8_t*>(state.kept.data()))) return found;
-  for (std::uint64_t at = now.head; at < now.tail;) {
+/** Reads the whole log, as recovery does. Lost values are filled in from `expected`, if given. */
+template <class Device>
+Recovery readAll(rsl::Log<Device>& log, const State* expected = nullptr) {
+  Recovery recovery;
+  const rsl::Header& header = log.current();
+  State& state = recovery.state;
+  state.head = header.head;
+  state.tail = header.tail;
+  state.firstSlot = header.firstSlot;
+  state.retained.resize(header.retainedLength);
+  if (!log.readRetained(reinterpret_cast<std::uint8_t*>(state.retained.data()))) return recovery;
+  for (std::uint64_t at = header.head; at < header.tail;) {
     rsl::Record record;
-    if (!log.readRecord(at, now.tail, record)) return found;
+    if (!log.readRecord(at, header.tail, record)) return recovery;
     const std::size_t from = state.records.size();
     state.records.append(reinterpret_cast<const char*>(&record), sizeof record);
     state.records.resize(from + record.span());
     auto* value = reinterpret_cast<std::uint8_t*>(state.records.data()) + from + sizeof record;
     if (!log.readValue(record, value)) {
-      found.damaged += 1;
-      if (truth != nullptr)
-        state.records.replace(from + sizeof record, record.length, truth->records,
+      recovery.damaged += 1;
+      if (expected != nullptr)
+        state.records.replace(from + sizeof record, record.length, expected->records,
                               from + sizeof record, record.length);
     }
     at += record.span();
   }
-  found.isOpen = true;
-  return found;
+  recovery.isOpen = true;
+  return recovery;
 }
 
-template <class Medium>
-Finding openAndLook(Medium& medium, const State* truth = nullptr) {
-  rsl::Log<Medium> log(medium);
-  return log.open() == rsl::Outcome::ok ? lookAt(log, truth) : Finding{};
+template <class Device>
+Recovery openAndRead(Device& device, const State* expected = nullptr) {
+  rsl::Log<Device> log(device);
+  return log.open() == rsl::Status::ok ? readAll(log, expected) : Recovery{};
 }

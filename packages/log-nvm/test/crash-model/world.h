@@ -1,6 +1,6 @@
-// A log that is used at random on a model of its medium, by processes that are killed and machines
-// that lose power. At every store, flush and fence all that a crash may leave is recovered: it is
-// what was there before the commit or after it, and once the commit has returned it is the latter.
+// Runs random commits on a device model, with process kills and power failures. At every store,
+// flush and fence, each possible crash image is recovered. It must show the state either before or
+// after the commit in progress, and only the latter once the commit has returned.
 #pragma once
 #include <random>
 #include <string>
@@ -9,35 +9,34 @@
 #include "model.h"
 #include "state.h"
 
-struct Counts {
+struct CrashCounts {
   std::uint64_t commits = 0, crashPoints = 0, images = 0, kills = 0, powerCuts = 0, refused = 0;
 };
 
 template <std::size_t unitBytes>
-class World {
+class CrashSimulation {
  public:
-  using Medium = Model<unitBytes>;
+  using Device = Model<unitBytes>;
 
-  World(std::uint64_t seed, Counts& counts)
+  CrashSimulation(std::uint64_t seed, CrashCounts& counts)
       : random_(seed),
         counts_(counts),
-        ringBytes_(batchUnit * (isDisk ? 4 : 8 + below(40))),
-        medium_(rsl::layout::retainedAt + 2 * keptBytes + ringBytes_) {
-    log_.emplace_back(medium_);
-    if (log_.back().create(random_(), ringBytes_, keptBytes) != rsl::Outcome::ok)
-      throw Violation("create");
+        ringBytes_(batchUnit * (isDisk ? 4 : 8 + randomBelow(40))),
+        device_(rsl::layout::retainedAt + 2 * retainedBytes + ringBytes_) {
+    log_.emplace_back(device_);
+    if (log_.back().create(random_(), ringBytes_, retainedBytes) != rsl::Status::ok)
+      throw Violation("failed to create the log");
     allowed_ = {State{}};
-    medium_.crash = [this] { atCrashPoint(); };
+    device_.onCrashPoint = [this] { atCrashPoint(); };
   }
 
   void run(int steps) {
     for (int i = 0; i < steps; i++) {
-      // Most commits go through; the others end with their process, and half of those with the
-      // power.
-      diesIn_ = below(6) == 0 ? 1 + static_cast<int>(below(24)) : -1;
+      // Most commits complete. The rest are killed, and half of the kills are power failures.
+      killCountdown_ = randomBelow(6) == 0 ? 1 + static_cast<int>(randomBelow(24)) : -1;
       try {
         commit();
-        diesIn_ = -1;
+        killCountdown_ = -1;
       } catch (const Killed&) {
         restart();
       }
@@ -49,27 +48,27 @@ class World {
   static constexpr bool isDisk = unitBytes > 8;
   static constexpr std::uint64_t batchUnit =
       isDisk ? rsl::layout::blockBytes : rsl::layout::lineBytes;
-  static constexpr std::uint64_t keptBytes = 512;
+  static constexpr std::uint64_t retainedBytes = 512;
   static constexpr std::uint64_t imagesMax = 4096;
 
-  std::uint64_t below(std::uint64_t limit) { return random_() % limit; }
+  std::uint64_t randomBelow(std::uint64_t limit) { return random_() % limit; }
 
   void commit() {
     const State before = allowed_.front();
     rsl::Change change;
-    std::string records = draw(change, before);
+    std::string records = randomChange(change, before);
     State after = before;
     apply(change, records, after);
     const bool fits = after.tail - before.head <= ringBytes_;
     if (fits) allowed_.push_back(after);
     const std::uint64_t points = counts_.crashPoints;
-    const rsl::Outcome outcome = log_.back().commit(change);
-    if (outcome != (fits ? rsl::Outcome::ok : rsl::Outcome::full))
-      throw Violation("a commit was not taken, or there was no room for it");
+    const rsl::Status status = log_.back().commit(change);
+    if (status != (fits ? rsl::Status::ok : rsl::Status::full))
+      throw Violation("a commit returned the wrong status");
     if (!fits) {
       counts_.refused += 1;
       if (points != counts_.crashPoints)
-        throw Violation("something was stored of what did not fit");
+        throw Violation("a commit that did not fit wrote to the device");
       return;
     }
     counts_.commits += 1;
@@ -77,26 +76,27 @@ class World {
     atCrashPoint();
   }
 
-  /** Records, a new head, and what is kept: of each, now and then, nothing. */
-  std::string draw(rsl::Change& change, const State& before) {
+  /** Picks random records, a new head and new retained state, each of which may be absent. */
+  std::string randomChange(rsl::Change& change, const State& before) {
     std::string records;
-    for (std::uint64_t n = below(5); n > 0; n--) addRecord(records, below(160), 1 + below(9));
-    if (const std::uint64_t over = records.size() % batchUnit; over > 0) {
-      addRecord(records, batchUnit - over - sizeof(rsl::Record), rsl::layout::padKind);
+    for (std::uint64_t n = randomBelow(5); n > 0; n--)
+      addRecord(records, randomBelow(160), 1 + randomBelow(9));
+    if (const std::uint64_t remainder = records.size() % batchUnit; remainder > 0) {
+      addRecord(records, batchUnit - remainder - sizeof(rsl::Record), rsl::layout::padKind);
     }
     change.records = reinterpret_cast<std::uint8_t*>(records.data());
     change.recordsBytes = records.size();
     change.head = before.head;
-    change.firstSlot = before.firstSlot + below(3);
-    for (std::uint64_t n = below(8); n > 0 && change.head < before.tail; n--) {
+    change.firstSlot = before.firstSlot + randomBelow(3);
+    for (std::uint64_t n = randomBelow(8); n > 0 && change.head < before.tail; n--) {
       rsl::Record record;
       std::memcpy(&record, before.records.data() + (change.head - before.head), sizeof record);
       change.head += record.span();
     }
-    if (below(3) == 0) {
-      kept_.assign(keptBytes, static_cast<char>(random_()));
-      change.kept = reinterpret_cast<const std::uint8_t*>(kept_.data());
-      change.keptLength = static_cast<std::uint32_t>(below(keptBytes + 1));
+    if (randomBelow(3) == 0) {
+      retained_.assign(retainedBytes, static_cast<char>(random_()));
+      change.retained = reinterpret_cast<const std::uint8_t*>(retained_.data());
+      change.retainedLength = static_cast<std::uint32_t>(randomBelow(retainedBytes + 1));
     }
     return records;
   }
@@ -122,39 +122,39 @@ class World {
     state.head = change.head;
     state.tail += records.size();
     state.firstSlot = change.firstSlot;
-    if (change.kept != nullptr) state.kept.assign(kept_, 0, change.keptLength);
+    if (change.retained != nullptr) state.retained.assign(retained_, 0, change.retainedLength);
   }
 
-  /** What a killed process has stored is still seen by the next one; what lost power may be not. */
+  /** Unflushed stores survive a process kill, but may be lost in a power failure. */
   void restart() {
-    if (below(2) == 0)
+    if (randomBelow(2) == 0)
       cutPower();
     else
       counts_.kills += 1;
     for (;;) {
-      diesIn_ = below(3) == 0 ? 1 + static_cast<int>(below(8)) : -1;
+      killCountdown_ = randomBelow(3) == 0 ? 1 + static_cast<int>(randomBelow(8)) : -1;
       try {
         log_.clear();
-        log_.emplace_back(medium_);
-        const Finding found =
-            log_.back().open() == rsl::Outcome::ok ? lookAt(log_.back()) : Finding{};
-        check(found);
-        // Whoever has seen it acts on it: from now on nothing else may come back.
-        allowed_ = {found.state};
-        diesIn_ = -1;
+        log_.emplace_back(device_);
+        const Recovery recovery =
+            log_.back().open() == rsl::Status::ok ? readAll(log_.back()) : Recovery{};
+        check(recovery);
+        // The caller acts on the recovered state, so no other state may appear afterwards.
+        allowed_ = {recovery.state};
+        killCountdown_ = -1;
         atCrashPoint();
         return;
       } catch (const Killed&) {
-        if (below(2) == 0) cutPower();
+        if (randomBelow(2) == 0) cutPower();
       }
     }
   }
 
   void cutPower() {
     counts_.powerCuts += 1;
-    for (std::uint64_t i = 0; i < medium_.units(); i++) {
-      const auto possible = medium_.possible(i);
-      medium_.settle(i, typename Medium::Unit(*possible[below(possible.size())]));
+    for (std::uint64_t i = 0; i < device_.units(); i++) {
+      const auto values = device_.possibleValues(i);
+      device_.settle(i, typename Device::Unit(*values[randomBelow(values.size())]));
     }
   }
 
@@ -162,33 +162,34 @@ class World {
     counts_.crashPoints += 1;
     std::vector<typename Image<unitBytes>::Choice> choices;
     for (std::uint64_t images = 0;; images++) {
-      if (images == imagesMax) throw Violation("recovery reads what is not durable");
-      Image<unitBytes> image(medium_, choices);
-      check(openAndLook(image));
+      if (images == imagesMax) throw Violation("recovery reads data that is not durable");
+      Image<unitBytes> image(device_, choices);
+      check(openAndRead(image));
       counts_.images += 1;
-      while (!choices.empty() && choices.back().taken + 1 == choices.back().of) choices.pop_back();
+      while (!choices.empty() && choices.back().index + 1 == choices.back().count)
+        choices.pop_back();
       if (choices.empty()) break;
-      choices.back().taken += 1;
+      choices.back().index += 1;
     }
-    if (diesIn_ > 0 && --diesIn_ == 0) throw Killed{};
+    if (killCountdown_ > 0 && --killCountdown_ == 0) throw Killed{};
   }
 
-  void check(const Finding& found) const {
-    if (!found.isOpen) throw Violation("the log cannot be opened");
-    if (found.damaged > 0) throw Violation("a value is lost");
+  void check(const Recovery& recovery) const {
+    if (!recovery.isOpen) throw Violation("the log cannot be opened");
+    if (recovery.damaged > 0) throw Violation("a value is lost");
     for (const State& state : allowed_)
-      if (found.state == state) return;
-    throw Violation(allowed_.size() == 1 ? "a commit that returned is lost"
-                                         : "neither before nor after");
+      if (recovery.state == state) return;
+    throw Violation(allowed_.size() == 1 ? "an acknowledged commit is lost"
+                                         : "a commit is not atomic");
   }
 
   std::mt19937_64 random_;
-  Counts& counts_;
+  CrashCounts& counts_;
   std::uint64_t ringBytes_;
-  Medium medium_;
-  std::vector<rsl::Log<Medium>> log_;
-  /** What a crash may leave now. */
+  Device device_;
+  std::vector<rsl::Log<Device>> log_;
+  /** The states that recovery may produce after a crash at this point. */
   std::vector<State> allowed_;
-  std::string kept_;
-  int diesIn_ = -1;
+  std::string retained_;
+  int killCountdown_ = -1;
 };

@@ -1,3 +1,4 @@
+/** Tests recovery after killing a process that is appending. */
 import { fork } from 'node:child_process';
 import { expect, test, vi } from 'vitest';
 import { openLog, recoverRecords, createTempFilePath, vote } from '../fixture.ts';
@@ -5,20 +6,20 @@ import { openLog, recoverRecords, createTempFilePath, vote } from '../fixture.ts
 vi.setConfig({ testTimeout: 120_000 });
 
 test.each([true, false])(
-  'kill -9 in the middle: all that was acknowledged is there (assumePmem: %s)',
+  'recovers every acknowledged append after kill -9 (assumePmem: %s)',
   async (assumePmem) => {
     const file = createTempFilePath();
     let acknowledged = 0;
     for (let round = 1; round <= 6; round += 1) {
       const script = new URL('../child.ts', import.meta.url);
       const child = fork(script, [file, String(assumePmem)], { execArgv: process.execArgv });
-      const gone = new Promise((resolve) => child.once('exit', resolve));
+      const exited = new Promise((resolve) => child.once('exit', resolve));
       const goal = acknowledged + 200;
       child.on('message', (slot: number) => {
         acknowledged = Math.max(acknowledged, slot);
         if (slot >= goal + round) child.kill('SIGKILL');
       });
-      await gone;
+      await exited;
       expect(acknowledged).toBeGreaterThanOrEqual(goal);
 
       const log = await openLog(file, { bytes: 1024 * 1024, assumePmem });

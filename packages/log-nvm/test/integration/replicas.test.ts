@@ -1,3 +1,4 @@
+/** Runs real replicas on NVM logs. */
 import { defaultLimits, type Replica, startReplica, typed } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
@@ -13,8 +14,8 @@ import {
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
-/** Three replicas whose state is the sum of their commands, each with a log of its own. */
-class Sums {
+/** Three replicas, each with its own log, whose state is the sum of their commands. */
+class SumCluster {
   readonly files = members.map(() => createTempFilePath());
   readonly #options: NvmLogOptions;
   readonly #network = new MemoryNetwork();
@@ -47,49 +48,49 @@ class Sums {
 const stop = (replicas: readonly Replica<number, number>[]) =>
   Promise.all(replicas.map((replica) => replica.close()));
 
-// With the limits that a user gets: the smallest log is twice the room that is reserved in it.
+// Under the default limits, a log must be at least 32 MiB: twice `logReserveBytes`.
 const modes: Record<string, NvmLogOptions> = {
-  'taken for persistent memory': { assumePmem: true, bytes: 32 * MiB },
-  'synced by another thread': { bytes: 32 * MiB },
+  'persistent memory (assumed)': { assumePmem: true, bytes: 32 * MiB },
+  'msync fallback': { bytes: 32 * MiB },
 };
 
 describe.each(Object.entries(modes))('%s', (_, options) => {
-  test('three replicas decide, stop, and go on where they were', async () => {
-    const sums = new Sums(options);
+  test('three replicas resume with their state after a restart', async () => {
+    const cluster = new SumCluster(options);
     let sum = 0;
     for (const round of [1, 2, 3]) {
-      const replicas = await sums.start();
+      const replicas = await cluster.start();
       const [first] = replicas as [Replica<number, number>];
       if (round === 1) await first.bootstrap(members);
       for (const replica of replicas) expect(await replica.propose(round)).toBe((sum += round));
-      const many = Array.from({ length: 200 }, () => first.propose(1));
-      expect(Math.max(...(await Promise.all(many)))).toBe((sum += 200));
+      const proposals = Array.from({ length: 200 }, () => first.propose(1));
+      expect(Math.max(...(await Promise.all(proposals)))).toBe((sum += 200));
       await stop(replicas);
     }
   });
 
-  test('a value that is lost is learned from a peer, and written anew (S3)', async () => {
-    const sums = new Sums(options);
-    const before = await sums.start();
+  test('a replica repairs a lost value from a peer (S3)', async () => {
+    const cluster = new SumCluster(options);
+    const before = await cluster.start();
     await before[0]?.bootstrap(members);
     for (let n = 1; n <= 20; n += 1) await before[n % 3]?.propose(n);
     await stop(before);
 
-    const [file] = sums.files as [string];
-    const store = () =>
+    const [file] = cluster.files as [string];
+    const openFirstLog = () =>
       openLog(file, options, createContext({ group: 'sums', limits: defaultLimits }));
     flipBit(file, findValueOffset(file, 10));
-    const damaged = await store();
+    const damaged = await openFirstLog();
     expect([...damaged.info().damaged.keys()]).toEqual([10]);
     await damaged.close();
 
-    const after = await sums.start();
-    // It has executed the slot that it had lost, or the sum would be another one.
+    const after = await cluster.start();
+    // The sum is correct only if the replica has executed the lost slot.
     expect(await after[0]?.propose(0)).toBe(210);
     await stop(after);
-    const mended = await store();
-    expect(mended.info().damaged.size).toBe(0);
-    expect(await mended.read(10, 10, MiB)).toHaveLength(1);
-    await mended.close();
+    const repaired = await openFirstLog();
+    expect(repaired.info().damaged.size).toBe(0);
+    expect(await repaired.read(10, 10, MiB)).toHaveLength(1);
+    await repaired.close();
   });
 });

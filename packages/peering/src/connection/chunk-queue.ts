@@ -1,15 +1,16 @@
+/** The byte queue behind a connection's writes, and the pool of buffers (slabs) it fills. */
 import { invariant } from '@rsl/contracts';
 import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from './framing.ts';
 
-/** Small parts are copied together into slabs, so that many frames leave in one write. */
+/** Small parts are copied into slabs of this size, so that one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** The first slab of a queue that was empty: a thousand groups may wait for one connection. */
+/** A queue starts with a small slab, since a thousand groups may share one connection. */
 export const firstSlabBytes = 4 * 1024;
-/** From here on a part is passed to the kernel where it lies: copying it would cost more. */
+/** Parts of this size or larger are written in place, because copying would cost more. */
 export const zeroCopyBytesMin = 16 * 1024;
-const slabsKeptMax = 64;
+const pooledSlabsMax = 64;
 
-/** Slabs that wait for their next use, of all connections of a transport. */
+/** Reusable slabs, shared by all connections of a transport. */
 export class SlabPool {
   readonly #free: Buffer[] = [];
   readonly #freeSmall: Buffer[] = [];
@@ -21,34 +22,34 @@ export class SlabPool {
 
   release(slab: Buffer): void {
     const free = slab.length === slabBytes ? this.#free : this.#freeSmall;
-    if (free.length < slabsKeptMax) free.push(slab);
+    if (free.length < pooledSlabsMax) free.push(slab);
   }
 }
 
-/** Bytes that lie together. */
+/** A contiguous run of bytes to write. */
 export interface Chunk {
   readonly bytes: Uint8Array;
-  /** Bytes of it that count as queued: of frames, not of what a transport says itself. */
+  /** How many of the bytes count toward the send queue limit. Control messages do not. */
   readonly frameBytes: number;
-  /** Given back when this piece, the last of its slab, has been written. */
+  /** Set on the last chunk of a slab, which can be reused once this chunk is written. */
   readonly slab: Buffer | undefined;
-  /** What follows may be of another channel. */
+  /** The chunk ends on a frame boundary, so another channel's data may follow it. */
   readonly endsFrame: boolean;
 }
 
-/** What goes out, in order: envelopes and what is in them. */
+/** A FIFO of encoded envelopes. */
 export class ChunkQueue {
   readonly #slabs: SlabPool;
   readonly #firstSlabBytes: number;
-  #pieces: Chunk[] = [];
+  #chunks: Chunk[] = [];
   #slab: Buffer | undefined;
-  /** In the slab: what is written, and where the piece begins that is being filled. */
+  /** Offsets in the current slab: the end of its data, and the start of the open chunk. */
   #used = 0;
-  #begin = 0;
-  /** Of the piece that is being filled. */
-  #counted = 0;
-  /** The piece that is being filled begins in the middle of a frame. */
-  #inFrame = false;
+  #chunkStart = 0;
+  /** `frameBytes` of the open chunk. */
+  #frameBytes = 0;
+  /** The open chunk starts in the middle of a frame. */
+  #startsMidFrame = false;
   #bytes = 0;
 
   constructor(slabs: SlabPool, firstBytes: number = slabBytes) {
@@ -56,37 +57,35 @@ export class ChunkQueue {
     this.#firstSlabBytes = firstBytes;
   }
 
-  /** Everything in it. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** One frame: the parts one after the other. Large parts must not be written to any more. */
+  /** Appends one frame. Large parts are not copied, so the caller must not modify them. */
   pushFrame(channel: number, parts: readonly Uint8Array[], bytes: number): void {
-    let copied = envelopeBytes + bytes;
+    let copiedBytes = envelopeBytes + bytes;
     if (bytes >= zeroCopyBytesMin) {
-      for (const { length } of parts) if (length >= zeroCopyBytesMin) copied -= length;
+      for (const { length } of parts) if (length >= zeroCopyBytesMin) copiedBytes -= length;
     }
-    // Pieces end where frames end, unless a frame is longer than a slab or has large parts.
-    if (this.#inFrame) this.#closePiece('keep-slab', 'ends-frame');
-    const slab = this.#slabWith(Math.min(copied, slabBytes));
+    // End chunks on frame boundaries, unless a frame exceeds a slab or has zero-copy parts.
+    if (this.#startsMidFrame) this.#closeChunk('keep-slab', 'frame-end');
+    const slab = this.#reserve(Math.min(copiedBytes, slabBytes));
     writeEnvelope(slab, this.#used, envelopeTypes.frame, channel, bytes);
     this.#used += envelopeBytes;
-    this.#counted += envelopeBytes;
+    this.#frameBytes += envelopeBytes;
     this.#bytes += envelopeBytes + bytes;
     for (const part of parts) {
-      if (part.length >= zeroCopyBytesMin) this.#pass(part);
-      else if (part.length > 0) this.#copy(part);
+      if (part.length >= zeroCopyBytesMin) this.#pushZeroCopy(part);
+      else if (part.length > 0) this.#pushCopy(part);
     }
-    if (this.#used > this.#begin) return;
-    const last = this.#pieces.pop();
-    if (last !== undefined) this.#pieces.push({ ...last, endsFrame: true });
+    if (this.#used > this.#chunkStart) return;
+    const last = this.#chunks.pop();
+    if (last !== undefined) this.#chunks.push({ ...last, endsFrame: true });
   }
 
-  /** What a transport says itself. */
   pushControl(type: number, channel: number, body: Uint8Array): void {
     const bytes = envelopeBytes + body.length;
-    const slab = this.#slabWith(bytes);
+    const slab = this.#reserve(bytes);
     writeEnvelope(slab, this.#used, type, channel, body.length);
     slab.set(body, this.#used + envelopeBytes);
     this.#used += bytes;
@@ -95,96 +94,95 @@ export class ChunkQueue {
 
   pushPing(type: 'ping' | 'pong', number: number): void {
     const bytes = envelopeBytes + pingBytes;
-    const slab = this.#slabWith(bytes);
+    const slab = this.#reserve(bytes);
     writeEnvelope(slab, this.#used, envelopeTypes[type], 0, pingBytes);
     writeU32(slab, this.#used + envelopeBytes, number);
     this.#used += bytes;
     this.#bytes += bytes;
   }
 
-  /** Everything, out of it. */
   takeAll(): readonly Chunk[] {
-    this.#closePiece('and-slab', 'ends-frame');
-    const pieces = this.#pieces;
-    this.#pieces = [];
+    this.#closeChunk('retire-slab', 'frame-end');
+    const chunks = this.#chunks;
+    this.#chunks = [];
     this.#bytes = 0;
-    return pieces;
+    return chunks;
   }
 
-  /** Whole frames, out of it: about so many bytes, and at least one. */
+  /** Removes whole frames, at least one, until about `bytes` bytes have been taken. */
   takeFrames(bytes: number): readonly Chunk[] {
     if (this.#bytes <= bytes) return this.takeAll();
-    let taken = 0;
+    let takenBytes = 0;
     let count = 0;
-    for (const piece of this.#pieces) {
-      taken += piece.bytes.length;
+    for (const chunk of this.#chunks) {
+      takenBytes += chunk.bytes.length;
       count += 1;
-      if (taken >= bytes && piece.endsFrame) break;
+      if (takenBytes >= bytes && chunk.endsFrame) break;
     }
-    if (taken < bytes || this.#pieces[count - 1]?.endsFrame !== true) return this.takeAll();
-    this.#bytes -= taken;
-    invariant(() => this.#bytes >= 0, 'peering-10 what waits is counted once');
-    return this.#pieces.splice(0, count);
+    if (takenBytes < bytes || this.#chunks[count - 1]?.endsFrame !== true) return this.takeAll();
+    this.#bytes -= takenBytes;
+    invariant(() => this.#bytes >= 0, 'peering-10 queued bytes are counted once');
+    return this.#chunks.splice(0, count);
   }
 
-  /** Takes over what another queue gave. */
-  pushChunks(pieces: readonly Chunk[]): void {
-    this.#closePiece('keep-slab', 'ends-frame');
-    for (const piece of pieces) {
-      this.#pieces.push(piece);
-      this.#bytes += piece.bytes.length;
+  /** Appends chunks taken from another queue. */
+  pushChunks(chunks: readonly Chunk[]): void {
+    this.#closeChunk('keep-slab', 'frame-end');
+    for (const chunk of chunks) {
+      this.#chunks.push(chunk);
+      this.#bytes += chunk.bytes.length;
     }
   }
 
-  /** Forgets everything. Slabs of a write that was cut short are left to the collector. */
+  /** Discards all data. Its slabs are left to the garbage collector, not returned to the pool. */
   clear(): void {
-    this.#pieces = [];
+    this.#chunks = [];
     this.#slab = undefined;
-    this.#used = this.#begin = this.#counted = this.#bytes = 0;
-    this.#inFrame = false;
+    this.#used = this.#chunkStart = this.#frameBytes = this.#bytes = 0;
+    this.#startsMidFrame = false;
   }
 
-  #copy(part: Uint8Array): void {
-    const slab = this.#slabWith(part.length, 'goes-on');
+  #pushCopy(part: Uint8Array): void {
+    const slab = this.#reserve(part.length, 'mid-frame');
     slab.set(part, this.#used);
     this.#used += part.length;
-    this.#counted += part.length;
+    this.#frameBytes += part.length;
   }
 
-  #pass(part: Uint8Array): void {
-    this.#closePiece('keep-slab', 'goes-on');
+  #pushZeroCopy(part: Uint8Array): void {
+    this.#closeChunk('keep-slab', 'mid-frame');
     const frameBytes = part.length;
-    this.#pieces.push({ bytes: part, frameBytes, slab: undefined, endsFrame: false });
+    this.#chunks.push({ bytes: part, frameBytes, slab: undefined, endsFrame: false });
   }
 
-  #slabWith(room: number, end: 'goes-on' | 'ends-frame' = 'ends-frame'): Buffer {
+  #reserve(bytes: number, position: 'mid-frame' | 'frame-end' = 'frame-end'): Buffer {
     if (this.#slab !== undefined) {
-      if (this.#slab.length - this.#used >= room) return this.#slab;
-      this.#closePiece('and-slab', end);
+      if (this.#slab.length - this.#used >= bytes) return this.#slab;
+      this.#closeChunk('retire-slab', position);
     }
-    this.#used = this.#begin = 0;
-    const small = this.#pieces.length === 0 && room <= this.#firstSlabBytes;
-    this.#slab = this.#slabs.acquire(small ? this.#firstSlabBytes : slabBytes);
+    this.#used = this.#chunkStart = 0;
+    const useSmallSlab = this.#chunks.length === 0 && bytes <= this.#firstSlabBytes;
+    this.#slab = this.#slabs.acquire(useSmallSlab ? this.#firstSlabBytes : slabBytes);
     return this.#slab;
   }
 
-  /** Ends the piece that is being filled, and with `and-slab` the use of its slab. */
-  #closePiece(use: 'keep-slab' | 'and-slab', end: 'goes-on' | 'ends-frame'): void {
+  /** Closes the open chunk. With `retire-slab`, later data goes into a new slab. */
+  #closeChunk(slabAction: 'keep-slab' | 'retire-slab', position: 'mid-frame' | 'frame-end'): void {
     const slab = this.#slab;
     if (slab === undefined) return;
-    const mine = use === 'and-slab' ? slab : undefined;
-    const last = this.#pieces.at(-1);
-    if (this.#used > this.#begin) {
-      const bytes = slab.subarray(this.#begin, this.#used);
-      const endsFrame = end === 'ends-frame';
-      this.#pieces.push({ bytes, frameBytes: this.#counted, slab: mine, endsFrame });
-    } else if (mine !== undefined && last !== undefined && last.slab === undefined) {
-      // A part that was passed through came after all that the slab holds.
-      this.#pieces[this.#pieces.length - 1] = { ...last, slab: mine };
+    const retired = slabAction === 'retire-slab' ? slab : undefined;
+    const last = this.#chunks.at(-1);
+    if (this.#used > this.#chunkStart) {
+      const bytes = slab.subarray(this.#chunkStart, this.#used);
+      const endsFrame = position === 'frame-end';
+      this.#chunks.push({ bytes, frameBytes: this.#frameBytes, slab: retired, endsFrame });
+    } else if (retired !== undefined && last !== undefined && last.slab === undefined) {
+      // The slab's data was followed by a zero-copy chunk, so release the slab after that one.
+      this.#chunks[this.#chunks.length - 1] = { ...last, slab: retired };
     }
-    this.#begin = this.#used;
-    this.#counted = 0;
-    this.#inFrame = end === 'goes-on';
-    if (mine !== undefined) this.#slab = undefined;
+    this.#chunkStart = this.#used;
+    this.#frameBytes = 0;
+    this.#startsMidFrame = position === 'mid-frame';
+    if (retired !== undefined) this.#slab = undefined;
   }
 }

@@ -1,154 +1,164 @@
+/**
+ * A framed connection over one socket: a handshake in each direction, then frames. It coalesces
+ * writes, detects a dead peer, and closes on the first protocol violation.
+ */
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
-import type { ConnectionOwner } from './connection-owner.ts';
 import { type ControlType, FrameSplitter, WireViolation } from './framing.ts';
 import type { Handshake } from './handshake.ts';
 import { LivenessMonitor } from './liveness.ts';
 import {
-  type WriteBatch,
-  WriteScheduler,
-  type WriteLimits,
   type SendQueue,
+  type WriteBatch,
+  type WriteLimits,
+  WriteScheduler,
 } from './write-scheduler.ts';
 import type { ConnectionContext } from './context.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** Frames that wait leave at once when they are this many bytes; else at the end of the turn. */
+/** Once this many bytes are queued, they are written without waiting for the end of the turn. */
 const flushBytes = 64 * 1024;
-/** How long a connection that is finished may take to send what it has. */
+/** How long a graceful close may take to send the remaining data. */
 const lingerMs = 250;
 
-/** Collects the greeting of the other side. */
+/** Buffers incoming bytes until the peer's handshake is complete. */
 export interface HelloReader<Hello> {
-  /** The greeting and the bytes after it, or undefined while it is not whole. Throws FrameError. */
+  /** Returns the handshake and any bytes after it, once it is complete. Throws FrameError. */
   push(chunk: Uint8Array): { readonly handshake: Hello; readonly rest: Uint8Array } | undefined;
 }
 
-/** What is said on a connection, and how much of it. */
+/** The size limits and handshake format of a connection. */
 export interface ConnectionProtocol<Hello> {
   readonly limits: ClientTransportLimits;
   createReader(): HelloReader<Hello>;
 }
 
-/**
- * One wire: a greeting each way, then frames. Collects what is sent in a turn into one
- * write; notices silence; closes on the first byte that is not right.
- */
+/** Receives a connection's events. The owner changes once the handshake is complete. */
+export interface ConnectionOwner<Hello = Handshake> {
+  onHandshake(connection: Connection<Hello>, handshake: Hello): void;
+  onFrame(frame: Uint8Array, channel: number): void;
+  /** The peer answered a `probe`. */
+  onAlive(): void;
+  /** Called once, unless the owner closed it. `error` is absent if the peer closed it cleanly. */
+  onClose(connection: Connection<Hello>, reason: string, error?: Error): void;
+}
+
+/** `Hello` is the type of the peer's handshake, which differs between links and clients. */
 export class Connection<Hello = Handshake> {
   readonly remote: string;
-  owner: ConnectionOwner<Connection<Hello>, Hello>;
-  readonly #wire: SocketLike;
-  readonly #around: ConnectionContext;
+  owner: ConnectionOwner<Hello>;
+  readonly #socket: SocketLike;
+  readonly #context: ConnectionContext;
   readonly #limits: ClientTransportLimits;
-  readonly #outgoing: WriteScheduler;
-  readonly #outgoingLimits: WriteLimits;
-  readonly #greeting: HelloReader<Hello>;
+  readonly #scheduler: WriteScheduler;
+  readonly #writeLimits: WriteLimits;
+  readonly #helloReader: HelloReader<Hello>;
   #splitter: FrameSplitter | undefined;
-  #greeted = false;
-  #over = false;
+  #hasHandshake = false;
+  #closed = false;
   #paused = false;
-  /** The write that the kernel has not wholly taken, and how many were begun and ended. */
+  /** The write in progress, which the kernel has not fully accepted yet. */
   #writing: WriteBatch | undefined;
-  #writesBegun = 0;
-  #writesEnded = 0;
-  #flushSoon = false;
+  #writesStarted = 0;
+  #writesFinished = 0;
+  #flushScheduled = false;
   readonly #liveness: LivenessMonitor;
-  /** What waited in the wire at the last tick. */
-  #waitingBytes = 0;
+  /** The socket's `writableLength` at the last tick. */
+  #unsentBytes = 0;
   #pingDue: number | undefined;
   #pongDue: number | undefined;
 
   constructor(
-    wire: SocketLike,
+    socket: SocketLike,
     remote: string,
-    speech: ConnectionProtocol<Hello>,
-    around: ConnectionContext,
-    owner: ConnectionOwner<Connection<Hello>, Hello>,
+    protocol: ConnectionProtocol<Hello>,
+    context: ConnectionContext,
+    owner: ConnectionOwner<Hello>,
   ) {
-    this.#wire = wire;
+    this.#socket = socket;
     this.remote = remote;
-    this.#limits = speech.limits;
-    this.#greeting = speech.createReader();
-    this.#around = around;
+    this.#limits = protocol.limits;
+    this.#helloReader = protocol.createReader();
+    this.#context = context;
     this.owner = owner;
-    this.#outgoingLimits = { ...speech.limits, frameBytesMax: 0 };
-    this.#outgoing = new WriteScheduler(this.#outgoingLimits, around, () => this.#sendSoon());
-    this.#liveness = new LivenessMonitor(around.settings, around.time.nowMs);
-    around.sockets.add(wire);
-    wire.once('close', () => {
-      around.sockets.delete(wire);
-      this.#end('closed by the other side');
+    this.#writeLimits = { ...protocol.limits, frameBytesMax: 0 };
+    this.#scheduler = new WriteScheduler(this.#writeLimits, context, () => this.#scheduleWrite());
+    this.#liveness = new LivenessMonitor(context.settings, context.time.nowMs);
+    context.sockets.add(socket);
+    socket.once('close', () => {
+      context.sockets.delete(socket);
+      this.#abort('closed by the peer');
     });
-    wire.on('error', (error) => this.#end(error.message, error));
-    wire.on('end', () => this.#end('closed by the other side'));
+    socket.on('error', (error) => this.#abort(error.message, error));
+    socket.on('end', () => this.#abort('closed by the peer'));
   }
 
   /**
-   * Frames may follow, of at most so many bytes each (what the other side takes): of one channel,
-   * 0, or of many, which `control` hears about.
+   * Switches from the handshake to frames; `frameBytesMax` is the peer's limit. With `onControl`
+   * the connection is multiplexed into channels; without it, there is only channel 0.
    */
   startFrames(
     frameBytesMax: number,
-    control?: (type: ControlType, channel: number, body: Uint8Array) => void,
+    onControl?: (type: ControlType, channel: number, body: Uint8Array) => void,
   ): void {
-    requires(() => this.#splitter === undefined, 'peering-13 a connection is opened once');
-    this.#outgoingLimits.frameBytesMax = Math.min(frameBytesMax, this.#limits.frameBytesMax);
-    const { counters } = this.#around;
+    requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
+    this.#writeLimits.frameBytesMax = Math.min(frameBytesMax, this.#limits.frameBytesMax);
+    const { counters } = this.#context;
     this.#splitter = new FrameSplitter(this.#limits.frameBytesMax, {
       frame: (frame, channel) => {
         counters.framesIn += 1;
         this.owner.onFrame(frame, channel);
       },
-      ping: (number) => this.#pinged(number),
+      ping: (number) => this.#sendPong(number),
       pong: (number) => {
         if (this.#liveness.completeProbe(number)) this.owner.onAlive();
       },
-      ...(control === undefined ? {} : { control }),
+      ...(onControl === undefined ? {} : { control: onControl }),
     });
   }
 
-  /** Calls back when the wire is closed, whoever closed it. */
-  onceClosed(gone: () => void): void {
-    this.#wire.once('close', gone);
+  /** Calls `listener` when the socket has closed, for any reason. */
+  onceClosed(listener: () => void): void {
+    this.#socket.once('close', listener);
   }
 
-  sendHandshake(greeting: Uint8Array): void {
-    if (!this.#over) this.#wire.write(greeting);
+  sendHandshake(bytes: Uint8Array): void {
+    if (!this.#closed) this.#socket.write(bytes);
   }
 
-  /** The frames of one channel; `room` follows a `send` that was refused. */
-  createQueue(channel: number, room: () => void): SendQueue {
-    return this.#outgoing.createQueue(channel, room);
+  /** Creates the send queue of a channel. `onDrain` is called after a rejected `send`. */
+  createQueue(channel: number, onDrain: () => void): SendQueue {
+    return this.#scheduler.createQueue(channel, onDrain);
   }
 
-  /** Says something about a channel, before all frames that wait. */
+  /** Sends a control message ahead of the frames waiting in the channels' queues. */
   sendControl(type: ControlType, channel: number, body: Uint8Array): void {
-    this.#outgoing.sendControl(type, channel, body);
+    this.#scheduler.sendControl(type, channel, body);
   }
 
-  /** Of what was said about channels, what no write has begun with. */
+  /** Bytes of control messages waiting for the write in progress to finish. */
   get controlBytes(): number {
-    return this.#outgoing.controlBytes;
+    return this.#scheduler.controlBytes;
   }
 
-  /** Reads no more. What has been read by then still comes; nobody is declared dead meanwhile. */
+  /** Stops reading and suspends the dead-peer timeout. Bytes already read are still delivered. */
   pause(): void {
-    if (this.#over) return;
+    if (this.#closed) return;
     this.#paused = true;
-    this.#wire.pause();
+    this.#socket.pause();
   }
 
   resume(): void {
-    if (this.#over || !this.#paused) return;
+    if (this.#closed || !this.#paused) return;
     this.#paused = false;
-    this.#liveness.recordActivity(this.#around.time.nowMs);
-    this.#wire.resume();
+    this.#liveness.recordActivity(this.#context.time.nowMs);
+    this.#socket.resume();
   }
 
-  /** Asks for a sign of life: `alive` is called, or the connection is closed. */
+  /** Pings the peer. Calls `onAlive` if it answers in time, and closes the connection if not. */
   probe(timeoutMs: number): void {
-    this.#ping(this.#liveness.startProbe(this.#around.time.nowMs, timeoutMs));
+    this.#sendPing(this.#liveness.startProbe(this.#context.time.nowMs, timeoutMs));
   }
 
   cancelProbe(): void {
@@ -156,181 +166,182 @@ export class Connection<Hello = Handshake> {
   }
 
   tick(): void {
-    if (this.#over || this.#splitter === undefined) return;
-    const { nowMs } = this.#around.time;
-    // A write may take longer than silence may last, on a slow network, and a ping waits behind it.
-    const waitingBytes = this.#wire.writableLength;
-    if (waitingBytes < this.#waitingBytes) this.#liveness.recordActivity(nowMs);
-    this.#waitingBytes = waitingBytes;
+    if (this.#closed || this.#splitter === undefined) return;
+    const { nowMs } = this.#context.time;
+    // A slow write can delay our ping past the timeout, so write progress counts as activity.
+    const unsentBytes = this.#socket.writableLength;
+    if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);
+    this.#unsentBytes = unsentBytes;
     if (this.#paused) {
-      // We do not read its pings, and still live; an answer to none asks for none.
+      // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
       if (this.#liveness.isPingDue(nowMs))
-        this.#pinged(this.#pongDue ?? this.#liveness.recordKeepalive(nowMs));
+        this.#sendPong(this.#pongDue ?? this.#liveness.recordKeepalive(nowMs));
       return;
     }
-    const verdict = this.#liveness.check(nowMs);
-    if (verdict === 'ping') this.#ping(this.#liveness.startPing(nowMs));
-    else if (verdict !== 'alive') this.#end(verdict.dead, new Error(verdict.dead));
+    const status = this.#liveness.check(nowMs);
+    if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
+    else if (status !== 'alive') this.#abort(status.dead, new Error(status.dead));
   }
 
-  /** Closes without a word to its owner, and drops what is queued. */
+  /** Closes immediately and discards queued data. The owner is not notified. */
   close(): void {
-    this.#over = true;
+    this.#closed = true;
     this.#splitter?.stop();
-    this.#outgoing.close();
-    this.#wire.destroy();
+    this.#scheduler.close();
+    this.#socket.destroy();
   }
 
-  /** Closes without a word to its owner once what is queued is sent, or a moment later. */
-  closeGracefully(last?: Uint8Array): void {
-    if (this.#over) return;
-    if (last !== undefined) this.sendHandshake(last);
-    this.#over = true;
+  /** Sends `finalHandshake` and any queued data, then closes. The owner is not notified. */
+  closeGracefully(finalHandshake?: Uint8Array): void {
+    if (this.#closed) return;
+    if (finalHandshake !== undefined) this.sendHandshake(finalHandshake);
+    this.#closed = true;
     this.#splitter?.stop();
     for (;;) {
-      // Behind the write under way: the wire keeps them in order.
-      this.#outgoing.isWriting = false;
+      // No need to wait for the write in progress: the socket preserves order.
+      this.#scheduler.isWriting = false;
       const batch = this.#nextBatch();
       if (batch === undefined) break;
-      this.#writePieces(batch, () => {});
+      this.#writeChunks(batch, () => {});
     }
-    this.#outgoing.close();
-    // What still comes is read and thrown away: unread bytes would turn our farewell into a reset.
-    this.#wire.resume();
-    this.#wire.end();
-    this.#around.sockets.linger(this.#wire, this.#around.time.nowMs + lingerMs);
+    this.#scheduler.close();
+    // Keep reading and discarding: closing with unread data would reset the connection.
+    this.#socket.resume();
+    this.#socket.end();
+    this.#context.sockets.linger(this.#socket, this.#context.time.nowMs + lingerMs);
   }
 
-  /** Takes what the wire has read; the bytes are valid only during the call. */
+  /** Processes bytes read from the socket. They are valid only during the call. */
   receive(bytes: Uint8Array): void {
-    if (this.#over) return;
-    this.#around.counters.bytesIn += bytes.length;
-    this.#liveness.recordActivity(this.#around.time.nowMs);
+    if (this.#closed) return;
+    this.#context.counters.bytesIn += bytes.length;
+    this.#liveness.recordActivity(this.#context.time.nowMs);
     try {
       if (this.#splitter !== undefined) this.#splitter.push(bytes);
-      else this.#receivedGreeting(bytes);
+      else this.#receiveHandshake(bytes);
     } catch (error) {
-      this.#failed(error);
+      this.#onReceiveError(error);
     }
   }
 
-  /** Bytes that are no frame: counted, logged, closed. */
+  /** Counts and logs a protocol violation, then closes the connection. */
   reportViolation(error: FrameError): void {
-    const inFrames = this.#splitter === undefined ? 'handshake' : 'refused';
-    const reason = error instanceof WireViolation ? error.reason : inFrames;
-    this.#around.counters.increment(`invalid.${reason}`);
-    this.#around.log.rateLimited(
+    const fallback = this.#splitter === undefined ? 'handshake' : 'refused';
+    const reason = error instanceof WireViolation ? error.reason : fallback;
+    this.#context.counters.increment(`invalid.${reason}`);
+    this.#context.log.rateLimited(
       'warn',
-      `${this.#wire.remoteAddress} ${reason}`,
+      `${this.#socket.remoteAddress} ${reason}`,
       { code: error.code, peer: this.remote, reason, error: error.message },
-      'closed a connection: what came is no frame',
+      'closed a connection after a protocol violation',
     );
-    this.#end(error.message, error);
+    this.#abort(error.message, error);
   }
 
-  #receivedGreeting(bytes: Uint8Array): void {
-    if (this.#greeted) throw new WireViolation('early', 'bytes before the answer to a handshake');
-    const whole = this.#greeting.push(bytes);
-    if (whole === undefined) return;
-    this.#greeted = true;
-    this.owner.onHandshake(this, whole.handshake);
-    if (whole.rest.length > 0 && !this.#over) {
-      if (this.#splitter === undefined) throw new WireViolation('early', 'bytes after a handshake');
-      this.#splitter.push(whole.rest);
+  #receiveHandshake(bytes: Uint8Array): void {
+    if (this.#hasHandshake)
+      throw new WireViolation('early', 'data received before the handshake reply');
+    const result = this.#helloReader.push(bytes);
+    if (result === undefined) return;
+    this.#hasHandshake = true;
+    this.owner.onHandshake(this, result.handshake);
+    if (result.rest.length > 0 && !this.#closed) {
+      if (this.#splitter === undefined) throw new WireViolation('early', 'data after a handshake');
+      this.#splitter.push(result.rest);
     }
   }
 
-  #failed(error: unknown): void {
+  #onReceiveError(error: unknown): void {
     if (error instanceof FrameError) {
       this.reportViolation(error);
       return;
     }
-    // Not the peer's fault: whoever was given a frame threw, and the stream has lost its place.
-    this.#end(`the receiver of a frame threw ${String(error)}`, new Error(String(error)));
+    // A local bug, but the splitter has lost its position in the stream, so we cannot continue.
+    this.#abort(`frame handler threw ${String(error)}`, new Error(String(error)));
     throw error;
   }
 
-  #end(why: string, error?: Error): void {
-    if (this.#over) return;
+  #abort(reason: string, error?: Error): void {
+    if (this.#closed) return;
     this.close();
-    this.owner.onClose(this, why, error);
+    this.owner.onClose(this, reason, error);
   }
 
-  #ping(number: number | undefined): void {
+  #sendPing(number: number | undefined): void {
     this.#pingDue = number ?? this.#pingDue;
     this.#flushAtEndOfTurn();
   }
 
-  #pinged(number: number): void {
-    // Only the last one is answered: a flood of pings makes us keep nothing.
+  #sendPong(number: number): void {
+    // Only the latest ping is answered, so a flood of pings uses no memory.
     this.#pongDue = number;
     this.#flushAtEndOfTurn();
   }
 
-  #sendSoon(): void {
-    const { nextWrite, waitingBytes } = this.#outgoing;
-    const much = nextWrite.bytes + waitingBytes >= flushBytes;
-    if (much && this.#writing === undefined && !this.#over) this.#write();
+  #scheduleWrite(): void {
+    const { nextWrite, waitingBytes } = this.#scheduler;
+    const isLarge = nextWrite.bytes + waitingBytes >= flushBytes;
+    if (isLarge && this.#writing === undefined && !this.#closed) this.#write();
     else this.#flushAtEndOfTurn();
   }
 
   #flushAtEndOfTurn(): void {
-    if (this.#flushSoon || this.#writing !== undefined) return;
-    this.#flushSoon = true;
-    this.#around.flusher.add(this);
+    if (this.#flushScheduled || this.#writing !== undefined) return;
+    this.#flushScheduled = true;
+    this.#context.flusher.add(this);
   }
 
-  /** The end of a turn: everything that was queued in it leaves in one write. */
+  /** Called by the flusher: sends the data queued during this turn in one write. */
   flush(): void {
-    this.#flushSoon = false;
-    if (this.#over) return;
+    this.#flushScheduled = false;
+    if (this.#closed) return;
     if (this.#writing === undefined) this.#write();
-    this.#outgoing.emitDrains();
+    this.#scheduler.emitDrains();
   }
 
   #write(): void {
     const batch = this.#nextBatch();
     if (batch === undefined) return;
     this.#writing = batch;
-    this.#writesBegun += 1;
-    this.#around.counters.bytesOut += batch.bytes;
-    this.#around.counters.writes += 1;
-    this.#writePieces(batch, this.#written);
-    // Nothing left in the stream: the kernel took it all during the call.
-    if (this.#wire.writableLength === 0) this.#taken();
-    if (this.#writing === undefined && this.#outgoing.hasPending) this.#flushAtEndOfTurn();
+    this.#writesStarted += 1;
+    this.#context.counters.bytesOut += batch.bytes;
+    this.#context.counters.writes += 1;
+    this.#writeChunks(batch, this.#onWritten);
+    // The kernel accepted the whole batch synchronously.
+    if (this.#socket.writableLength === 0) this.#completeWrite();
+    if (this.#writing === undefined && this.#scheduler.hasPending) this.#flushAtEndOfTurn();
   }
 
   #nextBatch(): WriteBatch | undefined {
-    const batch = this.#outgoing.startWrite(this.#pongDue, this.#pingDue);
+    const batch = this.#scheduler.startWrite(this.#pongDue, this.#pingDue);
     this.#pongDue = this.#pingDue = undefined;
     return batch;
   }
 
-  #writePieces({ chunks }: WriteBatch, done: () => void): void {
+  #writeChunks({ chunks }: WriteBatch, done: () => void): void {
     const last = chunks.length - 1;
-    if (last > 0) this.#wire.cork();
+    if (last > 0) this.#socket.cork();
     for (const [i, { bytes }] of chunks.entries()) {
-      if (i < last) this.#wire.write(bytes);
-      else this.#wire.write(bytes, done);
+      if (i < last) this.#socket.write(bytes);
+      else this.#socket.write(bytes, done);
     }
-    if (last > 0) this.#wire.uncork();
+    if (last > 0) this.#socket.uncork();
   }
 
-  readonly #written = (): void => {
-    this.#writesEnded += 1;
-    if (this.#over || this.#writesEnded !== this.#writesBegun || this.#writing === undefined)
+  readonly #onWritten = (): void => {
+    this.#writesFinished += 1;
+    if (this.#closed || this.#writesFinished !== this.#writesStarted || this.#writing === undefined)
       return;
-    // The kernel was full and has room again, so the other side has taken some: a sign of life.
-    this.#liveness.recordActivity(this.#around.time.nowMs);
-    this.#taken();
+    // The kernel's buffer was full and has drained, so the peer must be reading.
+    this.#liveness.recordActivity(this.#context.time.nowMs);
+    this.#completeWrite();
     this.#write();
-    if (!this.#over) this.#outgoing.emitDrains();
+    if (!this.#closed) this.#scheduler.emitDrains();
   };
 
-  #taken(): void {
+  #completeWrite(): void {
     const batch = this.#writing;
     this.#writing = undefined;
-    if (batch !== undefined && !this.#over) this.#outgoing.completeWrite(batch);
+    if (batch !== undefined && !this.#closed) this.#scheduler.completeWrite(batch);
   }
 }

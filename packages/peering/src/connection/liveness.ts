@@ -1,56 +1,59 @@
-/** How long silence may last. */
+/** Detects a dead peer on one connection, using pings and an inactivity timeout. */
+
+/** How long a connection may be silent before it is pinged, and before it is closed. */
 export interface LivenessSettings {
   readonly pingIntervalMs: number;
   readonly deadAfterMs: number;
 }
 
-/** Whether the other side of one connection still lives, from what was heard of it and when. */
 export class LivenessMonitor {
   readonly #settings: LivenessSettings;
-  #heardMs: number;
-  #pingedMs: number;
+  #lastActivityMs: number;
+  #lastPingMs: number;
   #pingNumber = 0;
   #probe: { readonly number: number; readonly deadlineMs: number } | undefined;
 
   constructor(settings: LivenessSettings, nowMs: number) {
     this.#settings = settings;
-    this.#heardMs = this.#pingedMs = nowMs;
+    this.#lastActivityMs = this.#lastPingMs = nowMs;
   }
 
-  /** Bytes came, or the other side has taken some of ours. */
+  /** Called when the peer has sent bytes or consumed some of ours. */
   recordActivity(nowMs: number): void {
-    this.#heardMs = nowMs;
+    this.#lastActivityMs = nowMs;
   }
 
-  /** What is to be done now: nothing, ask, or give it up. */
+  /** Returns `ping` if one is due, or the reason to consider the peer dead. */
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     if (this.#probe !== undefined && nowMs >= this.#probe.deadlineMs) {
-      return { dead: 'no answer, and somebody else came with its id' };
+      return { dead: 'liveness probe timed out while another connection was waiting' };
     }
-    if (nowMs - this.#heardMs >= deadAfterMs) return { dead: `silent for ${deadAfterMs} ms` };
+    if (nowMs - this.#lastActivityMs >= deadAfterMs)
+      return { dead: `silent for ${deadAfterMs} ms` };
     return this.isPingDue(nowMs) ? 'ping' : 'alive';
   }
 
-  /** Nothing was heard, asked or said for as long as a ping takes to be due. */
   isPingDue(nowMs: number): boolean {
-    return nowMs - Math.max(this.#heardMs, this.#pingedMs) >= this.#settings.pingIntervalMs;
+    return (
+      nowMs - Math.max(this.#lastActivityMs, this.#lastPingMs) >= this.#settings.pingIntervalMs
+    );
   }
 
-  /** The number of a sign of life that nobody has asked for: no ping has it. */
+  /** Returns the number for an unsolicited pong: 0, which no ping uses. */
   recordKeepalive(nowMs: number): number {
-    this.#pingedMs = nowMs;
+    this.#lastPingMs = nowMs;
     return 0;
   }
 
-  /** The number of the ping that is sent now. */
+  /** Returns the number for the ping that the caller is about to send. */
   startPing(nowMs: number): number {
-    this.#pingedMs = nowMs;
+    this.#lastPingMs = nowMs;
     this.#pingNumber = (this.#pingNumber % 0xffff_ffff) + 1;
     return this.#pingNumber;
   }
 
-  /** Demands an answer to a ping that is sent now; undefined if one is awaited already. */
+  /** Like `startPing`, but with a deadline. Returns undefined if a probe is already pending. */
   startProbe(nowMs: number, timeoutMs: number): number | undefined {
     if (this.#probe !== undefined) return undefined;
     const number = this.startPing(nowMs);
@@ -62,7 +65,7 @@ export class LivenessMonitor {
     this.#probe = undefined;
   }
 
-  /** True if this is the answer that a probe demands. */
+  /** Returns true if this pong answers the pending probe. */
   completeProbe(number: number): boolean {
     if (this.#probe?.number !== number) return false;
     this.#probe = undefined;

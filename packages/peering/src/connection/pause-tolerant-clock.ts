@@ -1,26 +1,26 @@
+/**
+ * A clock for timeouts that advances by at most four tick periods at a time. After our own event
+ * loop stalls, the peers' messages are still unread, so the stall must not count as their silence.
+ */
 import type { Clock } from '@rsl/core';
 
+/** The period of the timer that checks all timeouts. */
 export const tickMs = 25;
 const stepMsMax = 4 * tickMs;
 
-/**
- * Milliseconds during which this process could have heard somebody. It counts what passes between
- * two ticks, but never more than a few ticks at once: when our own loop stood still, what peers
- * sent meanwhile is still unread, and nobody may be declared dead for it.
- */
 export class PauseTolerantClock {
   readonly #clock: Clock;
-  #atMs: number;
+  #lastTickMs: number;
   nowMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#atMs = clock.nowMs();
+    this.#lastTickMs = clock.nowMs();
   }
 
   tick(): void {
-    const atMs = this.#clock.nowMs();
-    this.nowMs += Math.min(atMs - this.#atMs, stepMsMax);
-    this.#atMs = atMs;
+    const realMs = this.#clock.nowMs();
+    this.nowMs += Math.min(realMs - this.#lastTickMs, stepMsMax);
+    this.#lastTickMs = realMs;
   }
 }

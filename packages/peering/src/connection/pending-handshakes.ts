@@ -1,69 +1,66 @@
+/** Holds inbound connections until their hello arrives, then passes them to a handler. */
 import { FrameError } from '@rsl/core';
-import { Connection } from './connection.ts';
-import type { ConnectionOwner } from './connection-owner.ts';
+import { Connection, type ConnectionOwner } from './connection.ts';
 import type { ListenerContext } from './context.ts';
 import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** Where whoever has dialed us waits until it has said hello, and is handed on to the greeter. */
-export class PendingHandshakes<Hello> implements ConnectionOwner<Connection<Hello>, Hello> {
-  readonly #around: ListenerContext;
-  readonly #greeter: HandshakeHandler<Hello>;
-  /** Connections without a hello, and until when they may have none. */
-  readonly #silent = new Map<Connection<Hello>, number>();
+/** Closes a connection that sends no hello within `handshakeTimeoutMs`. */
+export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
+  readonly #context: ListenerContext;
+  readonly #handler: HandshakeHandler<Hello>;
+  /** The handshake deadline of each pending connection. */
+  readonly #deadlines = new Map<Connection<Hello>, number>();
 
-  constructor(around: ListenerContext, greeter: HandshakeHandler<Hello>) {
-    this.#around = around;
-    this.#greeter = greeter;
+  constructor(context: ListenerContext, handler: HandshakeHandler<Hello>) {
+    this.#context = context;
+    this.#handler = handler;
   }
 
-  /** A connection for it, or undefined if nobody is let in: then it is closed already. */
-  admit(wire: SocketLike, remote: string): Connection<Hello> | undefined {
-    const { settings, counters, time, log } = this.#around;
+  /** Wraps an accepted socket. If the handler refuses it, destroys it and returns undefined. */
+  admit(socket: SocketLike, remote: string): Connection<Hello> | undefined {
+    const { settings, counters, time, log } = this.#context;
     counters.increment('accepts');
-    const full = this.#greeter.refusalReason(this.#silent.size);
-    if (full !== undefined) {
-      counters.increment(`refused.${full}`);
-      const { remoteAddress: host = 'unknown' } = wire;
-      log.rateLimited('warn', full, { remote: host }, `refused a connection: ${full}`);
-      wire.destroy();
+    const reason = this.#handler.refusalReason(this.#deadlines.size);
+    if (reason !== undefined) {
+      counters.increment(`refused.${reason}`);
+      const { remoteAddress: host = 'unknown' } = socket;
+      log.rateLimited('warn', reason, { remote: host }, `refused a connection: ${reason}`);
+      socket.destroy();
       return undefined;
     }
-    const connection = new Connection<Hello>(wire, remote, this.#greeter, this.#around, this);
-    this.#silent.set(connection, time.nowMs + settings.handshakeTimeoutMs);
+    const connection = new Connection<Hello>(socket, remote, this.#handler, this.#context, this);
+    this.#deadlines.set(connection, time.nowMs + settings.handshakeTimeoutMs);
     return connection;
   }
 
   tick(): void {
-    const { nowMs } = this.#around.time;
-    for (const [connection, deadlineMs] of this.#silent) {
+    const { nowMs } = this.#context.time;
+    for (const [connection, deadlineMs] of this.#deadlines) {
       if (nowMs < deadlineMs) continue;
-      this.#silent.delete(connection);
-      this.#around.counters.increment('handshakesTimedOut');
+      this.#deadlines.delete(connection);
+      this.#context.counters.increment('handshakesTimedOut');
       connection.close();
     }
   }
 
-  /** Ends all that are still in it. */
   close(): void {
-    for (const connection of this.#silent.keys()) connection.close();
-    this.#silent.clear();
+    for (const connection of this.#deadlines.keys()) connection.close();
+    this.#deadlines.clear();
   }
 
-  // What a connection says to its owner.
-
   onHandshake(connection: Connection<Hello>, hello: Hello): void {
-    this.#silent.delete(connection);
-    this.#greeter.onHandshake(connection, hello);
+    this.#deadlines.delete(connection);
+    this.#handler.onHandshake(connection, hello);
   }
 
   onFrame(): void {
-    throw new FrameError('handshake: a frame before it');
+    throw new FrameError('frame received before the handshake');
   }
 
   onAlive(): void {}
 
   onClose(connection: Connection<Hello>): void {
-    this.#silent.delete(connection);
+    this.#deadlines.delete(connection);
   }
 }

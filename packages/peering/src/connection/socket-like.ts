@@ -1,27 +1,28 @@
 /**
- * Bytes both ways, whole and in order while it stands: what a connection needs of a socket, and no
- * more. A `net.Socket` is one. Whoever opened it hands what it reads to `Connection.received`.
+ * The subset of `net.Socket` that a connection needs: a reliable, ordered byte stream. The code
+ * that opens the socket passes incoming bytes to `Connection.receive`.
  */
+
 export interface SocketLike {
-  /** Without the port; undefined once it is closed. */
+  /** The host, without the port. May be undefined after the socket closes. */
   readonly remoteAddress?: string | undefined;
-  /** Bytes that were written and that nobody below has taken yet. */
+  /** Bytes written but not yet accepted by the kernel or device. */
   readonly writableLength: number;
-  /** The bytes are not written to until `taken` is called. */
-  write(bytes: Uint8Array, taken?: () => void): unknown;
-  /** What is written until `uncork` leaves together. */
+  /** The caller must not modify `bytes` until `callback` is called. */
+  write(bytes: Uint8Array, callback?: () => void): unknown;
+  /** Batches writes until `uncork`. */
   cork(): void;
   uncork(): void;
-  /** Reads no more; what has been read by then may still come. */
+  /** Stops reading. Bytes already read may still be delivered. */
   pause(): unknown;
   resume(): unknown;
-  /** Sends what was written, then says that nothing follows. */
+  /** Flushes pending writes, then closes the sending side. */
   end(): unknown;
-  /** Ends it at once; `close` follows. */
+  /** Closes immediately. A `close` event follows. */
   destroy(): unknown;
-  on(event: 'error', hear: (error: Error) => void): unknown;
-  /** The other side sends no more. */
-  on(event: 'end', hear: () => void): unknown;
-  /** The last event, once. */
-  once(event: 'close', hear: () => void): unknown;
+  on(event: 'error', listener: (error: Error) => void): unknown;
+  /** The peer has closed its sending side. */
+  on(event: 'end', listener: () => void): unknown;
+  /** Always the last event, and emitted exactly once. */
+  once(event: 'close', listener: () => void): unknown;
 }

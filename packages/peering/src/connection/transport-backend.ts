@@ -1,38 +1,38 @@
-import type { Connection, ConnectionProtocol } from './connection.ts';
-import type { ConnectionOwner } from './connection-owner.ts';
+/** The interfaces that a network (TCP or RDMA) implements to carry links. */
+import type { Connection, ConnectionOwner, ConnectionProtocol } from './connection.ts';
 import type { HostPort } from '../address.ts';
 import type { Handshake } from './handshake.ts';
 import type { ConnectionContext, TransportContext } from './context.ts';
 
-/** Whoever is told of connections that have said hello. */
+/** Takes over inbound connections once their hello has arrived. */
 export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
-  /** Why nobody is let in now; undefined if somebody is. `strangers` have not said hello. */
-  refusalReason(strangers: number): string | undefined;
+  /** Why to refuse a new connection, if at all. `pendingCount` others have yet to send a hello. */
+  refusalReason(pendingCount: number): string | undefined;
   onHandshake(connection: Connection<Hello>, hello: Hello): void;
 }
 
-/** Takes wires in that others dialed, waits for each one's hello, and hands it to its greeter. */
+/** Accepts connections and passes each to a `HandshakeHandler`. */
 export interface PeerListener {
-  /** Resolves with the address once it listens. RSL_LISTEN_FAILED. */
+  /** Resolves with the bound address, or rejects with RSL_LISTEN_FAILED. */
   listen(address: HostPort): Promise<HostPort>;
   tick(): void;
-  /** Takes no more; those that were handed on are not its business. */
+  /** Stops accepting. Connections already passed to the handler stay open. */
   close(): Promise<void>;
 }
 
-/** What moves bytes between two processes. */
+/** Opens the connections between two processes. */
 export interface TransportBackend {
-  /** Its key in the addresses of a member: `tcp`, `rdma`. */
+  /** The key in a member's `addresses`: `tcp` or `rdma`. */
   readonly name: string;
-  /** What it counts itself, by name. */
+  /** Counters specific to this backend. */
   counters?(): Readonly<Record<string, number>>;
-  createListener(around: TransportContext, greeter: HandshakeHandler<Handshake>): PeerListener;
-  /** Connects; `connected` is where to say hello. */
+  createListener(context: TransportContext, handler: HandshakeHandler<Handshake>): PeerListener;
+  /** Opens a connection. The caller sends its hello from `onConnect`. */
   dial(
     address: HostPort,
-    speech: ConnectionProtocol<Handshake>,
-    around: ConnectionContext,
-    owner: ConnectionOwner<Connection>,
-    connected: (connection: Connection) => void,
+    protocol: ConnectionProtocol<Handshake>,
+    context: ConnectionContext,
+    owner: ConnectionOwner,
+    onConnect: (connection: Connection) => void,
   ): Connection;
 }

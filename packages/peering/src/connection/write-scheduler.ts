@@ -1,157 +1,155 @@
+/** Per-channel send queues, and the scheduler that merges them into a connection's writes. */
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
 import { firstSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
-/** One write takes no more than this, or one frame: then room is noticed before all is sent. */
+/** A soft limit on one write, so that senders see a drain before the whole backlog is sent. */
 export const writeBytesMax = 1024 * 1024;
-/** What one channel may put into a write before it is another's turn; or one frame. */
+/** A soft limit on one channel's share per round. A larger frame is still sent whole. */
 export const channelQuantumBytes = 64 * 1024;
 
-/** What goes out in one write. */
 export interface WriteBatch {
   readonly chunks: readonly Chunk[];
   readonly bytes: number;
 }
 
-/** Bounds of what waits. */
 export interface WriteLimits {
-  /** The largest frame that both sides take. */
+  /** The largest frame that both sides accept. */
   frameBytesMax: number;
-  /** Of each channel. */
+  /** Applies to each channel separately. */
   readonly sendQueueBytesMax: number;
 }
 
-/** The frames of one channel that the kernel has not taken, in order. */
+/** One channel's frames that the kernel has not accepted yet. */
 export class SendQueue {
   readonly channel: number;
-  readonly #out: WriteScheduler;
-  readonly #room: () => void;
-  readonly #pieces: ChunkQueue;
-  /** Of frames, with their envelopes: not in the write under way, and in it. */
-  #waiting = 0;
-  #leaving = 0;
-  /** For so many bytes there has to be room before `room` is said; 0 if nobody waits for it. */
-  #owedBytes = 0;
+  readonly #scheduler: WriteScheduler;
+  readonly #onDrain: () => void;
+  readonly #chunks: ChunkQueue;
+  /** Frame bytes, including envelopes, that are still in this queue. */
+  #waitingBytes = 0;
+  /** Frame bytes moved into the current or next write. */
+  #writingBytes = 0;
+  /** The free space required before `onDrain` is called, or 0 if no send was rejected. */
+  #neededBytes = 0;
 
-  constructor(channel: number, out: WriteScheduler, slabs: SlabPool, room: () => void) {
+  constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
     this.channel = channel;
-    this.#out = out;
-    this.#room = room;
-    this.#pieces = new ChunkQueue(slabs, firstSlabBytes);
+    this.#scheduler = scheduler;
+    this.#onDrain = onDrain;
+    this.#chunks = new ChunkQueue(slabs, firstSlabBytes);
   }
 
   get queuedBytes(): number {
-    return this.#waiting + this.#leaving;
+    return this.#waitingBytes + this.#writingBytes;
   }
 
-  /** Nothing of it lies outside the write under way. */
+  /** Ignores frames already moved into a write. */
   get isEmpty(): boolean {
-    return this.#pieces.bytes === 0;
+    return this.#chunks.bytes === 0;
   }
 
-  /** Queues one frame; false if there is no room, it is too large, or the connection is over. */
+  /** Returns false if the queue is full, the frame is too large, or the connection is closed. */
   send(parts: readonly Uint8Array[]): boolean {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
-    requires(() => bytes > 0, 'peering-14 no frame is empty');
-    const out = this.#out;
-    const { frameBytesMax, sendQueueBytesMax } = out.limits;
-    const whole = bytes + envelopeBytes;
-    const fits = bytes <= frameBytesMax && whole <= sendQueueBytesMax - this.queuedBytes;
-    if (out.isClosed || bytes === 0 || !fits) {
-      this.#owedBytes = Math.max(this.#owedBytes, Math.min(whole, sendQueueBytesMax));
-      out.markNeedsDrain(this);
+    requires(() => bytes > 0, 'peering-14 a frame is not empty');
+    const scheduler = this.#scheduler;
+    const { frameBytesMax, sendQueueBytesMax } = scheduler.limits;
+    const totalBytes = bytes + envelopeBytes;
+    const fits = bytes <= frameBytesMax && totalBytes <= sendQueueBytesMax - this.queuedBytes;
+    if (scheduler.isClosed || bytes === 0 || !fits) {
+      this.#neededBytes = Math.max(this.#neededBytes, Math.min(totalBytes, sendQueueBytesMax));
+      scheduler.markNeedsDrain(this);
       return false;
     }
-    if (out.isWriting || !this.isEmpty) {
-      if (this.isEmpty) out.markWaiting(this);
-      this.#pieces.pushFrame(this.channel, parts, bytes);
-      this.#waiting += whole;
-      out.waitingBytes += whole;
+    if (scheduler.isWriting || !this.isEmpty) {
+      if (this.isEmpty) scheduler.markWaiting(this);
+      this.#chunks.pushFrame(this.channel, parts, bytes);
+      this.#waitingBytes += totalBytes;
+      scheduler.waitingBytes += totalBytes;
     } else {
-      out.nextWrite.pushFrame(this.channel, parts, bytes);
-      if (this.#leaving === 0) out.markInWrite(this);
-      this.#leaving += whole;
+      scheduler.nextWrite.pushFrame(this.channel, parts, bytes);
+      if (this.#writingBytes === 0) scheduler.markInWrite(this);
+      this.#writingBytes += totalBytes;
     }
-    out.counters.framesOut += 1;
-    out.scheduleFlush();
+    scheduler.counters.framesOut += 1;
+    scheduler.scheduleFlush();
     return true;
   }
 
-  /** What is said about the channel behind its frames. */
+  /** Queues a control message after this channel's frames. */
   sendControl(type: ControlType): void {
-    if (this.#out.isClosed) return;
-    this.#pieces.pushControl(envelopeTypes[type], this.channel, new Uint8Array(0));
-    this.#out.markWaiting(this);
-    this.#out.scheduleFlush();
+    if (this.#scheduler.isClosed) return;
+    this.#chunks.pushControl(envelopeTypes[type], this.channel, new Uint8Array(0));
+    this.#scheduler.markWaiting(this);
+    this.#scheduler.scheduleFlush();
   }
 
-  /** Forgets what no write has begun with. */
+  /** Discards frames not yet moved into a write. */
   discardPending(): void {
-    this.#pieces.clear();
-    this.#out.waitingBytes -= this.#waiting;
-    this.#waiting = this.#owedBytes = 0;
+    this.#chunks.clear();
+    this.#scheduler.waitingBytes -= this.#waitingBytes;
+    this.#waitingBytes = this.#neededBytes = 0;
   }
 
-  /** Its turn: whole frames of it join the next write. */
-  moveTo(front: ChunkQueue): void {
-    const pieces = this.#pieces.takeFrames(channelQuantumBytes);
-    let counted = 0;
-    for (const piece of pieces) counted += piece.frameBytes;
-    if (this.#leaving === 0 && counted > 0) this.#out.markInWrite(this);
-    this.#waiting -= counted;
-    this.#leaving += counted;
-    this.#out.waitingBytes -= counted;
-    invariant(() => this.#waiting >= 0, 'peering-11 what leaves has waited');
-    front.pushChunks(pieces);
+  /** Moves one quantum of whole frames into the next write. */
+  moveTo(nextWrite: ChunkQueue): void {
+    const chunks = this.#chunks.takeFrames(channelQuantumBytes);
+    let movedBytes = 0;
+    for (const chunk of chunks) movedBytes += chunk.frameBytes;
+    if (this.#writingBytes === 0 && movedBytes > 0) this.#scheduler.markInWrite(this);
+    this.#waitingBytes -= movedBytes;
+    this.#writingBytes += movedBytes;
+    this.#scheduler.waitingBytes -= movedBytes;
+    invariant(() => this.#waitingBytes >= 0, 'peering-11 only queued bytes are moved into a write');
+    nextWrite.pushChunks(chunks);
   }
 
-  /** The write under way has ended. */
   completeWrite(): void {
-    this.#leaving = 0;
+    this.#writingBytes = 0;
   }
 
   clear(): void {
     this.discardPending();
-    this.#leaving = 0;
+    this.#writingBytes = 0;
   }
 
-  /** True once nobody waits for room any more; says so to whoever did. */
+  /** Calls `onDrain` if it is due. Returns false if a sender must keep waiting. */
   tryEmitDrain(): boolean {
-    if (this.#owedBytes === 0) return true;
-    // Half of it, so that drains are few; and what was refused fits, or they would be in vain.
-    const { sendQueueBytesMax } = this.#out.limits;
+    if (this.#neededBytes === 0) return true;
+    // Wait until the queue is half empty, to keep drains rare, and the rejected frame fits.
+    const { sendQueueBytesMax } = this.#scheduler.limits;
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
-    if (queuedBytes + this.#owedBytes > sendQueueBytesMax) return false;
-    this.#owedBytes = 0;
-    this.#room();
+    if (queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;
+    this.#neededBytes = 0;
+    this.#onDrain();
     return true;
   }
 }
 
 /**
- * What one connection has to send, for all its channels. While the kernel takes everything, frames
- * go into the next write as they come. While it does not, each channel has a queue of its own, and
- * whoever waits puts `channelQuantumBytes` into each write, one channel after the other: a frame waits for
- * the write under way and one turn of each other channel, however much another has queued.
+ * While the kernel keeps up, frames go straight into the next write. Under backpressure they wait
+ * in their channel's queue, and the queues are served round-robin. A frame therefore waits for the
+ * write in progress and one quantum per other channel, however large those channels' backlogs are.
  */
 export class WriteScheduler {
   readonly limits: WriteLimits;
   readonly counters: Counters;
   readonly scheduleFlush: () => void;
-  /** The next write, as far as it is put together. */
+  /** The write being assembled. */
   readonly nextWrite: ChunkQueue;
   readonly #slabs: SlabPool;
-  /** What comes before all frames while a write is under way. */
+  /** Control messages sent during a write. They go ahead of the queued frames. */
   readonly #control: ChunkQueue;
-  /** Channels with frames that wait, in the order of their turns. */
+  /** Queues that hold data, in round-robin order. */
   readonly #waiting = new Set<SendQueue>();
-  /** Channels with frames in the next write, or in the one under way. */
-  #contributing: SendQueue[] = [];
-  readonly #owing = new Set<SendQueue>();
-  /** Of frames that wait in the channels' queues. */
+  /** Queues with frames in the current or next write. */
+  #inWrite: SendQueue[] = [];
+  readonly #needDrain = new Set<SendQueue>();
+  /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
   isWriting = false;
   isClosed = false;
@@ -159,21 +157,20 @@ export class WriteScheduler {
   constructor(
     limits: WriteLimits,
     { slabs, counters }: { readonly slabs: SlabPool; readonly counters: Counters },
-    wake: () => void,
+    scheduleFlush: () => void,
   ) {
     this.limits = limits;
     this.counters = counters;
-    this.scheduleFlush = wake;
+    this.scheduleFlush = scheduleFlush;
     this.#slabs = slabs;
     this.nextWrite = new ChunkQueue(slabs);
     this.#control = new ChunkQueue(slabs, firstSlabBytes);
   }
 
-  createQueue(channel: number, room: () => void): SendQueue {
-    return new SendQueue(channel, this, this.#slabs, room);
+  createQueue(channel: number, onDrain: () => void): SendQueue {
+    return new SendQueue(channel, this, this.#slabs, onDrain);
   }
 
-  /** Something waits that no write has begun with. */
   get hasPending(): boolean {
     return this.nextWrite.bytes > 0 || this.#control.bytes > 0 || this.#waiting.size > 0;
   }
@@ -182,7 +179,7 @@ export class WriteScheduler {
     return this.#control.bytes;
   }
 
-  /** What is said about channels that have no frames yet: in order, and before all frames. */
+  /** Sends a control message ahead of queued frames, for a channel that has no frames yet. */
   sendControl(type: ControlType, channel: number, body: Uint8Array): void {
     if (this.isClosed) return;
     const queue = this.isWriting ? this.#control : this.nextWrite;
@@ -195,22 +192,22 @@ export class WriteScheduler {
   }
 
   markInWrite(queue: SendQueue): void {
-    this.#contributing.push(queue);
+    this.#inWrite.push(queue);
   }
 
   markNeedsDrain(queue: SendQueue): void {
-    this.#owing.add(queue);
+    this.#needDrain.add(queue);
     this.scheduleFlush();
   }
 
-  /** The next write, or undefined if nothing waits. `written` must be called when it is done. */
+  /** Returns the next batch, if any. The caller must then call `completeWrite`. */
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
-    requires(() => !this.isWriting, 'peering-15 one write at a time');
+    requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
     if (pong !== undefined) nextWrite.pushPing('pong', pong);
     if (ping !== undefined) nextWrite.pushPing('ping', ping);
     if (this.#control.bytes > 0) nextWrite.pushChunks(this.#control.takeAll());
-    // A queue that is added again goes behind all others: whoever had a turn waits for the next.
+    // Deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waiting) {
       if (nextWrite.bytes >= writeBytesMax) break;
       this.#waiting.delete(queue);
@@ -223,33 +220,31 @@ export class WriteScheduler {
     return { chunks: nextWrite.takeAll(), bytes };
   }
 
-  /** The kernel has taken the batch: its slabs may be used again. */
+  /** Called once the kernel has accepted the batch, so its slabs can be reused. */
   completeWrite(batch: WriteBatch): void {
     this.isWriting = false;
-    const left = this.#contributing;
-    this.#contributing = [];
-    for (const queue of left) queue.completeWrite();
+    const queues = this.#inWrite;
+    this.#inWrite = [];
+    for (const queue of queues) queue.completeWrite();
     for (const { slab } of batch.chunks) if (slab !== undefined) this.#slabs.release(slab);
   }
 
-  /** Tells whoever waits for room and has some. */
   emitDrains(): void {
-    if (this.#owing.size === 0) return;
-    const owing = [...this.#owing];
-    for (const queue of owing) {
-      // Before it is told: it may send at once, and be refused again.
-      this.#owing.delete(queue);
-      if (!queue.tryEmitDrain()) this.#owing.add(queue);
+    if (this.#needDrain.size === 0) return;
+    const queues = [...this.#needDrain];
+    for (const queue of queues) {
+      // Delete first: the drain handler may send, be rejected, and add the queue again.
+      this.#needDrain.delete(queue);
+      if (!queue.tryEmitDrain()) this.#needDrain.add(queue);
     }
   }
 
-  /** Forgets everything, for good. */
   close(): void {
     this.isClosed = true;
-    for (const queue of [...this.#waiting, ...this.#contributing, ...this.#owing]) queue.clear();
-    this.#contributing = [];
+    for (const queue of [...this.#waiting, ...this.#inWrite, ...this.#needDrain]) queue.clear();
+    this.#inWrite = [];
     this.#waiting.clear();
-    this.#owing.clear();
+    this.#needDrain.clear();
     this.nextWrite.clear();
     this.#control.clear();
   }

@@ -1,3 +1,4 @@
+/** Validates hellos, welcomes and joins, and counts and logs refusals. */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
 import type { TransportBackend } from '../connection/transport-backend.ts';
@@ -6,7 +7,6 @@ import {
   encodeHandshake,
   flagsMustUnderstand,
   type Handshake,
-  type HandshakeKind,
   type RefusalReason,
   refusalReasons,
   protocolVersion,
@@ -14,21 +14,19 @@ import {
 import type { JoinIdentity, JoinRequest } from './join-codec.ts';
 import type { TransportContext } from '../connection/context.ts';
 
-/** What every link of a transport needs. */
 export interface LinkDeps {
   readonly backend: TransportBackend;
   readonly context: TransportContext;
   readonly limits: Limits;
 }
 
-/** What this process says of itself. */
 export function createHandshake(
   { processId }: TransportContext,
   { frameBytesMax }: Limits,
-  about: { kind: HandshakeKind; lane: Lane; link: number },
+  fields: Pick<Handshake, 'kind' | 'lane' | 'link'>,
 ): Handshake {
   return {
-    ...about,
+    ...fields,
     versionMin: protocolVersion,
     versionMax: protocolVersion,
     flags: 0,
@@ -38,19 +36,19 @@ export function createHandshake(
   };
 }
 
-/** Why a hello cannot be for this process, whoever is connected already; undefined if it can. */
-export function checkHello(hello: Handshake, process: string): RefusalReason | undefined {
+/** Returns the reason to refuse a hello, if any, without considering existing links. */
+export function checkHello(hello: Handshake, ownProcessId: string): RefusalReason | undefined {
   if (hello.versionMin > protocolVersion || hello.versionMax < protocolVersion) return 'version';
   if ((hello.flags & flagsMustUnderstand) !== 0) return 'flags';
-  return hello.processId === process ? 'own-process' : undefined;
+  return hello.processId === ownProcessId ? 'own-process' : undefined;
 }
 
-/** Why a welcome is not the answer to our hello; undefined if it is. */
+/** Returns the reason that `welcome` is not a valid reply to our hello, if any. */
 export function checkWelcome(
   welcome: Handshake,
   hello: { readonly lane: Lane; readonly number: number },
 ): string | undefined {
-  if (welcome.kind !== 'welcome') return 'it answered a hello with a hello';
+  if (welcome.kind !== 'welcome') return 'unexpected-hello';
   if (welcome.versionMin !== protocolVersion || welcome.versionMax !== protocolVersion) {
     return 'version';
   }
@@ -59,16 +57,16 @@ export function checkWelcome(
   return undefined;
 }
 
-/** Why a join cannot be for this replica, whoever has joined already; undefined if it can. */
+/** Returns the reason to refuse a join, if any, without considering existing channels. */
 export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReason | undefined {
   if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return 'wrong-id';
   return join.id === local.id ? 'own-id' : undefined;
 }
 
-/** What happens when two dial or join at once; nobody has to do anything about it. */
-const harmless: ReadonlySet<string> = new Set<RefusalReason>(['connected', 'busy']);
+/** These occur normally when both sides dial or join at once, so they are logged at debug level. */
+const benignReasons: ReadonlySet<string> = new Set<RefusalReason>(['connected', 'busy']);
 
-/** Says no to a connection, says why, and closes once the answer has left. */
+/** Sends a refusal and closes the connection. */
 export function refuseConnection(
   connection: Connection,
   { lane, link }: Handshake,
@@ -77,50 +75,48 @@ export function refuseConnection(
 ): void {
   context.counters.increment(`refused.${reason}`);
   const { remote } = connection;
-  const error = new PeerRefusedError(
-    `refused ${remote}: ${reason}, ${refusalReasons[reason].description}`,
-  );
+  const { description } = refusalReasons[reason];
+  const error = new PeerRefusedError(`refused ${remote}: ${reason} (${description})`);
   const fields = { code: error.code, remote, reason };
-  if (harmless.has(reason)) context.log.debug(fields, error.message);
+  if (benignReasons.has(reason)) context.log.debug(fields, error.message);
   else context.log.rateLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
-  const answer = createHandshake(context, limits, { kind: 'refusal', lane, link });
-  connection.closeGracefully(encodeHandshake({ ...answer, reason: refusalReasons[reason].code }));
+  const reply = createHandshake(context, limits, { kind: 'refusal', lane, link });
+  connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
 
-/** A join was refused by us: counts it and logs it. */
+/** Counts and logs a join that we refused. */
 export function reportJoinRefused(
   { group, id, store }: JoinRequest,
   remote: string,
   reason: RefusalReason,
-  around: TransportContext,
+  context: TransportContext,
 ): void {
-  around.counters.increment(`refused.${reason}`);
-  const subject = `${group} ${id} ${reason}`;
-  // Whoever joins in vain again and again costs no more than the answer.
-  if (around.log.shouldSuppress(subject)) return;
-  const error = new PeerRefusedError(
-    `refused replica ${id} of group '${group}' at ${remote}: ${reason}, ` +
-      refusalReasons[reason].description,
-  );
+  context.counters.increment(`refused.${reason}`);
+  const key = `${group} ${id} ${reason}`;
+  // Return early so that a flood of bad joins does not build an error for each.
+  if (context.log.shouldSuppress(key)) return;
+  const { description } = refusalReasons[reason];
+  const peer = `replica ${id} of group '${group}' at ${remote}`;
+  const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})`);
   const fields = { code: error.code, group, peer: id, store, remote, reason };
-  if (harmless.has(reason)) around.log.debug(fields, error.message);
-  else around.log.rateLimited('warn', subject, fields, error.message);
+  if (benignReasons.has(reason)) context.log.debug(fields, error.message);
+  else context.log.rateLimited('warn', key, fields, error.message);
 }
 
-/** Our own hello, or the join of a group, was refused or not answered as asked. */
+/** Counts and logs a refusal of, or an invalid reply to, our hello or (with `join`) our join. */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,
-  around: TransportContext,
-  of?: { readonly group: string; readonly peer: number },
+  context: TransportContext,
+  join?: { readonly group: string; readonly peer: number },
 ): void {
-  around.counters.increment(`refusedBy.${reason}`);
-  const who = of === undefined ? remote : `replica ${of.peer} of group '${of.group}' at ${remote}`;
-  const error = new PeerRefusedError(`${who} refused: ${reason}`);
-  const fields = { code: error.code, ...of, remote, reason };
-  if (harmless.has(reason)) around.log.debug(fields, error.message);
-  else around.log.rateLimited('warn', `${who} ${reason}`, fields, error.message);
+  context.counters.increment(`refusedBy.${reason}`);
+  const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
+  const error = new PeerRefusedError(`refused by ${source}: ${reason}`);
+  const fields = { code: error.code, ...join, remote, reason };
+  if (benignReasons.has(reason)) context.log.debug(fields, error.message);
+  else context.log.rateLimited('warn', `${source} ${reason}`, fields, error.message);
 }
 
-/** Without the port, which every connection of a stranger has anew. */
+/** Strips the port, which differs for every inbound connection. */
 const hostOf = (remote: string): string => remote.slice(0, remote.lastIndexOf(':'));

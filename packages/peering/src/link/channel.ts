@@ -1,3 +1,4 @@
+/** A channel carries one group's frames over both lanes of a link. */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import type { Connection } from '../connection/connection.ts';
@@ -5,67 +6,64 @@ import type { RefusalReason } from '../connection/handshake.ts';
 import type { JoinIdentity } from './join-codec.ts';
 import type { SendQueue } from '../connection/write-scheduler.ts';
 
-/** What owners of channels ask of a link. */
+/** The part of a link that channels and their owners use. */
 export interface ChannelLink {
   readonly votes: Connection;
-  /** Once it is up. */
+  /** Valid only once the link is up. */
   readonly bulkLane: Connection;
   readonly isUp: boolean;
-  /** Asks for a replica of a group at the other end; undefined if the link has ended. */
-  join(local: LocalIdentity, asked: ReplicaId, owner: ChannelOwner): Channel | undefined;
-  /** Says yes. The channel is up once the other side has heard it. */
-  accept(offer: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
-  refuse(offer: IncomingJoin, reason: RefusalReason): void;
-  /** The offer waits; its owner hears if it is withdrawn. */
-  defer(offer: IncomingJoin, owner: ChannelOwner): void;
-  /** The channel is over. */
+  /** Requests a channel to replica `targetId`. Returns undefined if the link has closed. */
+  join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined;
+  /** Accepts a join. The channel comes up when the peer confirms it. */
+  accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
+  refuse(join: IncomingJoin, reason: RefusalReason): void;
+  /** Postpones the decision. `owner` is notified if the join is withdrawn in the meantime. */
+  defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
-  /** Asks for a sign of life: `alive` is called, or the link ends. */
+  /** Checks that the peer is alive: either `onAlive` is called or the link closes. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;
 }
 
-/** Whoever wants to know whether a link lives. */
 export interface ProbeOwner {
   onAlive(link: ChannelLink): void;
 }
 
-/** One group's frames on a link, both lanes. */
 export class Channel {
   readonly link: ChannelLink;
   readonly number: number;
   readonly group: string;
-  /** We have joined, and the other side has answered. */
+  /** We sent the join, as opposed to accepting it. */
   readonly isOutbound: boolean;
   readonly owner: ChannelOwner;
-  /** Until when the other side has to answer our join, or our answer to its. */
+  /** The deadline for the peer to answer our join, or to confirm our acceptance of its join. */
   readonly deadlineMs: number;
   readonly #votes: SendQueue;
   readonly #bulk: SendQueue;
-  /** Who is at the other end; undefined while our join has no answer. */
+  /** Undefined until our join is answered. */
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
   #upSinceMs: number | undefined;
 
   constructor(
     link: ChannelLink,
-    about: { readonly number: number; readonly group: string; readonly peer?: JoinIdentity },
+    identity: { readonly number: number; readonly group: string; readonly peer?: JoinIdentity },
     owner: ChannelOwner,
     deadlineMs: number,
   ) {
     this.link = link;
-    this.number = about.number;
-    this.group = about.group;
-    this.isOutbound = about.peer === undefined;
+    this.number = identity.number;
+    this.group = identity.group;
+    this.isOutbound = identity.peer === undefined;
     this.owner = owner;
     this.deadlineMs = deadlineMs;
-    this.#peer = about.peer;
+    this.#peer = identity.peer;
     this.#phase = this.isOutbound ? 'joining' : 'accepted';
-    const room = (): void => {
+    const onDrain = (): void => {
       if (this.#phase === 'up') owner.onDrain();
     };
-    this.#votes = link.votes.createQueue(this.number, room);
-    this.#bulk = link.bulkLane.createQueue(this.number, room);
+    this.#votes = link.votes.createQueue(this.number, onDrain);
+    this.#bulk = link.bulkLane.createQueue(this.number, onDrain);
   }
 
   get peer(): JoinIdentity | undefined {
@@ -76,17 +74,15 @@ export class Channel {
     return this.#phase;
   }
 
-  /** Whether somebody is the one at the other end. */
   isConnectedTo({ id, store, instance }: JoinIdentity): boolean {
     const peer = this.#peer;
     return peer?.id === id && peer.store === store && peer.instance === instance;
   }
 
-  /** Frames may go. */
   markUp(nowMs: number, peer: JoinIdentity): void {
     requires(
       () => this.#phase === 'joining' || this.#phase === 'accepted',
-      'peering-4 a channel is up once',
+      'peering-4 a channel comes up only once',
     );
     this.#peer = peer;
     this.#phase = 'up';
@@ -94,7 +90,7 @@ export class Channel {
     if (this.isOutbound) this.link.votes.sendControl('opened', this.number, new Uint8Array(0));
   }
 
-  /** It has been up, and may be over. */
+  /** Remains true after the channel closes. */
   get wasUp(): boolean {
     return this.#upSinceMs !== undefined;
   }
@@ -111,48 +107,45 @@ export class Channel {
     return this.#votes.queuedBytes + this.#bulk.queuedBytes;
   }
 
-  /** Ends it, behind its frames on the votes lane. The owner is not told. */
+  /** Closes the channel after the frames queued on the votes lane. The owner is not notified. */
   leave(): void {
     if (this.#phase === 'closed') return;
-    // Behind its own frames, or, while it has none, behind its own join or answer.
+    // `leave` must not overtake this channel's frames or, before it is up, its `join` or `joined`.
     if (this.#phase === 'up') this.#votes.sendControl('leave');
     else this.link.votes.sendControl('leave', this.number, new Uint8Array(0));
     this.#bulk.discardPending();
     this.markClosed();
   }
 
-  /** The other side has ended it, or the link has ended. */
+  /** Closes the channel without sending `leave`. */
   markClosed(): void {
     this.#phase = 'closed';
     this.link.removeChannel(this);
   }
 }
 
-/** Whoever a channel belongs to. */
 export interface ChannelOwner extends ProbeOwner {
-  /** Our join is answered. */
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void;
-  /** Our join is refused, for a reason of this code; the channel is over. */
+  /** The peer refused our join. The channel is already closed. */
   onJoinRefused(channel: Channel, code: number): void;
-  /** The other side has our answer to its join. */
+  /** The peer confirmed a join that we accepted. */
   onChannelOpened(channel: Channel): void;
   onFrame(channel: Channel, frame: Uint8Array): void;
-  /** The other side has left; the channel is over. */
+  /** The peer sent `leave` or an invalid frame. The channel is already closed. */
   onPeerLeft(channel: Channel): void;
-  /** Its link has ended, and the channel with it. */
-  onLinkClosed(channel: Channel, why: string): void;
-  /** It was asked to, and does not wait any more. */
-  onJoinWithdrawn(offer: IncomingJoin): void;
-  /** A `send` was refused, and there is room now. */
+  onLinkClosed(channel: Channel, reason: string): void;
+  /** A deferred join was cancelled by the peer, or its link closed. */
+  onJoinWithdrawn(join: IncomingJoin): void;
+  /** The send queue has free space again after a rejected `send`. */
   onDrain(): void;
 }
 
-/** Somebody has joined, and has no answer yet. */
+/** A join that we have received but not answered. */
 export interface IncomingJoin {
   readonly link: ChannelLink;
   readonly number: number;
   readonly group: string;
   readonly peer: JoinIdentity;
-  /** Set while it waits. */
+  /** Set by `defer`. */
   owner?: ChannelOwner;
 }

@@ -1,8 +1,8 @@
+/** Dials one address on behalf of all groups that use it, and tracks the resulting link. */
 import { invariant } from '@rsl/contracts';
-import { formatAddress, type HostPort } from '../address.ts';
+import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
-import type { Connection } from '../connection/connection.ts';
-import type { ConnectionOwner } from '../connection/connection-owner.ts';
+import type { Connection, ConnectionOwner } from '../connection/connection.ts';
 import {
   encodeHandshake,
   type Handshake,
@@ -12,192 +12,187 @@ import {
 import { createHandshake, type LinkDeps, reportRefusedByPeer, checkWelcome } from './admission.ts';
 import type { Link } from './link.ts';
 
-/** A votes lane of ours that the other side has not welcomed yet. */
+/** An outbound votes lane that has not been welcomed yet. */
 interface Attempt {
   readonly number: number;
   readonly connection: Connection;
   readonly deadlineMs: number;
 }
 
-/** Somebody who wants to reach whoever is at an address. */
 export interface DialerSubscriber {
-  /** There is a link that leads there; told once for each `need`. */
+  /** Called once per `requestLink`. */
   onLinkReady(link: Link): void;
 }
 
-/** What a way needs to know of its transport, and tells it. */
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
-  /** Our hello was welcomed; gives the link that leads there from now on. */
+  /** Our hello was welcomed. Returns the link to use for this address. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
-  /** The link to a process, if one stands. */
-  linkTo(process: string): Link | undefined;
+  linkTo(processId: string): Link | undefined;
 }
 
-/**
- * The way to one address, for all groups that name it: when to dial, the attempt under way, and the
- * link that leads there. It is dialed while somebody needs it.
- */
-export class Dialer implements ConnectionOwner<Connection> {
+/** Dials only while a subscriber is waiting for a link, with backoff between attempts. */
+export class Dialer implements ConnectionOwner {
   readonly address: HostPort;
-  readonly #host: DialerOwner;
+  readonly #owner: DialerOwner;
   readonly #backoff: Backoff;
-  readonly #users = new Set<DialerSubscriber>();
-  /** Users who have no link yet. */
-  readonly #needy = new Set<DialerSubscriber>();
+  readonly #subscribers = new Set<DialerSubscriber>();
+  /** Subscribers waiting for `onLinkReady`. */
+  readonly #waiting = new Set<DialerSubscriber>();
   #attempt: Attempt | undefined;
   #link: Link | undefined;
-  #dueMs: number;
+  #nextDialMs: number;
 
-  constructor(address: HostPort, host: DialerOwner) {
+  constructor(address: HostPort, owner: DialerOwner) {
     this.address = address;
-    this.#host = host;
-    const { settings, random, time } = host.linkDeps.context;
+    this.#owner = owner;
+    const { settings, random, time } = owner.linkDeps.context;
     const { reconnectDelayMsMin, reconnectDelayMsMax } = settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, random);
-    this.#dueMs = time.nowMs;
+    this.#nextDialMs = time.nowMs;
   }
 
-  /** From now on the way is kept. */
-  retain(user: DialerSubscriber): void {
-    this.#users.add(user);
+  retain(subscriber: DialerSubscriber): void {
+    this.#subscribers.add(subscriber);
   }
 
-  release(user: DialerSubscriber): void {
-    this.#users.delete(user);
-    this.#needy.delete(user);
-    if (this.#users.size === 0) this.close();
+  release(subscriber: DialerSubscriber): void {
+    this.#subscribers.delete(subscriber);
+    this.#waiting.delete(subscriber);
+    if (this.#subscribers.size === 0) this.close();
   }
 
   get isInUse(): boolean {
-    return this.#users.size > 0;
+    return this.#subscribers.size > 0;
   }
 
-  /** Tells the user as soon as there is a link. */
-  requestLink(user: DialerSubscriber): void {
-    this.#needy.add(user);
-    if (this.#link?.isUp === true) this.#tell();
-    else this.#tryIfDue();
+  /** Calls `onLinkReady` as soon as a link is up, possibly synchronously. */
+  requestLink(subscriber: DialerSubscriber): void {
+    this.#waiting.add(subscriber);
+    if (this.#link?.isUp === true) this.#notifyWaiting();
+    else this.#dialIfDue();
   }
 
   tick(): void {
-    const endsMs = this.#attempt?.deadlineMs ?? Infinity;
-    if (this.#nowMs >= endsMs) this.#failed('no answer in time');
-    this.#tryIfDue();
+    if (this.#nowMs >= (this.#attempt?.deadlineMs ?? Infinity))
+      this.#failAttempt('handshake timed out');
+    this.#dialIfDue();
   }
 
-  /** A link has both its lanes now. */
   onLinkUp(link: Link): void {
-    if (link === this.#link) this.#tell();
+    if (link === this.#link) this.#notifyWaiting();
   }
 
-  onLinkClosed(link: Link, lasted: 'stable' | 'failed'): void {
+  onLinkClosed(link: Link, outcome: 'stable' | 'failed'): void {
     if (link !== this.#link) return;
     this.#link = undefined;
-    if (lasted === 'stable') this.#backoff.reset();
-    this.#dueMs = this.#nowMs + this.#backoff.nextDelayMs();
+    if (outcome === 'stable') this.#backoff.reset();
+    this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
   }
 
-  /** Drops its attempt. A link goes on as long as somebody uses it. */
+  /** Cancels the current attempt. An established link stays open while it has channels. */
   close(): void {
     this.#attempt?.connection.close();
     this.#attempt = undefined;
   }
 
-  // What the connection of an attempt says to its owner.
+  // ConnectionOwner, for the current attempt.
 
-  onHandshake(connection: Connection, greeting: Handshake): void {
+  onHandshake(connection: Connection, reply: Handshake): void {
     const attempt = this.#attempt;
     if (attempt?.connection !== connection) return;
-    if (greeting.kind === 'refusal') {
-      this.#refused(connection, greeting);
+    if (reply.kind === 'refusal') {
+      this.#onRefusal(connection, reply);
       return;
     }
-    const fault = checkWelcome(greeting, { lane: 'votes', number: attempt.number });
-    if (fault !== undefined) {
-      reportRefusedByPeer(connection.remote, fault, this.#host.linkDeps.context);
-      this.#failed(`it answered: ${fault}`);
+    const problem = checkWelcome(reply, { lane: 'votes', number: attempt.number });
+    if (problem !== undefined) {
+      reportRefusedByPeer(connection.remote, problem, this.#owner.linkDeps.context);
+      this.#failAttempt(`invalid handshake reply: ${problem}`);
       return;
     }
     this.#attempt = undefined;
-    this.#leadsTo(this.#host.onWelcome(connection, greeting, this.address));
+    this.#setLink(this.#owner.onWelcome(connection, reply, this.address));
   }
 
   onFrame(): void {}
 
   onAlive(): void {}
 
-  onClose(connection: Connection, why: string): void {
-    if (this.#attempt?.connection === connection) this.#failed(why);
+  onClose(connection: Connection, reason: string): void {
+    if (this.#attempt?.connection === connection) this.#failAttempt(reason);
   }
 
-  #tryIfDue(): void {
-    const { context } = this.#host.linkDeps;
-    if (this.#needy.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
-    if (this.#nowMs < this.#dueMs) return;
+  #dialIfDue(): void {
+    const { context } = this.#owner.linkDeps;
+    if (this.#waiting.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
+    if (this.#nowMs < this.#nextDialMs) return;
     const number = context.nextLinkNumber();
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
-    const connection = dialLane(this.address, 'votes', number, this.#host.linkDeps, this);
-    invariant(() => this.#attempt === undefined, 'peering-12 one attempt at a time');
+    const connection = dialLane(this.address, 'votes', number, this.#owner.linkDeps, this);
+    invariant(() => this.#attempt === undefined, 'peering-12 a dialer makes one attempt at a time');
     this.#attempt = { number, connection, deadlineMs };
     context.counters.increment('dials');
   }
 
-  #refused(connection: Connection, { reason, processId }: Handshake): void {
+  #onRefusal(connection: Connection, { reason, processId }: Handshake): void {
     const name = refusalReasonOf(reason) ?? `reason ${reason}`;
-    const { context } = this.#host.linkDeps;
+    const { context } = this.#owner.linkDeps;
     reportRefusedByPeer(connection.remote, name, context);
-    const link = name === 'connected' ? this.#host.linkTo(processId) : undefined;
+    const link = name === 'connected' ? this.#owner.linkTo(processId) : undefined;
     if (link === undefined) {
-      this.#failed(`refused: ${name}`);
+      this.#failAttempt(`refused: ${name}`);
       return;
     }
-    // Another address of that process, or it dialed us: now it is known that this way leads there.
+    // That process dialed us, or we reached it at another address. Reuse the existing link.
     this.close();
-    this.#leadsTo(link);
+    this.#setLink(link);
   }
 
-  #leadsTo(link: Link | undefined): void {
+  #setLink(link: Link | undefined): void {
     this.#link = link;
-    if (link?.isUp === true) this.#tell();
+    if (link?.isUp === true) this.#notifyWaiting();
   }
 
-  #tell(): void {
+  #notifyWaiting(): void {
     const link = this.#link;
     if (link === undefined) return;
-    const needy = [...this.#needy];
-    this.#needy.clear();
-    for (const user of needy) user.onLinkReady(link);
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const subscriber of waiting) subscriber.onLinkReady(link);
   }
 
-  #failed(why: string): void {
+  #failAttempt(reason: string): void {
     const attempt = this.#attempt;
     if (attempt === undefined) return;
     this.close();
-    this.#dueMs = this.#nowMs + this.#backoff.nextDelayMs();
-    const { log } = this.#host.linkDeps.context;
+    this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
+    const { log } = this.#owner.linkDeps.context;
     const { remote } = attempt.connection;
-    log.rateLimited('info', `${remote} dial`, { remote, why }, 'could not connect; trying again');
+    log.rateLimited(
+      'info',
+      `${remote} dial`,
+      { remote, reason },
+      'could not connect; trying again',
+    );
   }
 
   get #nowMs(): number {
-    return this.#host.linkDeps.context.time.nowMs;
+    return this.#owner.linkDeps.context.time.nowMs;
   }
 }
 
-/** Connects and says hello. A name is resolved anew each time, so that whoever has it may move. */
+/** Connects one lane and sends its hello. */
 export function dialLane(
   address: HostPort,
   lane: 'votes' | 'bulk',
   link: number,
   { backend, context, limits }: LinkDeps,
-  owner: ConnectionOwner<Connection>,
+  owner: ConnectionOwner,
 ): Connection {
   const hello = createHandshake(context, limits, { kind: 'hello', lane, link });
-  const speech = { limits, createReader: () => new HandshakeReader() };
-  return backend.dial(address, speech, context, owner, (connection) => {
+  const protocol = { limits, createReader: () => new HandshakeReader() };
+  return backend.dial(address, protocol, context, owner, (connection) => {
     connection.sendHandshake(encodeHandshake(hello));
   });
 }
-
-export const dialerKeyOf = (address: HostPort): string => formatAddress(address);

@@ -1,16 +1,16 @@
+/** Encodes and decodes the bodies of the `join`, `joined` and `refused` control messages. */
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/framing.ts';
 
-/** What a replica says of itself to another one of its group, when it joins or is joined. */
+/** The sender's identity in a `join` or `joined`. */
 export interface JoinIdentity extends PeerIdentity {
-  /** Drawn at each start of the replica. */
+  /** Chosen at random each time the replica starts. */
   readonly instance: number;
-  /** A join: the id that is asked for, 0 is any. An answer: the id of who joined. */
+  /** The intended recipient. In a `join`, 0 means any replica. */
   readonly targetId: ReplicaId;
 }
 
-/** A group's first word on a link. */
 export interface JoinRequest extends JoinIdentity {
   readonly group: string;
 }
@@ -22,33 +22,31 @@ export function isStoreId(text: string): boolean {
   return storePattern.test(text);
 }
 
-export function encodeJoin(local: LocalIdentity, asked: ReplicaId): Uint8Array {
+/** A `join` is the identity followed by the group name. */
+export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
-  requires(
-    () => group.length >= 1 && group.length <= groupBytesMax,
-    'peering-16 a group has a name',
-  );
-  return Buffer.concat([encodeJoined(local, asked), group]);
+  requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
+  return Buffer.concat([encodeJoined(local, targetId), group]);
 }
 
-/** The answer to a join that is welcome. */
-export function encodeJoined(local: LocalIdentity, asked: ReplicaId): Uint8Array {
-  requires(() => isStoreId(local.store), 'peering-17 a store has 16 digits');
+/** A `joined` is the identity alone. */
+export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
+  requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
   bytes.writeUInt16LE(local.id, 0);
-  bytes.writeUInt16LE(asked, 2);
+  bytes.writeUInt16LE(targetId, 2);
   bytes.write(local.store, 4, 'hex');
   bytes.writeDoubleLE(local.instance, 12);
   return bytes;
 }
 
-/** Throws WireViolation. Its length is in range. */
+/** Throws WireViolation. The splitter has already checked the length. */
 export function decodeJoin(body: Uint8Array): JoinRequest {
-  const introduction = decodeJoined(body);
+  const identity = decodeJoined(body);
   try {
-    return { ...introduction, group: utf8.decode(body.subarray(joinIdentityBytes)) };
+    return { ...identity, group: utf8.decode(body.subarray(joinIdentityBytes)) };
   } catch {
-    throw new WireViolation('join', 'the name of a group is no UTF-8');
+    throw new WireViolation('join', 'group name is not valid UTF-8');
   }
 }
 
@@ -56,7 +54,7 @@ export function decodeJoin(body: Uint8Array): JoinRequest {
 export function decodeJoined(body: Uint8Array): JoinIdentity {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const instance = bytes.readDoubleLE(12);
-  if (!Number.isFinite(instance)) throw new WireViolation('join', 'an instance is no number');
+  if (!Number.isFinite(instance)) throw new WireViolation('join', `invalid instance ${instance}`);
   return {
     id: bytes.readUInt16LE(0),
     targetId: bytes.readUInt16LE(2),
@@ -65,10 +63,12 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
+/** A `refused` is the reason code, u16 little-endian. */
 export function encodeRefused(code: number): Uint8Array {
   return Uint8Array.of(code, code >>> 8);
 }
 
+/** Returns the reason code. */
 export function decodeRefused(body: Uint8Array): number {
   return (body[0] ?? 0) | ((body[1] ?? 0) << 8);
 }

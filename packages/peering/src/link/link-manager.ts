@@ -1,98 +1,96 @@
-import type { HostPort } from '../address.ts';
+/** Owns a transport's dialers (one per address) and remote processes (one per process ID). */
+import { formatAddress, type HostPort } from '../address.ts';
 import type { IncomingJoin } from './channel.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { Handshake } from '../connection/handshake.ts';
 import type { LinkDeps } from './admission.ts';
 import type { Link } from './link.ts';
 import { RemoteProcess, type RemoteProcessOwner } from './remote-process.ts';
-import { Dialer, type DialerOwner, type DialerSubscriber, dialerKeyOf } from './dialer.ts';
+import { Dialer, type DialerOwner, type DialerSubscriber } from './dialer.ts';
 
-/** Whoever may have something to do as time passes. */
 export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** A link that lasted so long is no failure when it breaks. */
+/** A link or channel that stays up this long resets the reconnect backoff. */
 export const stableAfterMs = 1_000;
 
-/** All other processes that a transport has links with, and the ways to them. */
 export class LinkManager implements RemoteProcessOwner, DialerOwner {
   readonly linkDeps: LinkDeps;
-  readonly onIncomingJoin: (offer: IncomingJoin) => void;
-  readonly #neighbours = new Map<string, RemoteProcess>();
-  readonly #ways = new Map<string, Dialer>();
-  readonly #restless = new Set<Tickable>();
+  readonly onIncomingJoin: (join: IncomingJoin) => void;
+  readonly #processes = new Map<string, RemoteProcess>();
+  readonly #dialers = new Map<string, Dialer>();
+  readonly #ticking = new Set<Tickable>();
 
-  constructor(linking: LinkDeps, offered: (offer: IncomingJoin) => void) {
-    this.linkDeps = linking;
-    this.onIncomingJoin = offered;
+  constructor(linkDeps: LinkDeps, onIncomingJoin: (join: IncomingJoin) => void) {
+    this.linkDeps = linkDeps;
+    this.onIncomingJoin = onIncomingJoin;
   }
 
-  /** The way to an address, the same for all who name it alike; it is kept for its user. */
-  acquireDialer(address: HostPort, user: DialerSubscriber): Dialer {
-    const name = dialerKeyOf(address);
-    const way = this.#ways.get(name) ?? new Dialer(address, this);
-    this.#ways.set(name, way);
-    way.retain(user);
-    return way;
+  /** Returns the shared dialer for an address. The subscriber must `release` it. */
+  acquireDialer(address: HostPort, subscriber: DialerSubscriber): Dialer {
+    const key = formatAddress(address);
+    const dialer = this.#dialers.get(key) ?? new Dialer(address, this);
+    this.#dialers.set(key, dialer);
+    dialer.retain(subscriber);
+    return dialer;
   }
 
-  /** A process has dialed us, and may. */
+  /** Takes over an inbound connection whose hello has been validated. */
   onHello(connection: Connection, hello: Handshake): void {
-    this.#neighbour(hello.processId).onHello(connection, hello);
+    this.#processOf(hello.processId).onHello(connection, hello);
   }
 
-  /** Ticks it from now on, until it has nothing more to do. */
-  scheduleTicks(ticked: Tickable): void {
-    this.#restless.add(ticked);
+  /** Ticks `target` until it reports that it is idle. */
+  scheduleTicks(target: Tickable): void {
+    this.#ticking.add(target);
   }
 
   tick(): void {
-    for (const [name, way] of this.#ways) {
-      if (way.isInUse) way.tick();
-      else this.#ways.delete(name);
+    for (const [key, dialer] of this.#dialers) {
+      if (dialer.isInUse) dialer.tick();
+      else this.#dialers.delete(key);
     }
-    for (const [process, neighbour] of this.#neighbours) {
-      neighbour.tick();
-      if (neighbour.isUnused) this.#neighbours.delete(process);
+    for (const [processId, remote] of this.#processes) {
+      remote.tick();
+      if (remote.isUnused) this.#processes.delete(processId);
     }
-    for (const ticked of this.#restless)
-      if (ticked.tick() === 'idle') this.#restless.delete(ticked);
+    for (const target of this.#ticking) if (target.tick() === 'idle') this.#ticking.delete(target);
   }
 
-  /** Sends what is queued, then closes every link. */
+  /** Closes every link after sending its queued data. */
   close(): void {
-    for (const way of this.#ways.values()) way.close();
-    for (const neighbour of this.#neighbours.values()) neighbour.close();
-    this.#ways.clear();
-    this.#neighbours.clear();
+    for (const dialer of this.#dialers.values()) dialer.close();
+    for (const remote of this.#processes.values()) remote.close();
+    this.#dialers.clear();
+    this.#processes.clear();
   }
 
-  // What ways and neighbours say.
+  // DialerOwner and RemoteProcessOwner.
 
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
-    return this.#neighbour(welcome.processId).onWelcome(votes, welcome, address);
+    return this.#processOf(welcome.processId).onWelcome(votes, welcome, address);
   }
 
-  linkTo(process: string): Link | undefined {
-    return this.#neighbours.get(process)?.link;
+  linkTo(processId: string): Link | undefined {
+    return this.#processes.get(processId)?.link;
   }
 
   onLinkUp(link: Link): void {
-    for (const way of this.#ways.values()) way.onLinkUp(link);
+    for (const dialer of this.#dialers.values()) dialer.onLinkUp(link);
   }
 
   onLinkClosed(link: Link): void {
-    const lasted =
-      link.uptimeMs(this.linkDeps.context.time.nowMs) >= stableAfterMs ? 'stable' : 'failed';
-    for (const way of this.#ways.values()) way.onLinkClosed(link, lasted);
+    const uptimeMs = link.uptimeMs(this.linkDeps.context.time.nowMs);
+    const outcome = uptimeMs >= stableAfterMs ? 'stable' : 'failed';
+    for (const dialer of this.#dialers.values()) dialer.onLinkClosed(link, outcome);
   }
 
-  #neighbour(process: string): RemoteProcess {
-    const known = this.#neighbours.get(process);
-    if (known !== undefined) return known;
-    const neighbour = new RemoteProcess(process, this);
-    this.#neighbours.set(process, neighbour);
-    return neighbour;
+  #processOf(processId: string): RemoteProcess {
+    const existing = this.#processes.get(processId);
+    if (existing !== undefined) return existing;
+    const remote = new RemoteProcess(processId, this);
+    this.#processes.set(processId, remote);
+    return remote;
   }
 }

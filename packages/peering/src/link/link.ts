@@ -1,3 +1,8 @@
+/**
+ * A link is a pair of connections to one process (the votes and bulk lanes), multiplexed into one
+ * channel per group. The side that dialed uses odd channel numbers and the other side even ones.
+ * Numbers are never reused, so a late message for a closed channel can be recognized and dropped.
+ */
 import { FrameError } from '@rsl/core';
 import type { LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { invariant } from '@rsl/contracts';
@@ -8,8 +13,7 @@ import {
   type IncomingJoin,
   type ProbeOwner,
 } from './channel.ts';
-import type { Connection } from '../connection/connection.ts';
-import type { ConnectionOwner } from '../connection/connection-owner.ts';
+import type { Connection, ConnectionOwner } from '../connection/connection.ts';
 import { channelMax, type ControlType, WireViolation } from '../connection/framing.ts';
 import { type Handshake, type RefusalReason, refusalReasons } from '../connection/handshake.ts';
 import { reportJoinRefused } from './admission.ts';
@@ -23,69 +27,61 @@ import {
 } from './join-codec.ts';
 import type { TransportContext } from '../connection/context.ts';
 
-/** Answers to joins that the other side does not take. */
+/** Limits the backlog of replies for a peer that keeps sending joins but does not read. */
 export const controlBytesMax = 1024 * 1024;
 
-/** Whoever a link belongs to. */
 export interface LinkOwner {
   readonly context: TransportContext;
-  /** Both lanes stand. */
   onLinkUp(link: Link): void;
-  /** It has ended, once; its channels have not been told yet. */
-  onLinkClosed(link: Link, why: string): void;
-  /** The answer to our hello on the bulk lane, which is no welcome. */
-  checkBulkHandshake(link: Link, bulk: Connection, greeting: Handshake): string | undefined;
-  /** Somebody joins: to be accepted, refused, or kept waiting. */
-  onIncomingJoin(offer: IncomingJoin): void;
+  /** Called once, before the channels' owners are notified. */
+  onLinkClosed(link: Link, reason: string): void;
+  /** Checks the reply to our hello on the bulk lane. Returns the reason to abort, if any. */
+  checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined;
+  /** The owner must accept, refuse or defer the join. */
+  onIncomingJoin(join: IncomingJoin): void;
 }
 
-/**
- * Both lanes to one process, dialed by the same side, votes first; and on them the channels of the
- * groups. Whoever dialed gives odd numbers to the channels that it joins, the other side even ones,
- * each number once in the life of the link: what comes late for a channel that is over is told
- * from what was never joined.
- */
-export class Link implements ConnectionOwner<Connection>, ChannelLink {
-  /** Counted by the side that dialed it. */
+export class Link implements ConnectionOwner, ChannelLink {
+  /** Assigned by the side that dialed. */
   readonly number: number;
   readonly isOutbound: boolean;
   readonly votes: Connection;
-  readonly #host: LinkOwner;
-  /** Until when the bulk lane has to follow. */
+  readonly #owner: LinkOwner;
+  /** The deadline for the bulk lane's handshake. */
   readonly #deadlineMs: number;
   #bulk: Connection | undefined;
   #upSinceMs: number | undefined;
-  #over = false;
+  #closed = false;
   readonly #channels = new Map<number, Channel>();
-  readonly #offers = new Map<number, IncomingJoin>();
-  /** What the other side has joined, or wants to: one replica of each group. */
-  readonly #theirs = new Map<string, IncomingJoin | Channel>();
+  readonly #pendingJoins = new Map<number, IncomingJoin>();
+  /** The peer's pending and accepted joins, by group. Only one replica per group may join. */
+  readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
   #nextNumber: number;
-  #theirHighest = 0;
-  readonly #probing = new Set<ProbeOwner>();
+  #highestInbound = 0;
+  readonly #probeOwners = new Set<ProbeOwner>();
   #idleSinceMs = 0;
 
   constructor(
-    whose: 'outbound' | 'inbound',
+    direction: 'outbound' | 'inbound',
     votes: Connection,
     number: number,
-    host: LinkOwner,
+    owner: LinkOwner,
     deadlineMs: number,
   ) {
     this.number = number;
-    this.isOutbound = whose === 'outbound';
+    this.isOutbound = direction === 'outbound';
     this.votes = votes;
-    this.#host = host;
+    this.#owner = owner;
     this.#deadlineMs = deadlineMs;
     this.#nextNumber = this.isOutbound ? 1 : 2;
     votes.owner = this;
   }
 
   readonly onControl = (type: ControlType, number: number, body: Uint8Array): void => {
-    if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes`);
-    if (type === 'join') this.#joinOffered(number, body);
-    else if (type === 'leave') this.#left(number);
-    else this.#answered(type, number, body);
+    if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes are up`);
+    if (type === 'join') this.#onJoin(number, body);
+    else if (type === 'leave') this.#onLeave(number);
+    else this.#onJoinReply(type, number, body);
   };
 
   set bulk(bulk: Connection) {
@@ -99,7 +95,7 @@ export class Link implements ConnectionOwner<Connection>, ChannelLink {
   }
 
   get isUp(): boolean {
-    return this.#upSinceMs !== undefined && !this.#over;
+    return this.#upSinceMs !== undefined && !this.#closed;
   }
 
   get isAwaitingBulk(): boolean {
@@ -110,188 +106,181 @@ export class Link implements ConnectionOwner<Connection>, ChannelLink {
     return this.#upSinceMs === undefined ? 0 : nowMs - this.#upSinceMs;
   }
 
-  /** Both lanes are welcomed. */
+  /** Called once both lanes have completed their handshakes. */
   markUp(): void {
     invariant(
       () => this.#bulk !== undefined && this.#upSinceMs === undefined,
-      'peering-18 a link is up once, with both lanes',
+      'peering-18 a link comes up only once, and with both lanes',
     );
-    this.#upSinceMs = this.#idleSinceMs = this.#host.context.time.nowMs;
-    this.#host.onLinkUp(this);
+    this.#upSinceMs = this.#idleSinceMs = this.#owner.context.time.nowMs;
+    this.#owner.onLinkUp(this);
   }
 
-  // What owners of channels ask for.
+  // ChannelLink.
 
-  join(local: LocalIdentity, asked: ReplicaId, owner: ChannelOwner): Channel | undefined {
+  join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined {
     if (!this.isUp) return undefined;
     const number = this.#nextNumber;
     if (number > channelMax) {
-      this.abort('its numbers for channels are used up');
+      this.abort('channel numbers exhausted');
       return undefined;
     }
     this.#nextNumber += 2;
-    this.#host.context.counters.increment('joins');
-    this.votes.sendControl('join', number, encodeJoin(local, asked));
-    const about = { number, group: local.group };
-    const channel = new Channel(this, about, owner, this.#answerDeadline());
+    this.#owner.context.counters.increment('joins');
+    this.votes.sendControl('join', number, encodeJoin(local, targetId));
+    const channel = new Channel(this, { number, group: local.group }, owner, this.#replyDeadline());
     this.#channels.set(number, channel);
     return channel;
   }
 
-  accept(offer: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel {
-    this.#offers.delete(offer.number);
-    this.votes.sendControl('joined', offer.number, encodeJoined(local, offer.peer.id));
-    const channel = new Channel(this, offer, owner, this.#answerDeadline());
-    this.#channels.set(offer.number, channel);
-    this.#theirs.set(offer.group, channel);
+  accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel {
+    this.#pendingJoins.delete(join.number);
+    this.votes.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
+    const channel = new Channel(this, join, owner, this.#replyDeadline());
+    this.#channels.set(join.number, channel);
+    this.#inboundByGroup.set(join.group, channel);
     return channel;
   }
 
-  refuse(offer: IncomingJoin, reason: RefusalReason): void {
-    this.#withdraw(offer);
-    this.votes.sendControl('refused', offer.number, encodeRefused(refusalReasons[reason].code));
+  refuse(join: IncomingJoin, reason: RefusalReason): void {
+    this.#removeJoin(join);
+    this.votes.sendControl('refused', join.number, encodeRefused(refusalReasons[reason].code));
   }
 
-  defer(offer: IncomingJoin, owner: ChannelOwner): void {
-    offer.owner = owner;
+  defer(join: IncomingJoin, owner: ChannelOwner): void {
+    join.owner = owner;
   }
 
   removeChannel(channel: Channel): void {
     this.#channels.delete(channel.number);
-    if (this.#theirs.get(channel.group) === channel) this.#theirs.delete(channel.group);
-    if (this.#channels.size === 0) this.#idleSinceMs = this.#host.context.time.nowMs;
+    if (this.#inboundByGroup.get(channel.group) === channel)
+      this.#inboundByGroup.delete(channel.group);
+    if (this.#channels.size === 0) this.#idleSinceMs = this.#owner.context.time.nowMs;
   }
 
   probe(owner: ProbeOwner): void {
-    this.#probing.add(owner);
-    this.votes.probe(this.#host.context.settings.probeTimeoutMs);
+    this.#probeOwners.add(owner);
+    this.votes.probe(this.#owner.context.settings.probeTimeoutMs);
   }
 
   cancelProbe(owner: ProbeOwner): void {
-    this.#probing.delete(owner);
-    if (this.#probing.size === 0) this.votes.cancelProbe();
+    this.#probeOwners.delete(owner);
+    if (this.#probeOwners.size === 0) this.votes.cancelProbe();
   }
 
-  // What a connection says to its owner.
+  // ConnectionOwner.
 
-  onHandshake(bulk: Connection, greeting: Handshake): void {
-    if (this.#over || bulk !== this.#bulk) return;
-    const fault = this.#host.checkBulkHandshake(this, bulk, greeting);
-    if (fault !== undefined) {
-      this.abort(fault);
+  onHandshake(bulk: Connection, reply: Handshake): void {
+    if (this.#closed || bulk !== this.#bulk) return;
+    const problem = this.#owner.checkBulkHandshake(this, bulk, reply);
+    if (problem !== undefined) {
+      this.abort(problem);
       return;
     }
-    bulk.startFrames(greeting.frameBytesMax, this.onControl);
+    bulk.startFrames(reply.frameBytesMax, this.onControl);
     this.markUp();
     this.votes.resume();
   }
 
   onFrame(frame: Uint8Array, number: number): void {
-    if (!this.isUp) throw new WireViolation('early', 'a frame before both lanes');
+    if (!this.isUp) throw new WireViolation('early', 'frame before both lanes are up');
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#guardNumber(number);
+      this.#checkUsedNumber(number);
       return;
     }
-    if (channel.phase === 'joining') {
-      throw new WireViolation('early', 'a frame before the answer to a join');
-    }
+    if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
     if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
     try {
       if (channel.phase === 'up') channel.owner.onFrame(channel, frame);
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
-      this.#badFrame(channel, error);
+      this.#onInvalidFrame(channel, error);
     }
   }
 
   onAlive(): void {
-    const probing = [...this.#probing];
-    this.#probing.clear();
-    for (const owner of probing) owner.onAlive(this);
+    const owners = [...this.#probeOwners];
+    this.#probeOwners.clear();
+    for (const owner of owners) owner.onAlive(this);
   }
 
-  onClose(_: Connection, why: string): void {
-    this.abort(why);
+  onClose(_: Connection, reason: string): void {
+    this.abort(reason);
   }
 
   tick(nowMs: number): void {
     if (!this.isUp) {
-      if (nowMs >= this.#deadlineMs) this.abort('the bulk lane did not follow in time');
+      if (nowMs >= this.#deadlineMs) this.abort('timed out waiting for the bulk lane');
       return;
     }
     this.votes.tick();
     this.#bulk?.tick();
-    const isIdle = this.#channels.size === 0 && this.#offers.size === 0;
-    const { handshakeTimeoutMs } = this.#host.context.settings;
-    if (isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs) {
-      this.abort('no group has used it for long');
-    }
+    const isIdle = this.#channels.size === 0 && this.#pendingJoins.size === 0;
+    const { handshakeTimeoutMs } = this.#owner.context.settings;
+    if (isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs) this.abort('idle timeout');
   }
 
-  /** Closes both lanes, and drops what is queued. */
-  abort(why: string): void {
-    if (this.#over) return;
-    this.#over = true;
+  /** Closes both lanes, discards queued data, and notifies the link's and channels' owners. */
+  abort(reason: string): void {
+    if (this.#closed) return;
+    this.#closed = true;
     this.votes.close();
     this.#bulk?.close();
-    this.#host.onLinkClosed(this, why);
+    this.#owner.onLinkClosed(this, reason);
     const channels = [...this.#channels.values()];
-    const offers = [...this.#offers.values()];
+    const joins = [...this.#pendingJoins.values()];
     this.#channels.clear();
-    this.#offers.clear();
-    for (const offer of offers) offer.owner?.onJoinWithdrawn(offer);
+    this.#pendingJoins.clear();
+    for (const join of joins) join.owner?.onJoinWithdrawn(join);
     for (const channel of channels) {
       channel.markClosed();
-      channel.owner.onLinkClosed(channel, why);
+      channel.owner.onLinkClosed(channel, reason);
     }
   }
 
-  /** Sends what is queued before it closes. No event comes after it. */
+  /** Sends queued data, then closes both lanes. No events follow. */
   closeGracefully(): void {
-    this.#over = true;
+    this.#closed = true;
     this.votes.closeGracefully();
     this.#bulk?.closeGracefully();
   }
 
-  // What comes about channels.
+  // Incoming control messages.
 
-  #joinOffered(number: number, body: Uint8Array): void {
-    if (number % 2 === this.#nextNumber % 2 || number <= this.#theirHighest) {
-      throw new WireViolation('channel', `a join with number ${number}`);
+  #onJoin(number: number, body: Uint8Array): void {
+    if (number % 2 === this.#nextNumber % 2 || number <= this.#highestInbound) {
+      throw new WireViolation('channel', `join with invalid channel number ${number}`);
     }
-    this.#theirHighest = number;
+    this.#highestInbound = number;
     const { group, ...peer } = decodeJoin(body);
     if (this.votes.controlBytes > controlBytesMax) {
-      throw new WireViolation('join', 'joins whose answers nobody takes');
+      throw new WireViolation('join', 'the peer sends joins but does not read the replies');
     }
-    const offer: IncomingJoin = { link: this, number, group, peer };
-    this.#offers.set(number, offer);
-    const before = this.#theirs.get(group);
-    if (before !== undefined && before.peer?.id !== peer.id) {
-      reportJoinRefused(
-        { group, ...peer },
-        this.votes.remote,
-        'group-already-joined',
-        this.#host.context,
-      );
-      this.refuse(offer, 'group-already-joined');
+    const join: IncomingJoin = { link: this, number, group, peer };
+    this.#pendingJoins.set(number, join);
+    const existing = this.#inboundByGroup.get(group);
+    if (existing !== undefined && existing.peer?.id !== peer.id) {
+      const reason = 'group-already-joined';
+      reportJoinRefused({ group, ...peer }, this.votes.remote, reason, this.#owner.context);
+      this.refuse(join, reason);
       return;
     }
-    if (before === undefined) this.#theirs.set(group, offer);
-    this.#host.onIncomingJoin(offer);
+    if (existing === undefined) this.#inboundByGroup.set(group, join);
+    this.#owner.onIncomingJoin(join);
   }
 
-  #answered(type: ControlType, number: number, body: Uint8Array): void {
+  #onJoinReply(type: ControlType, number: number, body: Uint8Array): void {
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#guardNumber(number);
+      this.#checkUsedNumber(number);
       return;
     }
-    const fits = channel.isOutbound
+    const isExpected = channel.isOutbound
       ? type !== 'opened' && channel.phase === 'joining'
       : type === 'opened';
-    if (!fits) throw new WireViolation('early', `'${type}' of a channel that is ${channel.phase}`);
+    if (!isExpected)
+      throw new WireViolation('early', `unexpected '${type}' in phase ${channel.phase}`);
     if (type === 'joined') channel.owner.onJoinAccepted(channel, decodeJoined(body));
     else if (type === 'refused') {
       channel.markClosed();
@@ -299,51 +288,51 @@ export class Link implements ConnectionOwner<Connection>, ChannelLink {
     } else if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
   }
 
-  #left(number: number): void {
-    const offer = this.#offers.get(number);
-    if (offer !== undefined) {
-      this.#withdraw(offer);
-      offer.owner?.onJoinWithdrawn(offer);
+  #onLeave(number: number): void {
+    const join = this.#pendingJoins.get(number);
+    if (join !== undefined) {
+      this.#removeJoin(join);
+      join.owner?.onJoinWithdrawn(join);
       return;
     }
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#guardNumber(number);
+      this.#checkUsedNumber(number);
       return;
     }
     channel.markClosed();
     channel.owner.onPeerLeft(channel);
   }
 
-  #withdraw(offer: IncomingJoin): void {
-    this.#offers.delete(offer.number);
-    if (this.#theirs.get(offer.group) === offer) this.#theirs.delete(offer.group);
+  #removeJoin(join: IncomingJoin): void {
+    this.#pendingJoins.delete(join.number);
+    if (this.#inboundByGroup.get(join.group) === join) this.#inboundByGroup.delete(join.group);
   }
 
-  /** What comes late for a channel that is over is dropped; one that never was is a violation. */
-  #guardNumber(number: number): void {
-    const ours = number % 2 === this.#nextNumber % 2;
-    if (ours ? number < this.#nextNumber : number <= this.#theirHighest) return;
-    throw new WireViolation('channel', `a channel with number ${number} that nobody joined`);
+  /** A message for a closed channel is harmless, but one for an unused number is a violation. */
+  #checkUsedNumber(number: number): void {
+    const isOutbound = number % 2 === this.#nextNumber % 2;
+    if (isOutbound ? number < this.#nextNumber : number <= this.#highestInbound) return;
+    throw new WireViolation('channel', `channel ${number} was never joined`);
   }
 
-  /** One group does not understand it: the others go on. */
-  #badFrame(channel: Channel, error: FrameError): void {
-    const { counters, log } = this.#host.context;
+  /** Closes only this channel, so that other groups on the link are unaffected. */
+  #onInvalidFrame(channel: Channel, error: FrameError): void {
+    const { counters, log } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;
     log.rateLimited(
       'warn',
       `${group} ${peer?.id} frame`,
       { code: error.code, group, peer: peer?.id, remote: this.votes.remote, error: error.message },
-      'left a peer: what came is no frame of the group',
+      'closed a channel after an invalid frame',
     );
     channel.leave();
     channel.owner.onPeerLeft(channel);
   }
 
-  #answerDeadline(): number {
-    const { time, settings } = this.#host.context;
+  #replyDeadline(): number {
+    const { time, settings } = this.#owner.context;
     return time.nowMs + settings.handshakeTimeoutMs;
   }
 }

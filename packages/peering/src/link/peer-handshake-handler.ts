@@ -1,3 +1,7 @@
+/**
+ * Validates the hellos of inbound connections and passes them to the link manager. Clients that
+ * never send a hello can hold at most `handshakesMax` connections, each for `handshakeTimeoutMs`.
+ */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
 import { type Handshake, HandshakeReader } from '../connection/handshake.ts';
@@ -5,43 +9,39 @@ import { checkHello, refuseConnection } from './admission.ts';
 import type { LinkManager } from './link-manager.ts';
 import type { HandshakeHandler } from '../connection/transport-backend.ts';
 
-/**
- * Hands a connection that others dialed to the neighbours. Strangers can hold at most
- * `handshakesMax` connections, each for `handshakeTimeoutMs`.
- */
 export class PeerHandshakeHandler implements HandshakeHandler<Handshake> {
   readonly limits: Limits;
-  readonly #neighbours: LinkManager;
-  #accepted = 0;
+  readonly #linkManager: LinkManager;
+  #connectionCount = 0;
 
-  constructor(neighbours: LinkManager) {
-    this.limits = neighbours.linkDeps.limits;
-    this.#neighbours = neighbours;
+  constructor(linkManager: LinkManager) {
+    this.limits = linkManager.linkDeps.limits;
+    this.#linkManager = linkManager;
   }
 
   createReader(): HandshakeReader {
     return new HandshakeReader();
   }
 
-  refusalReason(strangers: number): string | undefined {
-    const { handshakesMax } = this.#neighbours.linkDeps.context.settings;
-    return strangers >= handshakesMax ? 'too-many-handshakes' : undefined;
+  refusalReason(pendingCount: number): string | undefined {
+    const { handshakesMax } = this.#linkManager.linkDeps.context.settings;
+    return pendingCount >= handshakesMax ? 'too-many-handshakes' : undefined;
   }
 
   onHandshake(connection: Connection, hello: Handshake): void {
-    if (hello.kind !== 'hello') throw new FrameError('handshake: an answer to no question');
-    const { linkDeps } = this.#neighbours;
+    if (hello.kind !== 'hello') throw new FrameError(`expected a hello, got a ${hello.kind}`);
+    const { linkDeps } = this.#linkManager;
     const { settings, processId } = linkDeps.context;
-    const full = this.#accepted >= settings.connectionsMax;
-    const fault = full ? 'too-many-connections' : checkHello(hello, processId());
-    if (fault !== undefined) {
-      refuseConnection(connection, hello, fault, linkDeps);
+    const isFull = this.#connectionCount >= settings.connectionsMax;
+    const reason = isFull ? 'too-many-connections' : checkHello(hello, processId());
+    if (reason !== undefined) {
+      refuseConnection(connection, hello, reason, linkDeps);
       return;
     }
-    this.#accepted += 1;
+    this.#connectionCount += 1;
     connection.onceClosed(() => {
-      this.#accepted -= 1;
+      this.#connectionCount -= 1;
     });
-    this.#neighbours.onHello(connection, hello);
+    this.#linkManager.onHello(connection, hello);
   }
 }

@@ -1,3 +1,4 @@
+/** One group's view of a transport: routes frames and events to and from its peers by ID. */
 import type { Limits } from '@rsl/core';
 import type {
   ConnectedPeer,
@@ -15,41 +16,39 @@ import type { LinkManager, Tickable } from '../link/link-manager.ts';
 import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
-/** One group's part of a transport: its peers, by id. */
 export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly local: LocalIdentity;
   readonly limits: Limits;
   readonly context: TransportContext;
   readonly linkManager: LinkManager;
-  readonly #on: TransportEvents;
-  readonly #whenClosed: () => void;
+  readonly #events: TransportEvents;
+  readonly #onClose: () => void;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Whoever a send was refused to: a drain is due when there is room, or when it is up again. */
-  readonly #refused = new Set<ReplicaId>();
-  /** Peers that are to be ticked. */
-  readonly #restless = new Set<Peer>();
+  /** Peers with a rejected send. A drain is emitted when the queue drains or the peer comes up. */
+  readonly #needDrain = new Set<ReplicaId>();
+  readonly #ticking = new Set<Peer>();
   #closed = false;
 
   constructor(
     local: LocalIdentity,
-    on: TransportEvents,
+    events: TransportEvents,
     limits: Limits,
-    neighbours: LinkManager,
-    whenClosed: () => void,
+    linkManager: LinkManager,
+    onClose: () => void,
   ) {
     this.local = local;
     this.limits = limits;
-    this.linkManager = neighbours;
-    this.context = neighbours.linkDeps.context;
-    this.#on = on;
-    this.#whenClosed = whenClosed;
+    this.linkManager = linkManager;
+    this.context = linkManager.linkDeps.context;
+    this.#events = events;
+    this.#onClose = onClose;
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
     if (this.#closed) return;
     const { name } = this.linkManager.linkDeps.backend;
-    const wanted = new Set(peers.map(({ id }) => id));
-    for (const peer of this.#peers.values()) if (!wanted.has(peer.id)) peer.clearAddress();
+    const ids = new Set(peers.map(({ id }) => id));
+    for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.clearAddress();
     for (const { id, addresses } of peers) {
       if (id === this.local.id) continue;
       const text = addresses[name];
@@ -58,20 +57,20 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
         this.#peerOf(id).setAddress(address);
         continue;
       }
-      // The address came from a membership, not from our caller: it may still dial us.
+      // Do not throw: the address comes from the membership, and the peer can still dial us.
       this.#peers.get(id)?.clearAddress();
       this.context.log.rateLimited(
         'warn',
         `${this.local.group} ${id} address`,
         { group: this.local.group, peer: id, transport: name, address: text },
-        'a peer has no address of this transport that can be dialed; waiting for it to dial',
+        'peer has no usable address for this transport; waiting for it to connect',
       );
     }
   }
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     if (this.#peers.get(to)?.send(lane, parts) === true) return true;
-    if (!this.#closed) this.#refused.add(to);
+    if (!this.#closed) this.#needDrain.add(to);
     return false;
   }
 
@@ -84,55 +83,54 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     this.#closed = true;
     for (const peer of this.#peers.values()) peer.close();
     this.#peers.clear();
-    this.#restless.clear();
-    this.#refused.clear();
-    this.#whenClosed();
+    this.#ticking.clear();
+    this.#needDrain.clear();
+    this.#onClose();
   }
 
-  /** A join for this replica. */
-  onIncomingJoin(offer: IncomingJoin): void {
-    this.#peerOf(offer.peer.id).onIncomingJoin(offer);
+  onIncomingJoin(join: IncomingJoin): void {
+    this.#peerOf(join.peer.id).onIncomingJoin(join);
   }
 
   tick(): 'idle' | 'active' {
-    for (const peer of this.#restless) {
+    for (const peer of this.#ticking) {
       peer.tick();
-      if (!peer.needsTick) this.#restless.delete(peer);
+      if (!peer.needsTick) this.#ticking.delete(peer);
       if (peer.isUnused) this.#peers.delete(peer.id);
     }
-    return this.#restless.size === 0 ? 'idle' : 'active';
+    return this.#ticking.size === 0 ? 'idle' : 'active';
   }
 
-  // What a peer says to its host.
+  // PeerOwner.
 
   scheduleTicks(peer: Peer): void {
     if (this.#closed) return;
-    this.#restless.add(peer);
+    this.#ticking.add(peer);
     this.linkManager.scheduleTicks(this);
   }
 
   onFrame(from: PeerIdentity, frame: Uint8Array): void {
-    if (!this.#closed) this.#on.frame(from, frame);
+    if (!this.#closed) this.#events.frame(from, frame);
   }
 
   onPeerUp(peer: ConnectedPeer): void {
     if (this.#closed) return;
-    this.#on.peer(peer, true);
-    if (this.#refused.has(peer.id)) this.onDrain(peer.id);
+    this.#events.peer(peer, true);
+    if (this.#needDrain.has(peer.id)) this.onDrain(peer.id);
   }
 
   onPeerDown(peer: ConnectedPeer): void {
-    if (!this.#closed) this.#on.peer(peer, false);
+    if (!this.#closed) this.#events.peer(peer, false);
   }
 
   onDrain(to: ReplicaId): void {
-    this.#refused.delete(to);
-    if (!this.#closed) this.#on.drain(to);
+    this.#needDrain.delete(to);
+    if (!this.#closed) this.#events.drain(to);
   }
 
   #peerOf(id: ReplicaId): Peer {
-    const known = this.#peers.get(id);
-    if (known !== undefined) return known;
+    const existing = this.#peers.get(id);
+    if (existing !== undefined) return existing;
     const peer = new Peer(id, this);
     this.#peers.set(id, peer);
     return peer;

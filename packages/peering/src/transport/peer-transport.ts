@@ -1,3 +1,7 @@
+/**
+ * A transport between replicas over any backend. It has one listener, one link to each other
+ * process, and one endpoint per group. The endpoints share the links.
+ */
 import { createHash } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
 import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
@@ -6,7 +10,6 @@ import { tickMs } from '../connection/pause-tolerant-clock.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
 import { groupBytesMax } from '../connection/framing.ts';
-import type { RefusalReason } from '../connection/handshake.ts';
 import { checkJoin, reportJoinRefused } from '../link/admission.ts';
 import { isStoreId } from '../link/join-codec.ts';
 import { LinkManager } from '../link/link-manager.ts';
@@ -15,58 +18,52 @@ import { PeerHandshakeHandler } from '../link/peer-handshake-handler.ts';
 import { type TransportContext, createConnectionContext } from '../connection/context.ts';
 import type { TransportBackend, PeerListener } from '../connection/transport-backend.ts';
 
-/** What a transport between replicas is made of. */
 export interface PeerTransportOptions {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
   readonly backend: TransportBackend;
 }
 
-/**
- * A transport between replicas, whatever carries its bytes: one listener, one link to each other
- * process, and for each group an endpoint, whose channels share the links.
- */
+/** Implements `Transport` on top of a `TransportBackend`. */
 export class PeerTransport implements Transport {
-  readonly #around: TransportContext;
+  readonly #context: TransportContext;
   readonly #limits: Limits;
-  readonly #neighbours: LinkManager;
+  readonly #links: LinkManager;
   readonly #listener: PeerListener;
   readonly #endpoints = new Map<string, PeerEndpoint>();
   readonly #stopTicking: () => void;
-  readonly #draw: number;
-  #process = '';
+  readonly #nonce: number;
+  #processId = '';
   #address = '';
   #closing: Promise<void> | undefined;
 
-  private constructor({ settings, backend }: PeerTransportOptions, context: ProcessContext) {
-    const { clock, random, logger, limits } = context;
-    const draw = random.nextInt(2 ** 48);
-    let links = 0;
+  private constructor({ settings, backend }: PeerTransportOptions, processContext: ProcessContext) {
+    const { clock, random, logger, limits } = processContext;
+    let linkCount = 0;
     this.#limits = limits;
-    this.#draw = draw;
-    this.#around = {
+    this.#nonce = random.nextInt(2 ** 48);
+    const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
       random,
-      processId: () => this.#process,
-      nextLinkNumber: () => (links += 1),
+      processId: () => this.#processId,
+      nextLinkNumber: () => (linkCount += 1),
     };
-    this.#neighbours = new LinkManager({ backend, context: this.#around, limits }, (offer) =>
-      this.#offered(offer),
-    );
-    this.#listener = backend.createListener(
-      this.#around,
-      new PeerHandshakeHandler(this.#neighbours),
-    );
+    this.#context = context;
+    this.#links = new LinkManager({ backend, context, limits }, (join) => this.#routeJoin(join));
+    this.#listener = backend.createListener(context, new PeerHandshakeHandler(this.#links));
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
-  /** RSL_LISTEN_FAILED if the address cannot be listened on. */
-  static async open(parts: PeerTransportOptions, context: ProcessContext): Promise<PeerTransport> {
-    const transport = new PeerTransport(parts, context);
+  /** Rejects with RSL_LISTEN_FAILED if the address cannot be bound. */
+  static async open(
+    options: PeerTransportOptions,
+    context: ProcessContext,
+  ): Promise<PeerTransport> {
+    const transport = new PeerTransport(options, context);
     try {
-      const address = formatAddress(await transport.#listener.listen(parts.listen));
+      const address = formatAddress(await transport.#listener.listen(options.listen));
       transport.#address = address;
-      transport.#process = processName(address, transport.#draw);
+      transport.#processId = deriveProcessId(address, transport.#nonce);
       return transport;
     } catch (error) {
       transport.#stopTicking();
@@ -78,23 +75,23 @@ export class PeerTransport implements Transport {
     return this.#address;
   }
 
-  open(local: LocalIdentity, on: TransportEvents): PeerEndpoint {
-    guardIdentity(local);
+  open(local: LocalIdentity, events: TransportEvents): PeerEndpoint {
+    validateIdentity(local);
     const { group } = local;
     if (this.#closing !== undefined) throw new InvalidOptionError('group', 'transport is closed');
     if (this.#endpoints.has(group)) {
       throw new InvalidOptionError('group', `this transport already serves '${group}'`);
     }
-    const endpoint = new PeerEndpoint({ ...local }, on, this.#limits, this.#neighbours, () => {
+    const endpoint = new PeerEndpoint({ ...local }, events, this.#limits, this.#links, () => {
       this.#endpoints.delete(group);
     });
     this.#endpoints.set(group, endpoint);
     return endpoint;
   }
 
-  /** What happened since it was opened, by name; see the README. */
+  /** Cumulative counters, listed in the README of @rsl/transport-tcp. */
   counters(): Readonly<Record<string, number>> {
-    return { ...this.#around.counters.read(), ...this.#neighbours.linkDeps.backend.counters?.() };
+    return { ...this.#context.counters.read(), ...this.#links.linkDeps.backend.counters?.() };
   }
 
   close(): Promise<void> {
@@ -103,54 +100,53 @@ export class PeerTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    // The links first: they send what is queued on both lanes, and need no word of leaving.
-    this.#neighbours.close();
+    // Close the links first: this flushes both lanes and makes a `leave` per channel unnecessary.
+    this.#links.close();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
-    await Promise.all([this.#listener.close(), this.#around.sockets.waitUntilEmpty()]);
+    await Promise.all([this.#listener.close(), this.#context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
   }
 
-  /** A join goes to the endpoint of its group. */
-  #offered(offer: IncomingJoin): void {
-    const { group, link, peer } = offer;
+  /** Routes a join to the endpoint of its group. */
+  #routeJoin(join: IncomingJoin): void {
+    const { group, link, peer } = join;
     const endpoint = this.#endpoints.get(group);
-    const fault: RefusalReason | undefined =
-      endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
-    if (fault === undefined && endpoint !== undefined) {
-      endpoint.onIncomingJoin(offer);
+    const refusal = endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
+    if (refusal === undefined && endpoint !== undefined) {
+      endpoint.onIncomingJoin(join);
       return;
     }
-    const reason = fault ?? 'no-such-group';
-    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#around);
-    link.refuse(offer, reason);
+    const reason = refusal ?? 'no-such-group';
+    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context);
+    link.refuse(join, reason);
   }
 
   #tick(): void {
-    const { time, sockets } = this.#around;
+    const { time, sockets } = this.#context;
     time.tick();
     this.#listener.tick();
-    this.#neighbours.tick();
+    this.#links.tick();
     sockets.tick(time.nowMs);
   }
 }
 
-/** Of chance and of the address: two that drew alike are still two. */
-function processName(address: string, draw: number): string {
-  return createHash('sha256').update(`${address} ${draw}`).digest('hex').slice(0, 16);
+/** Includes the address, so that two transports with the same random seed get different IDs. */
+function deriveProcessId(address: string, nonce: number): string {
+  return createHash('sha256').update(`${address} ${nonce}`).digest('hex').slice(0, 16);
 }
 
-function guardIdentity({ group, id, store, instance }: LocalIdentity): void {
+function validateIdentity({ group, id, store, instance }: LocalIdentity): void {
   const bytes = Buffer.byteLength(group);
   if (bytes < 1 || bytes > groupBytesMax) {
-    throw new InvalidOptionError('group', `must be 1 … ${groupBytesMax} bytes, not ${bytes}`);
+    throw new InvalidOptionError('group', `must be 1 to ${groupBytesMax} bytes long, got ${bytes}`);
   }
   if (!Number.isInteger(id) || id < 1 || id > 65_535) {
-    throw new InvalidOptionError('self', `must be a whole number of 1 … 65535, not ${id}`);
+    throw new InvalidOptionError('self', `must be an integer from 1 to 65535, got ${id}`);
   }
   if (!isStoreId(store)) {
-    throw new InvalidOptionError('store', `must be 16 lower-case hex digits, not '${store}'`);
+    throw new InvalidOptionError('store', `must be 16 lowercase hex digits, got '${store}'`);
   }
   if (!Number.isFinite(instance)) {
-    throw new InvalidOptionError('instance', `must be a finite number, not ${instance}`);
+    throw new InvalidOptionError('instance', `must be a finite number, got ${instance}`);
   }
 }

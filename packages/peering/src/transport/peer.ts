@@ -1,3 +1,4 @@
+/** Maintains exactly one channel to another replica of the group, whichever side joins. */
 import type { Limits } from '@rsl/core';
 import type {
   ConnectedPeer,
@@ -17,7 +18,6 @@ import { stableAfterMs, type LinkManager } from '../link/link-manager.ts';
 import type { TransportContext } from '../connection/context.ts';
 import type { Dialer, DialerSubscriber } from '../link/dialer.ts';
 
-/** What a peer needs to know of its endpoint, and tells it. */
 export interface PeerOwner {
   readonly local: LocalIdentity;
   readonly limits: Limits;
@@ -27,91 +27,86 @@ export interface PeerOwner {
   onPeerUp(peer: ConnectedPeer): void;
   onPeerDown(peer: ConnectedPeer): void;
   onDrain(to: ReplicaId): void;
-  /** The peer has something to do as time passes: it is to be ticked while it is `restless`. */
+  /** Ticks the peer until its `needsTick` is false. */
   scheduleTicks(peer: Peer): void;
 }
 
 /**
- * One replica of the group elsewhere, and the channel to it. Exactly one stands between two
- * replicas, whoever joins:
- *
- * 1. Each side joins every peer to whose address a link leads and to which it has no channel, at
- *    once, and after a refusal again after growing waits. The link stays: it is others' too.
- * 2. A join is accepted if there is no channel. When both join at once, that of the higher id
- *    wins: the lower one takes its own back, and the higher one lets the other's wait until its
- *    own is answered. One that is refused lets the waiting one in, so a wrong address on one side
- *    locks nobody out.
- * 3. A join that comes on the link of a channel that stands replaces it, for a process has one
- *    replica of a group; unless it is the same start of the replica and the channel is ours: then
- *    the two have crossed, and it is refused.
- * 4. A join that comes on another link comes from another process: the replica has started again,
- *    and we have not noticed that its old process is gone; or a twin uses its id. It waits, and
- *    the link that stands is asked for a sign of life: if it answers, the join is refused; if it
- *    does not, in `probeTimeoutMs`, or breaks, it is accepted.
+ * 1. Each side sends a join to every peer that it has a link but no channel to, and retries with
+ *    backoff if refused. A refusal leaves the link open, because other groups share it.
+ * 2. A join is accepted if there is no channel. If both sides join at once, the higher ID wins: the
+ *    lower withdraws its join, and the higher holds the incoming join until its own is answered.
+ *    If its own is refused, it accepts the held join, so one wrong address cannot block the pair.
+ * 3. A join on the same link as the existing channel replaces that channel, because a process runs
+ *    only one replica per group. The exception is a join from the same instance when the channel is
+ *    outbound: the two joins crossed in flight, so the incoming one is refused.
+ * 4. A join on a different link comes from a different process: either the replica restarted before
+ *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. If
+ *    the link responds, we refuse; if it closes or is silent for `probeTimeoutMs`, we accept.
  */
 export class Peer implements ChannelOwner, DialerSubscriber {
   readonly id: ReplicaId;
-  readonly #host: PeerOwner;
+  readonly #owner: PeerOwner;
   readonly #backoff: Backoff;
-  #way: Dialer | undefined;
-  /** It waits for its way to lead to a link. */
-  #seeking = false;
-  /** Our join without an answer. */
+  #dialer: Dialer | undefined;
+  /** `requestLink` has been called, and `onLinkReady` has not. */
+  #awaitingLink = false;
+  /** Our unanswered join. */
   #attempt: Channel | undefined;
   #channel: Channel | undefined;
-  /** Of who is up. */
+  /** Set while the peer is up. */
   #identity: ConnectedPeer | undefined;
-  #candidate: { readonly offer: IncomingJoin; readonly deadlineMs: number } | undefined;
-  /** When to join again. */
-  #dueMs = 0;
+  /** An incoming join on hold. */
+  #candidate: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
+  #nextJoinMs = 0;
   #closed = false;
 
-  constructor(id: ReplicaId, host: PeerOwner) {
-    requires(() => id !== host.local.id, 'peering-5 nobody is a peer of itself');
+  constructor(id: ReplicaId, owner: PeerOwner) {
+    requires(() => id !== owner.local.id, 'peering-5 a replica is not its own peer');
     this.id = id;
-    this.#host = host;
-    const { settings, random } = host.context;
+    this.#owner = owner;
+    const { settings, random } = owner.context;
     const { reconnectDelayMsMin, reconnectDelayMsMax } = settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, random);
   }
 
-  /** Keep a channel with it, from now on, at this address. */
+  /** Starts maintaining a channel to the peer at this address. */
   setAddress(address: HostPort): void {
-    const before = this.#way;
-    const way = this.#host.linkManager.acquireDialer(address, this);
-    if (way === before) return;
-    this.#way = way;
-    before?.release(this);
-    this.#takeBack();
-    this.#seeking = false;
+    const previous = this.#dialer;
+    const dialer = this.#owner.linkManager.acquireDialer(address, this);
+    if (dialer === previous) return;
+    this.#dialer = dialer;
+    previous?.release(this);
+    this.#withdrawJoin();
+    this.#awaitingLink = false;
     this.#backoff.reset();
-    this.#dueMs = 0;
-    this.#letIn();
-    this.#seek();
+    this.#nextJoinMs = 0;
+    this.#acceptCandidate();
+    this.#joinIfDue();
   }
 
-  /** A channel that the other side joined stays; ours ends when it has nothing more to send. */
+  /** Stops dialing. An inbound channel stays open; an outbound one closes once it has drained. */
   clearAddress(): void {
-    this.#way?.release(this);
-    this.#way = undefined;
-    this.#seeking = false;
-    this.#takeBack();
-    this.#letIn();
-    this.#host.scheduleTicks(this);
+    this.#dialer?.release(this);
+    this.#dialer = undefined;
+    this.#awaitingLink = false;
+    this.#withdrawJoin();
+    this.#acceptCandidate();
+    this.#owner.scheduleTicks(this);
   }
 
-  /** Nothing is known of it that is worth keeping. */
   get isUnused(): boolean {
-    return (this.#way ?? this.#attempt ?? this.#channel ?? this.#candidate) === undefined;
+    return (this.#dialer ?? this.#attempt ?? this.#channel ?? this.#candidate) === undefined;
   }
 
-  /** Time may bring it something to do. */
   get needsTick(): boolean {
     if (this.#attempt !== undefined || this.#candidate !== undefined) return true;
     if (this.#channel !== undefined) {
-      return this.#channel.phase !== 'up' || (this.#channel.isOutbound && this.#way === undefined);
+      return (
+        this.#channel.phase !== 'up' || (this.#channel.isOutbound && this.#dialer === undefined)
+      );
     }
-    return this.#way !== undefined && !this.#seeking;
+    return this.#dialer !== undefined && !this.#awaitingLink;
   }
 
   send(lane: Lane, parts: readonly Uint8Array[]): boolean {
@@ -122,21 +117,21 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#channel?.queuedBytes ?? 0;
   }
 
-  /** It has joined us, and its join is meant for this replica. */
-  onIncomingJoin(offer: IncomingJoin): void {
+  /** Handles a join that has passed `checkJoin`. */
+  onIncomingJoin(join: IncomingJoin): void {
     const channel = this.#channel;
     if (channel === undefined) {
-      const ourTurn = this.#attempt !== undefined && this.#host.local.id > this.id;
-      if (ourTurn) this.#wait(offer);
-      else this.#accept(offer);
-    } else if (channel.link !== offer.link) this.#wait(offer);
-    else if (channel.isOutbound && channel.isConnectedTo(offer.peer))
-      this.#refuse(offer, 'connected');
+      const ourJoinWins = this.#attempt !== undefined && this.#owner.local.id > this.id;
+      if (ourJoinWins) this.#holdJoin(join);
+      else this.#accept(join);
+    } else if (channel.link !== join.link) this.#holdJoin(join);
+    else if (channel.isOutbound && channel.isConnectedTo(join.peer))
+      this.#refuse(join, 'connected');
     else {
       this.#channel = undefined;
       channel.leave();
-      this.#ended(channel, 'it joined anew', 'keep-candidate');
-      this.#accept(offer);
+      this.#onChannelClosed(channel, 'replaced by a new join', 'keep-candidate');
+      this.#accept(join);
     }
   }
 
@@ -144,43 +139,45 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const nowMs = this.#nowMs;
     const attempt = this.#attempt;
     if (attempt !== undefined && nowMs >= attempt.deadlineMs) {
-      this.#takeBack();
-      this.#failed('no answer in time');
+      this.#withdrawJoin();
+      this.#scheduleRetry('join timed out');
     }
     const channel = this.#channel;
     if (channel !== undefined) {
-      const late = channel.phase === 'accepted' && nowMs >= channel.deadlineMs;
-      const over = channel.isOutbound && this.#way === undefined && channel.queuedBytes === 0;
-      if (late || over) this.#leave(channel, over ? 'no longer wanted' : 'it did not open');
+      const isExpired = channel.phase === 'accepted' && nowMs >= channel.deadlineMs;
+      const isDrained =
+        channel.isOutbound && this.#dialer === undefined && channel.queuedBytes === 0;
+      if (isExpired || isDrained)
+        this.#leave(channel, isDrained ? 'peer was removed' : 'join was not confirmed');
     }
     const candidate = this.#candidate;
     if (candidate !== undefined && nowMs >= candidate.deadlineMs) {
-      this.#refuse(candidate.offer, 'busy');
+      this.#refuse(candidate.join, 'busy');
       this.#dropCandidate();
     }
-    this.#seek();
+    this.#joinIfDue();
   }
 
-  /** Leaves, behind the frames that are queued on the votes lane. No event comes after it. */
+  /** Closes the channel after the frames queued on the votes lane. No events follow. */
   close(): void {
     this.#closed = true;
-    this.#way?.release(this);
-    this.#takeBack();
-    if (this.#candidate !== undefined) this.#refuse(this.#candidate.offer, 'no-such-group');
+    this.#dialer?.release(this);
+    this.#withdrawJoin();
+    if (this.#candidate !== undefined) this.#refuse(this.#candidate.join, 'no-such-group');
     this.#dropCandidate();
     this.#channel?.leave();
-    this.#way = this.#channel = undefined;
+    this.#dialer = this.#channel = undefined;
   }
 
-  // What its way and its links say.
+  // DialerSubscriber and ProbeOwner.
 
   onLinkReady(link: ChannelLink): void {
-    this.#seeking = false;
-    if (this.#closed || this.#way === undefined) return;
+    this.#awaitingLink = false;
+    if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#attempt !== undefined) return;
-    invariant(() => link.isUp, 'peering-19 a group joins a link that is up');
-    this.#attempt = link.join(this.#host.local, this.id, this);
-    this.#host.scheduleTicks(this);
+    invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
+    this.#attempt = link.join(this.#owner.local, this.id, this);
+    this.#owner.scheduleTicks(this);
   }
 
   onAlive(link: ChannelLink): void {
@@ -188,141 +185,142 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const channel = this.#channel;
     if (candidate === undefined || channel?.link !== link) return;
     this.#candidate = undefined;
-    const { offer } = candidate;
-    this.#refuse(offer, channel.isConnectedTo(offer.peer) ? 'connected' : 'duplicate-id');
+    const { join } = candidate;
+    this.#refuse(join, channel.isConnectedTo(join.peer) ? 'connected' : 'duplicate-id');
   }
 
-  // What a channel says to its owner.
+  // ChannelOwner.
 
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void {
     if (channel !== this.#attempt) return;
     this.#attempt = undefined;
-    if (peer.id !== this.id || peer.targetId !== this.#host.local.id) {
+    if (peer.id !== this.id || peer.targetId !== this.#owner.local.id) {
       channel.leave();
-      this.#noteRefusal(channel, 'wrong-id');
+      this.#onRefusal(channel, 'wrong-id');
       return;
     }
     this.#channel = channel;
-    this.#cameUp(channel, peer);
+    this.#markUp(channel, peer);
   }
 
   onJoinRefused(channel: Channel, code: number): void {
     if (channel !== this.#attempt) return;
     this.#attempt = undefined;
-    this.#noteRefusal(channel, refusalReasonOf(code) ?? `reason ${code}`);
+    this.#onRefusal(channel, refusalReasonOf(code) ?? `reason ${code}`);
   }
 
   onChannelOpened(channel: Channel): void {
     const { peer } = channel;
-    if (channel === this.#channel && peer !== undefined) this.#cameUp(channel, peer);
+    if (channel === this.#channel && peer !== undefined) this.#markUp(channel, peer);
   }
 
   onFrame(channel: Channel, frame: Uint8Array): void {
     const identity = this.#identity;
-    if (channel === this.#channel && identity !== undefined) this.#host.onFrame(identity, frame);
+    if (channel === this.#channel && identity !== undefined) this.#owner.onFrame(identity, frame);
   }
 
   onPeerLeft(channel: Channel): void {
     if (channel !== this.#channel) return;
     this.#channel = undefined;
-    const lasted = channel.uptimeMs(this.#nowMs) >= stableAfterMs;
-    if (lasted) this.#backoff.reset();
-    this.#dueMs = this.#nowMs + this.#backoff.nextDelayMs();
-    this.#ended(channel, 'one side has left');
+    if (channel.uptimeMs(this.#nowMs) >= stableAfterMs) this.#backoff.reset();
+    this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
+    this.#onChannelClosed(channel, 'channel closed');
   }
 
-  onLinkClosed(channel: Channel, why: string): void {
+  onLinkClosed(channel: Channel, reason: string): void {
     if (channel === this.#attempt) {
       this.#attempt = undefined;
-      this.#letIn();
-      this.#seek();
+      this.#acceptCandidate();
+      this.#joinIfDue();
     } else if (channel === this.#channel) {
       this.#channel = undefined;
-      this.#ended(channel, why);
+      this.#onChannelClosed(channel, reason);
     }
   }
 
-  onJoinWithdrawn(offer: IncomingJoin): void {
-    if (this.#candidate?.offer === offer) this.#dropCandidate();
+  onJoinWithdrawn(join: IncomingJoin): void {
+    if (this.#candidate?.join === join) this.#dropCandidate();
   }
 
   onDrain(): void {
-    this.#host.onDrain(this.id);
+    this.#owner.onDrain(this.id);
   }
 
-  // Joining.
+  // Outbound joins.
 
-  /** Joins as soon as its way leads to a link, if it is time. */
-  #seek(): void {
-    if (this.#closed || this.#way === undefined || this.#seeking) return;
+  /** Requests a link to join on, unless the backoff delay is still running. */
+  #joinIfDue(): void {
+    if (this.#closed || this.#dialer === undefined || this.#awaitingLink) return;
     if (this.#channel !== undefined || this.#attempt !== undefined) return;
-    if (this.#nowMs < this.#dueMs) {
-      this.#host.scheduleTicks(this);
+    if (this.#nowMs < this.#nextJoinMs) {
+      this.#owner.scheduleTicks(this);
       return;
     }
-    this.#seeking = true;
-    this.#way.requestLink(this);
+    this.#awaitingLink = true;
+    this.#dialer.requestLink(this);
   }
 
-  #takeBack(): void {
+  #withdrawJoin(): void {
     this.#attempt?.leave();
     this.#attempt = undefined;
   }
 
-  #noteRefusal({ link }: Channel, reason: string): void {
-    const { context, local } = this.#host;
-    const of = { group: local.group, peer: this.id };
-    reportRefusedByPeer(link.votes.remote, reason, context, of);
-    this.#failed(reason);
+  #onRefusal({ link }: Channel, reason: string): void {
+    const { context, local } = this.#owner;
+    reportRefusedByPeer(link.votes.remote, reason, context, { group: local.group, peer: this.id });
+    this.#scheduleRetry(reason);
   }
 
-  #failed(why: string): void {
-    const { context, local } = this.#host;
-    this.#dueMs = this.#nowMs + this.#backoff.nextDelayMs();
-    context.log.debug({ group: local.group, peer: this.id, why }, 'could not join; trying again');
-    this.#host.scheduleTicks(this);
-    this.#letIn();
+  #scheduleRetry(reason: string): void {
+    const { context, local } = this.#owner;
+    this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
+    context.log.debug(
+      { group: local.group, peer: this.id, reason },
+      'could not join; trying again',
+    );
+    this.#owner.scheduleTicks(this);
+    this.#acceptCandidate();
   }
 
-  // Being joined.
+  // Inbound joins.
 
-  #wait(offer: IncomingJoin): void {
-    const waiting = this.#candidate?.offer;
-    if (waiting !== undefined) {
-      const { store, instance } = waiting.peer;
-      const same = store === offer.peer.store && instance === offer.peer.instance;
-      this.#refuse(same ? waiting : offer, 'busy');
-      if (!same) return;
+  #holdJoin(join: IncomingJoin): void {
+    const held = this.#candidate?.join;
+    if (held !== undefined) {
+      const { store, instance } = held.peer;
+      const isSameInstance = store === join.peer.store && instance === join.peer.instance;
+      this.#refuse(isSameInstance ? held : join, 'busy');
+      if (!isSameInstance) return;
     }
-    const { time, settings } = this.#host.context;
-    offer.link.defer(offer, this);
-    this.#candidate = { offer, deadlineMs: time.nowMs + settings.handshakeTimeoutMs };
-    this.#host.scheduleTicks(this);
+    const { time, settings } = this.#owner.context;
+    join.link.defer(join, this);
+    this.#candidate = { join, deadlineMs: time.nowMs + settings.handshakeTimeoutMs };
+    this.#owner.scheduleTicks(this);
     this.#channel?.link.probe(this);
   }
 
-  #accept(offer: IncomingJoin): void {
+  #accept(join: IncomingJoin): void {
     invariant(() => this.#channel === undefined, 'peering-20 a peer has one channel at a time');
     if (this.#closed) {
-      this.#refuse(offer, 'no-such-group');
+      this.#refuse(join, 'no-such-group');
       return;
     }
-    this.#takeBack();
-    this.#channel = offer.link.accept(offer, this.#host.local, this);
-    this.#host.scheduleTicks(this);
+    this.#withdrawJoin();
+    this.#channel = join.link.accept(join, this.#owner.local, this);
+    this.#owner.scheduleTicks(this);
   }
 
-  #refuse(offer: IncomingJoin, reason: RefusalReason): void {
-    const { group, link, peer } = offer;
-    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#host.context);
-    link.refuse(offer, reason);
+  #refuse(join: IncomingJoin, reason: RefusalReason): void {
+    const { group, link, peer } = join;
+    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#owner.context);
+    link.refuse(join, reason);
   }
 
-  #letIn(): void {
+  #acceptCandidate(): void {
     const candidate = this.#candidate;
     if (candidate === undefined || this.#channel !== undefined) return;
     this.#candidate = undefined;
-    this.#accept(candidate.offer);
+    this.#accept(candidate.join);
   }
 
   #dropCandidate(): void {
@@ -330,19 +328,19 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#channel?.link.cancelProbe(this);
   }
 
-  // The life of a channel.
+  // Channel lifecycle.
 
-  #cameUp(channel: Channel, peer: JoinIdentity): void {
+  #markUp(channel: Channel, peer: JoinIdentity): void {
     const identity = { id: peer.id, store: peer.store, instance: peer.instance };
     this.#identity = identity;
     channel.markUp(this.#nowMs, peer);
-    const { context, local } = this.#host;
+    const { context, local } = this.#owner;
     const { remote } = channel.link.votes;
     const fields = { group: local.group, peer: this.id, remote, joined: channel.isOutbound };
     context.log.info(fields, 'peer is up');
-    const candidate = this.#candidate?.offer;
-    this.#host.onPeerUp(identity);
-    if (candidate === undefined || candidate !== this.#candidate?.offer) return;
+    const candidate = this.#candidate?.join;
+    this.#owner.onPeerUp(identity);
+    if (candidate === undefined || candidate !== this.#candidate?.join) return;
     if (this.#channel !== channel) return;
     if (candidate.link !== channel.link) channel.link.probe(this);
     else {
@@ -351,28 +349,28 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     }
   }
 
-  #leave(channel: Channel, why: string): void {
+  #leave(channel: Channel, reason: string): void {
     this.#channel = undefined;
     channel.leave();
-    this.#dueMs = this.#nowMs + this.#backoff.nextDelayMs();
-    this.#ended(channel, why);
+    this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
+    this.#onChannelClosed(channel, reason);
   }
 
-  #ended(channel: Channel, why: string, then?: 'keep-candidate'): void {
+  #onChannelClosed(channel: Channel, reason: string, mode?: 'keep-candidate'): void {
     const identity = this.#identity;
     this.#identity = undefined;
     if (channel.wasUp && identity !== undefined) {
-      const { context, local } = this.#host;
-      context.log.info({ group: local.group, peer: this.id, why }, 'peer is down');
-      this.#host.onPeerDown(identity);
+      const { context, local } = this.#owner;
+      context.log.info({ group: local.group, peer: this.id, reason }, 'peer is down');
+      this.#owner.onPeerDown(identity);
     }
-    this.#host.scheduleTicks(this);
-    if (then === 'keep-candidate') return;
-    this.#letIn();
-    this.#seek();
+    this.#owner.scheduleTicks(this);
+    if (mode === 'keep-candidate') return;
+    this.#acceptCandidate();
+    this.#joinIfDue();
   }
 
   get #nowMs(): number {
-    return this.#host.context.time.nowMs;
+    return this.#owner.context.time.nowMs;
   }
 }

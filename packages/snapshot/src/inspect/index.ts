@@ -1,5 +1,5 @@
 /**
- * Looking into a directory of snapshots without changing a byte of it.
+ * Read-only inspection of a snapshot directory.
  *
  * ```ts
  * import { inspectSnapshots } from '@rsl/snapshot/inspect';

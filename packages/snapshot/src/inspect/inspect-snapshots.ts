@@ -1,9 +1,7 @@
-/**
- * Looking into a directory of snapshots, also while a replica uses it. Files are opened for reading
- * only: not a byte, not a name and not a time of change is touched.
- */
+/** Inspects a snapshot directory without modifying it, even while a replica is using it. */
 import path from 'node:path';
 import { InvalidOptionError, StorageError } from '@rsl/core';
+import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';
 import { isReadable, readMetadata, readHeader } from '../store/read-metadata.ts';
@@ -22,76 +20,66 @@ import type {
   InspectSnapshotsOptions,
   SnapshotsReport,
 } from './report.ts';
-import { DamageList, countValidBytes, verifyContent } from './verify.ts';
+import { countValidBytes, verifyContent } from './verify.ts';
 
 /**
- * What is in a directory of snapshots: those that are committed, what was left of copies, and
- * whatever is not as it was written. Memory holds one chunk of content.
+ * Lists the snapshots, partial copies and drafts in a directory, and reports any corruption. Holds
+ * one chunk in memory at a time. If a replica is using the directory, snapshots may be added or
+ * deleted during the scan.
  *
- * Of a store that is open it is a view of a moment: snapshots may come and go meanwhile.
- *
- * Rejects with `RSL_INVALID_OPTION` if there is no such directory or something else in it, and
- * `RSL_STORAGE_UNUSABLE` if it may not be read.
+ * Rejects with `RSL_INVALID_OPTION` if the path is not a snapshot directory, and with
+ * `RSL_STORAGE_UNUSABLE` if the process lacks permission to read it.
  */
 export async function inspectSnapshots(
   directory: string,
   { verify = false }: InspectSnapshotsOptions = {},
 ): Promise<SnapshotsReport> {
-  return readingFrom(directory, async () => {
+  return withDirectoryErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const names = [...(await nodeFileSystem.list(directory))].sort();
-    if (!names.some(isOurs) && !names.every(isLock)) {
-      const what = `there are no snapshots in ${directory}; give the directory that has them`;
-      throw new InvalidOptionError('directory', what);
+    if (!names.some(isStoreFile) && !names.every(isLockFile)) {
+      const problem = `${directory} contains no snapshots; specify a snapshot directory`;
+      throw new InvalidOptionError('directory', problem);
     }
-    const looking = new Looking(directory, verify);
-    const snapshots = await looking.each(
-      names.filter(isCommittedFileName).reverse(),
-      looking.snapshot,
+    const inspector = new Inspector(directory, verify);
+    const newestFirst = names.filter(isCommittedFileName).reverse();
+    const snapshots = await inspector.inspectAll(newestFirst, inspector.snapshot);
+    inspector.checkSameGroup(snapshots);
+    const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.copy);
+    const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.draft);
+    const { count: damageCount, list: damage } = inspector.damageList;
+    const [quarantined] = await new Inspector(directory, verify).inspectAll(
+      names.filter(isQuarantined),
+      inspector.quarantined,
     );
-    looking.noteOtherGroups(snapshots);
-    const copies = await looking.each(names.filter(isCopyFileName), looking.copy);
-    const drafts = await looking.each(names.filter(isDraftFileName), looking.draft);
-    const { count: damageCount, list: damage } = looking.damages;
-    const setAside = names.filter(isCondemned);
-    const [condemned] = await new Looking(directory, verify).each(setAside, looking.condemned);
-    return {
-      directory,
-      usedBy,
-      snapshots,
-      copies,
-      drafts,
-      quarantined: condemned,
-      damage,
-      damageCount,
-    };
+    return { directory, usedBy, snapshots, copies, drafts, quarantined, damage, damageCount };
   });
 }
 
-const isOurs = (name: string): boolean =>
-  [isCommittedFileName, isCopyFileName, isDraftFileName, isCondemned].some((is) => is(name));
+const isStoreFile = (name: string): boolean =>
+  [isCommittedFileName, isCopyFileName, isDraftFileName, isQuarantined].some((test) => test(name));
 
-/** All that is in a store without snapshots. */
-const isLock = (name: string): boolean => name.startsWith('lock.');
+/** An empty store contains only lock files. */
+const isLockFile = (name: string): boolean => name.startsWith('lock.');
 
-const isCondemned = (name: string): boolean => quarantinePath('') === name;
+const isQuarantined = (name: string): boolean => quarantinePath('') === name;
 
-async function readingFrom<T>(directory: string, run: () => Promise<T>): Promise<T> {
+async function withDirectoryErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') {
-      throw new InvalidOptionError('directory', `${directory} is no directory (${message})`);
+      throw new InvalidOptionError('directory', `${directory} is not a directory (${message})`);
     }
     if (code !== 'EACCES' && code !== 'EPERM') throw cause;
-    const what = `${directory}: the process may not read it; check owner and mode (${message})`;
-    throw new StorageError('RSL_STORAGE_UNUSABLE', what, { cause });
+    const problem = `${directory}: permission denied; check its owner and mode (${message})`;
+    throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
   }
 }
 
-class Looking {
-  readonly damages = new DamageList();
+class Inspector {
+  readonly damageList = new DamageList();
   readonly #directory: string;
   readonly #verify: boolean;
 
@@ -100,85 +88,85 @@ class Looking {
     this.#verify = verify;
   }
 
-  /** What has gone since the directory was listed is left out. */
-  async each<T>(
+  /** Skips files that were deleted after the directory was listed. */
+  async inspectAll<T>(
     names: readonly string[],
-    run: (file: string, opened: OpenFile) => Promise<T>,
+    run: (file: string, handle: OpenFile) => Promise<T>,
   ): Promise<T[]> {
-    const all: T[] = [];
+    const results: T[] = [];
     for (const name of names) {
       const file = path.join(this.#directory, name);
       try {
-        const opened = await nodeFileSystem.open(file, 'read');
+        const handle = await nodeFileSystem.open(file, 'read');
         try {
-          all.push(await run(file, opened));
+          results.push(await run(file, handle));
         } finally {
-          await opened.close();
+          await handle.close();
         }
       } catch (error) {
-        this.#noteUnreadable(file, error);
+        this.#onReadError(file, error);
       }
     }
-    return all;
+    return results;
   }
 
-  readonly snapshot = async (file: string, opened: OpenFile): Promise<InspectedSnapshot> => {
-    const looked = await this.#look(file, opened, this.damages);
-    const { meta } = looked;
+  readonly snapshot = async (file: string, handle: OpenFile): Promise<InspectedSnapshot> => {
+    const snapshot = await this.#inspect(file, handle, this.damageList);
+    const { meta } = snapshot;
     if (meta !== undefined && committedPath(this.#directory, meta.slot) !== file) {
-      this.damages.add(file, 0, `this is the snapshot of slot ${meta.slot}, under another name`);
+      this.damageList.add(file, 0, `the snapshot of slot ${meta.slot} has the wrong file name`);
     }
-    return looked;
+    return snapshot;
   };
 
-  /** What is wrong with it is known: it was set aside for that. */
-  readonly condemned = (file: string, opened: OpenFile): Promise<InspectedSnapshot> =>
-    this.#look(file, opened, new DamageList());
+  /** A quarantined file is known to be bad, so its corruption is not reported. */
+  readonly quarantined = (file: string, handle: OpenFile): Promise<InspectedSnapshot> =>
+    this.#inspect(file, handle, new DamageList());
 
-  async #look(file: string, opened: OpenFile, damages: DamageList): Promise<InspectedSnapshot> {
-    const fileBytes = await opened.length();
-    const looked = await readMetadata(opened);
-    const { header } = looked;
-    const told = { file, fileBytes, group: header?.group, chunkBytes: header?.chunkBytes };
-    if (!isReadable(looked)) {
-      damages.add(file, looked.offset, looked.problem);
-      return { ...told, meta: undefined, verified: this.#verify ? false : undefined };
+  async #inspect(file: string, handle: OpenFile, damage: DamageList): Promise<InspectedSnapshot> {
+    const fileBytes = await handle.length();
+    const info = await readMetadata(handle);
+    const { header } = info;
+    const summary = { file, fileBytes, group: header?.group, chunkBytes: header?.chunkBytes };
+    if (!isReadable(info)) {
+      damage.add(file, info.offset, info.problem);
+      return { ...summary, meta: undefined, verified: this.#verify ? false : undefined };
     }
-    const { meta } = looked;
-    if (!this.#verify) return { ...told, meta, verified: undefined };
-    return { ...told, meta, verified: await verifyContent(file, opened, looked, damages) };
+    const { meta } = info;
+    if (!this.#verify) return { ...summary, meta, verified: undefined };
+    return { ...summary, meta, verified: await verifyContent(file, handle, info, damage) };
   }
 
-  readonly copy = async (file: string, opened: OpenFile): Promise<InspectedCopy> => {
-    const fileBytes = await opened.length();
-    const told = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
-    if (!this.#verify) return { ...told, bytes: undefined };
-    const headed = await readHeader(opened);
-    if (headed === undefined) return { ...told, bytes: 0 };
-    const places = new ChunkOffsets(headed.bytes.length, headed.header);
-    return { ...told, bytes: await countValidBytes(opened, places) };
+  readonly copy = async (file: string, handle: OpenFile): Promise<InspectedCopy> => {
+    const fileBytes = await handle.length();
+    const summary = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
+    if (!this.#verify) return { ...summary, bytes: undefined };
+    const start = await readHeader(handle);
+    if (start === undefined) return { ...summary, bytes: 0 };
+    const offsets = new ChunkOffsets(start.bytes.length, start.header);
+    return { ...summary, bytes: await countValidBytes(handle, offsets) };
   };
 
-  readonly draft = async (file: string, opened: OpenFile) => {
-    return { file, fileBytes: await opened.length() };
+  readonly draft = async (file: string, handle: OpenFile) => {
+    return { file, fileBytes: await handle.length() };
   };
 
-  /** A store refuses to open when it finds one. */
-  noteOtherGroups(snapshots: readonly InspectedSnapshot[]): void {
-    const known = snapshots.filter(({ group }) => group !== undefined);
-    for (const { file, group } of known) {
-      const newest = known[0]?.group;
-      if (group === newest) continue;
-      const what = `this is of group ${JSON.stringify(group)}, not ${JSON.stringify(newest)}`;
-      this.damages.add(file, 0, what);
+  /** A store refuses to open a directory that has snapshots of another group. */
+  checkSameGroup(snapshots: readonly InspectedSnapshot[]): void {
+    const readable = snapshots.filter(({ group }) => group !== undefined);
+    for (const { file, group } of readable) {
+      const expected = readable[0]?.group;
+      if (group === expected) continue;
+      const problem = `belongs to group ${JSON.stringify(group)}, not ${JSON.stringify(expected)}`;
+      this.damageList.add(file, 0, problem);
     }
   }
 
-  /** What the medium does not give is damage; what the process may not see is not. */
-  #noteUnreadable(file: string, error: unknown): void {
+  /** An I/O error counts as corruption. Permission and resource errors are rethrown. */
+  #onReadError(file: string, error: unknown): void {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return;
     if (code === undefined || /^(RSL_|ERR_|EACCES|EPERM|EMFILE|ENFILE)/.test(code)) throw error;
-    this.damages.add(file, 0, message);
+    this.damageList.add(file, 0, message);
   }
 }

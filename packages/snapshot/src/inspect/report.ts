@@ -1,4 +1,4 @@
-/** What looking into a directory of snapshots finds. Plain objects that survive JSON. */
+/** The result types of `inspectSnapshots`. All are serializable as JSON. */
 import type { SnapshotMeta } from '@rsl/core/protocol';
 
 /** Something that is not as it was written. */
@@ -9,50 +9,50 @@ export interface Damage {
   readonly problem: string;
 }
 
-/** A committed snapshot, or one that was set aside. */
+/** A committed or quarantined snapshot file. */
 export interface InspectedSnapshot {
   readonly file: string;
   readonly fileBytes: number;
-  /** Undefined if its header cannot be read. */
+  /** Undefined if the header is unreadable. */
   readonly group: string | undefined;
   readonly chunkBytes: number | undefined;
-  /** Slot, membership, layout, bytes and digest; undefined if header or end are damaged. */
+  /** Undefined if the header or footer is corrupt. */
   readonly meta: SnapshotMeta | undefined;
-  /** All of its content is what was committed; undefined unless that was asked for. */
+  /** Whether the content matches its checksums and digest. Undefined without `verify`. */
   readonly verified: boolean | undefined;
 }
 
-/** What was left of a copy: the next copy of the same goes on behind it. */
+/** A partial copy of a peer's snapshot. A later copy of the same snapshot resumes from it. */
 export interface InspectedCopy {
   readonly file: string;
   readonly fileBytes: number;
-  /** Of what it is to become. */
+  /** The slot and digest of the snapshot being copied. */
   readonly slot: number;
   readonly digest: string;
-  /** Content that a copy can go on from; undefined unless verifying was asked for. */
+  /** The number of valid content bytes, where a copy can resume. Undefined without `verify`. */
   readonly bytes: number | undefined;
 }
 
-/** Everything about a directory of snapshots but their content. */
+/** The files in a snapshot directory, and any corruption found in them. */
 export interface SnapshotsReport {
   readonly directory: string;
-  /** Who has it open, in words: then this is a view of a moment, taken while it changed. */
+  /** Describes the process that holds the lock, if any. Files may then change during the scan. */
   readonly usedBy: string | undefined;
-  /** The newest first. */
+  /** Newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
   readonly copies: readonly InspectedCopy[];
-  /** Being written, or left by a crash: removed at the next start. */
+  /** Saves in progress, or interrupted by a crash. The store deletes them when it opens. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];
-  /** The last one that could not be verified, kept to be looked at. It counts as no damage. */
+  /** The last snapshot that was quarantined, retained for diagnosis. Not counted in `damage`. */
   readonly quarantined: InspectedSnapshot | undefined;
-  /** The first thousand, in the order they were found. */
+  /** The first 1,000 problems, in the order found. */
   readonly damage: readonly Damage[];
-  /** How many there are altogether. */
+  /** The total number of problems. */
   readonly damageCount: number;
 }
 
-/** Nothing of it is needed. */
+/** Options for `inspectSnapshots`. */
 export interface InspectSnapshotsOptions {
-  /** Reads all content and checks it; otherwise only headers and ends are. */
+  /** Reads and checks all content. By default, only headers and footers are checked. */
   readonly verify?: boolean;
 }

@@ -1,50 +1,37 @@
+/** Checks the content of a snapshot file against its checksums and digest. */
 import { createHash } from 'node:crypto';
+import type { DamageList } from '@rsl/storage';
 import { readChunk } from '../store/chunks.ts';
 import type { OpenFile } from '../store/file-system.ts';
 import type { SnapshotFileInfo } from '../store/read-metadata.ts';
 import type { ChunkOffsets } from '../store/file-format.ts';
-import type { Damage } from './report.ts';
 
-/** So many are told; the others are counted. */
-const damageMax = 1_000;
-
-/** What was found to be damaged, bounded. */
-export class DamageList {
-  readonly list: Damage[] = [];
-  count = 0;
-
-  add(file: string, offset: number, problem: string): void {
-    this.count += 1;
-    if (this.list.length < damageMax) this.list.push({ file, offset, problem });
-  }
-}
-
-/** Reads all content, also behind a chunk that is damaged. */
+/** Continues after a corrupt chunk, so that every one is reported. */
 export async function verifyContent(
   name: string,
   file: OpenFile,
   { meta, offsets }: SnapshotFileInfo,
-  damages: DamageList,
+  damage: DamageList,
 ): Promise<boolean> {
   const hash = createHash('sha256');
-  let isWhole = true;
+  let isIntact = true;
   for (let number = 0; number * offsets.chunkBytes < meta.bytes; number += 1) {
     const content = await readChunk(file, offsets, { number, bytes: meta.bytes });
     if (content === undefined) {
-      damages.add(name, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
-      isWhole = false;
+      damage.add(name, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
+      isIntact = false;
     } else hash.update(content);
   }
-  if (!isWhole) return false;
+  if (!isIntact) return false;
   if (hash.digest('hex') === meta.digest) return true;
-  damages.add(name, 0, 'the digest is not that of the content');
+  damage.add(name, 0, 'the content does not match the digest');
   return false;
 }
 
-/** Content in whole chunks from the first one on. */
-export async function countValidBytes(file: OpenFile, places: ChunkOffsets): Promise<number> {
+/** The content size of the valid, full chunks at the start of the file. */
+export async function countValidBytes(file: OpenFile, offsets: ChunkOffsets): Promise<number> {
   for (let number = 0; ; number += 1) {
-    const content = await readChunk(file, places, { number, bytes: Infinity });
-    if (content === undefined) return number * places.chunkBytes;
+    const content = await readChunk(file, offsets, { number, bytes: Infinity });
+    if (content === undefined) return number * offsets.chunkBytes;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * What is done with the snapshots and the log of a replica while it does not run.
+ * Offline tools for the snapshots and log of a stopped replica: replay and restore from backup.
  *
  * ```ts
  * import { decidedLog } from '@rsl/log-file/inspect';

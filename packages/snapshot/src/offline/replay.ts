@@ -1,3 +1,4 @@
+/** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
 import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
 import {
   type DecidedLog,
@@ -22,55 +23,56 @@ import {
 import { openSnapshotFile } from './open-snapshot-file.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
-/** What is replayed, and how far. */
+/** Options for `replay`. */
 export interface ReplayOptions {
-  /** As it is before slot 1: a new one. It is what the caller looks into afterwards. */
+  /** A new state machine in its initial state. It holds the replayed state afterwards. */
   readonly stateMachine: StateMachine;
-  /** `decidedLog(directory)` of `@rsl/log-file/inspect`. */
+  /** The result of `decidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
-  /** Directory of the replica's snapshots; without it the log has to begin with slot 1. */
+  /** The replica's snapshot directory. If omitted, the log must start at slot 1. */
   readonly snapshots?: string;
-  /** The last slot that is executed: everything that is known to be decided, unless it is given. */
+  /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** The slots that the group does not execute; see `startReplica`. */
+  /** Slots that the group does not execute. See `startReplica`. */
   readonly skip?: readonly Slot[];
-  /** An empty directory, or none yet: a snapshot of the state is written there. */
+  /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
-  /** Hears of snapshots that are passed over, and why. */
+  /** Receives a warning for each snapshot that is skipped. */
   readonly logger?: Logger;
 }
 
-/** What came of it. */
+/** The result of `replay`. */
 export interface ReplayResult {
-  /** The state machine is as it was right after this slot. */
+  /** The last slot that the state machine's state reflects. */
   readonly slot: Slot;
-  /** Group time then, in milliseconds. */
+  /** The group time at that slot. */
   readonly timeMs: number;
-  /** What was gone on from. */
+  /** The snapshot that the replay started from, if any. */
   readonly baseSnapshot: SnapshotMeta | undefined;
-  /** The snapshot that was written, and its file. */
+  /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Makes this state what a new replica, and its group, begins with, as `restoreBackup` does. The
-   * state machine must not have been changed since.
+   * Writes this state as the initial state of a replica in a new group, like `restoreBackup`. The
+   * state machine must not have been modified since the replay.
    */
-  writeInitialState(this: void, member: RestoreTarget): Promise<RestoredBackup>;
+  writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
 
 /**
- * Brings a state machine to what it was right after a slot, from the newest snapshot before it that
- * can be verified and from the log behind that; takes part in nothing, and changes no byte of
- * either. Rejects with RSL_INVALID_OPTION if less is known to be decided, RSL_LOG_TRUNCATED if the
- * log begins later and no snapshot is good (S6), RSL_WRONG_STORE if the snapshots are another
- * group's, and the errors of log, snapshots and state machine.
+ * Loads the newest valid snapshot at or before slot `through`, then executes the log up to that
+ * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
+ *
+ * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if no
+ * valid snapshot reaches the start of the log, or RSL_WRONG_STORE if the snapshots belong to
+ * another group. Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const { log, skip = [], stateMachine, to } = options;
-  const metas = await snapshotsOf(options);
-  const through = options.through ?? Math.max(log.decidedThrough, metas[0]?.meta.slot ?? 0);
-  check(through, log, metas);
+  const files = await listSnapshots(options);
+  const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
+  checkThrough(through, log, files);
   const offline = await OfflineState.open(stateMachine, new Set(skip));
-  const baseSnapshot = await loadNewest(offline, metas, through, options);
+  const baseSnapshot = await loadNewest(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
   if (next < log.firstSlot && next <= through) throw new LogTruncatedError(next, log.firstSlot);
   if (next <= through) await log.read(next, through, (slot, value) => offline.execute(slot, value));
@@ -82,57 +84,56 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
     timeMs,
     baseSnapshot,
     saved,
-    writeInitialState: (member) => writeInitialState(member, state),
+    writeInitialState: (target) => writeInitialState(target, state),
   };
 }
 
-interface Found {
+interface SnapshotFile {
   readonly file: string;
   readonly meta: SnapshotMeta;
 }
 
-/** Those of the log's group, the newest first. */
-async function snapshotsOf({ log, snapshots }: ReplayOptions): Promise<readonly Found[]> {
+/** Newest first. Throws if a snapshot does not belong to the log's group. */
+async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonly SnapshotFile[]> {
   if (snapshots === undefined) return [];
   const report = await inspectSnapshots(snapshots);
-  const found = report.snapshots.flatMap(({ file, group, meta }) =>
+  const files = report.snapshots.flatMap(({ file, group, meta }) =>
     meta === undefined ? [] : [{ file, group, meta }],
   );
-  for (const { file, group, meta } of found) {
-    if (group === log.name && isOf(log, meta)) continue;
-    const what = `${file} is a snapshot of another group than the log of ${log.location}`;
-    throw new StorageError('RSL_WRONG_STORE', `${what}; give the directories of one replica`);
+  for (const { file, group, meta } of files) {
+    if (group === log.name && belongsToGroup(log, meta)) continue;
+    const problem = `${file} belongs to a different group than the log in ${log.location}`;
+    throw new StorageError('RSL_WRONG_STORE', `${problem}; use one replica's directories`);
   }
-  return found;
+  return files;
 }
 
-/** What a group was formed on says of no group that it is its state. */
-const isOf = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
+/** A restored backup has no membership, so it is matched against the group's initial state. */
+const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
   meta.membership.number === emptyMembership.number
     ? sameInitialState(membership?.initialState, meta)
     : meta.membership.group === group;
 
-function check(through: Slot, log: DecidedLog, metas: readonly Found[]): void {
+function checkThrough(through: Slot, log: DecidedLog, files: readonly SnapshotFile[]): void {
   if (!Number.isSafeInteger(through) || through < 0) {
-    throw new InvalidOptionError('through', `it must be a slot, not ${through}`);
+    throw new InvalidOptionError('through', `expected a slot number, got ${through}`);
   }
-  const known = Math.max(log.decidedThrough, ...metas.map(({ meta }) => meta.slot));
-  if (through <= known) return;
-  const what = `${log.location} knows what is decided through slot ${known} only`;
-  throw new InvalidOptionError('through', `${what}; other members may know more`);
+  const lastDecided = Math.max(log.decidedThrough, ...files.map(({ meta }) => meta.slot));
+  if (through <= lastDecided) return;
+  const problem = `${log.location} has decided slots only through ${lastDecided}`;
+  throw new InvalidOptionError('through', `${problem}; another member may have more`);
 }
 
-/** Memory: a chunk. */
 async function loadNewest(
   { state }: OfflineState,
-  metas: readonly Found[],
+  files: readonly SnapshotFile[],
   through: Slot,
   { logger }: ReplayOptions,
 ): Promise<SnapshotMeta | undefined> {
-  for (const { file, meta } of metas) {
+  for (const { file, meta } of files) {
     if (meta.slot > through || meta.slot <= state.executedThrough) continue;
     if (meta.layout !== imageLayout) {
-      logger?.warn({ file, layout: meta.layout }, 'a snapshot of a layout that is not known here');
+      logger?.warn({ file, layout: meta.layout }, 'skipping a snapshot with an unsupported layout');
       continue;
     }
     const { reader } = await openSnapshotFile(file);
@@ -143,7 +144,7 @@ async function loadNewest(
     } catch (cause) {
       const error = toError(cause) as Error & { readonly code?: string };
       if (error.code !== 'RSL_SNAPSHOT_CORRUPT') throw error;
-      logger?.warn({ err: error, file }, 'a snapshot cannot be verified; an older one is tried');
+      logger?.warn({ err: error, file }, 'snapshot is corrupt; trying an older one');
     } finally {
       await reader.close();
     }
@@ -154,21 +155,21 @@ async function loadNewest(
 async function save(
   { state }: OfflineState,
   directory: string,
-  from: SnapshotMeta | undefined,
+  base: SnapshotMeta | undefined,
   log: DecidedLog,
 ): Promise<ReplayResult['saved']> {
   const slot = state.executedThrough;
-  const membership = governing(slot, from, log);
+  const membership = membershipAfter(slot, base, log);
   const { name: group, replica: self } = log;
   const descriptor = { slot, membership, layout: imageLayout };
   return writeSnapshot({ directory, group, self, descriptor, image: () => state.save() });
 }
 
-/** Of the slot after it (R8). */
-function governing(slot: Slot, from: SnapshotMeta | undefined, log: DecidedLog): Membership {
-  const known = [log.membership, from?.membership].find(
-    (one) => one !== undefined && one.firstSlot <= slot + 1,
+/** A snapshot stores the membership of the slot after its own. */
+function membershipAfter(slot: Slot, base: SnapshotMeta | undefined, log: DecidedLog): Membership {
+  const membership = [log.membership, base?.membership].find(
+    (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,
   );
-  if (known !== undefined) return known;
-  throw new InvalidOptionError('to', `${log.location} does not say who governs slot ${slot + 1}`);
+  if (membership !== undefined) return membership;
+  throw new InvalidOptionError('to', `${log.location} has no membership for slot ${slot + 1}`);
 }

@@ -1,3 +1,4 @@
+/** Restores a backup as the initial state of a new group. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
 import type { SnapshotReader } from '@rsl/core/protocol';
@@ -11,50 +12,47 @@ import {
 } from './write-initial-state.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 
-/** From where, and for whom. */
+/** Options for `restoreBackup`. */
 export interface RestoreBackupOptions extends RestoreTarget {
-  /** A snapshot's file, or a directory with snapshots: the newest one. */
+  /** A snapshot file, or a snapshot directory from which the newest snapshot is used. */
   readonly backup: string;
 }
 
 /**
- * Puts a backup where a new replica, with an empty log, begins with it: the group that it forms
- * with others that were given the same has its first slot behind the backup's. Sessions and group
- * time come with it; ballots begin anew. Nothing is written unless all of the backup is verified.
+ * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
+ * Replicas that were given the same backup can then bootstrap a group, which starts at the slot
+ * after the backup's. Sessions and group time are preserved; ballots start over.
  *
- * RSL_INVALID_OPTION if there is none, or something else is in the directory;
- * RSL_SNAPSHOT_CORRUPT: it is damaged; and the errors of writing a snapshot.
+ * Rejects with RSL_INVALID_OPTION if there is no backup or `to` is not empty, and with
+ * RSL_SNAPSHOT_CORRUPT if the backup is corrupt; nothing is written then. Writing can also fail.
  */
-export async function restoreBackup(given: RestoreBackupOptions): Promise<RestoredBackup> {
-  const { reader } = await openSnapshotFile(await newestIn(given.backup));
+export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
+  const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
-    await check(reader);
+    await verifyBackup(reader);
     const { membership, slot } = reader.meta;
-    return await writeInitialState(given, {
-      from: membership.group,
-      slot,
-      image: () => streamContent(reader),
-    });
+    const state = { from: membership.group, slot, image: () => streamContent(reader) };
+    return await writeInitialState(options, state);
   } finally {
     await reader.close();
   }
 }
 
-async function newestIn(backup: string): Promise<string> {
-  const found = await stat(backup).catch(() => undefined);
-  if (found === undefined) throw new InvalidOptionError('backup', `there is no ${backup}`);
-  if (found.isFile()) return backup;
+async function findBackupFile(backup: string): Promise<string> {
+  const stats = await stat(backup).catch(() => undefined);
+  if (stats === undefined) throw new InvalidOptionError('backup', `${backup} does not exist`);
+  if (stats.isFile()) return backup;
   const { snapshots } = await inspectSnapshots(backup);
   const newest = snapshots.find(({ meta }) => meta !== undefined);
   if (newest !== undefined) return newest.file;
-  throw new InvalidOptionError('backup', `there is no whole snapshot in ${backup}`);
+  throw new InvalidOptionError('backup', `${backup} contains no complete snapshot`);
 }
 
-async function check(reader: SnapshotReader): Promise<void> {
+async function verifyBackup(reader: SnapshotReader): Promise<void> {
   const { layout, slot } = reader.meta;
   if (layout !== imageLayout) {
-    const what = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
-    throw new InvalidOptionError('backup', `${what}; restore it with the version that wrote it`);
+    const problem = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
+    throw new InvalidOptionError('backup', `${problem}; restore it with the version that wrote it`);
   }
   await reader.verify();
 }

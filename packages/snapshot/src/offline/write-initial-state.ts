@@ -1,3 +1,4 @@
+/** Writes a state as the snapshot that a new group is bootstrapped from. */
 import {
   type InitialState,
   toInitialStateImage,
@@ -10,37 +11,34 @@ import {
 import { imageLayout } from '../image-layout.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
-/** Who is to begin with a state. */
+/** The new replica that receives an initial state. */
 export interface RestoreTarget {
-  /** Directory of the new replica's snapshots: empty, or none yet. */
+  /** The replica's snapshot directory. It must be empty or not exist. */
   readonly to: string;
-  /** The new group's name; it may be that of the old one, and is another group all the same. */
+  /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
-  /** The new replica. */
+  /** The ID of the new replica. */
   readonly self: ReplicaId;
 }
 
-/** What a replica will begin with. */
+/** The initial state that was written for a new replica. */
 export interface RestoredBackup {
-  /** The same on every first member, or they form no group. */
+  /** Must be identical on all initial members, or bootstrap fails. */
   readonly initialState: InitialState;
-  /** Of the content. */
+  /** The size of the snapshot's content. */
   readonly bytes: number;
+  /** The path of the snapshot file. */
   readonly location: string;
 }
 
-/** The state of a group after a slot. */
 export interface SourceState {
-  /** Undefined: it is not known. */
+  /** The group that the state came from, if known. */
   readonly from: GroupId | undefined;
   readonly slot: Slot;
   readonly image: () => AsyncIterable<Uint8Array>;
 }
 
-/**
- * A snapshot of no group yet, which names the one whose state it is: the group that is formed on it
- * says so for ever (S9).
- */
+/** The snapshot has no members. It names the source group, which the new group records forever. */
 export async function writeInitialState(
   { group, self, to }: RestoreTarget,
   { from = noGroup, image, slot }: SourceState,
@@ -53,6 +51,6 @@ export async function writeInitialState(
     descriptor,
     image: () => toInitialStateImage(image()),
   });
-  const known = from === noGroup ? {} : { from };
-  return { initialState: { slot, digest: meta.digest, ...known }, bytes: meta.bytes, location };
+  const origin = from === noGroup ? {} : { from };
+  return { initialState: { slot, digest: meta.digest, ...origin }, bytes: meta.bytes, location };
 }

@@ -1,3 +1,13 @@
+/**
+ * Stands in for the protocol of a replica that has lost its state: it has no valid snapshot, and
+ * its log starts after slot 1.
+ *
+ *   wait ── peer's snapshot installed ─▶ replay the rest of the log ─▶ start the real protocol
+ *
+ * Until then the replica appears to be down: it does not promise, vote or reply. The real protocol
+ * then starts as after any restart, with the promises and votes in the log. Starting it earlier is
+ * unsafe, because it treats decided slots as dispatched and does not report them as votes in a 1b.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import {
   type Effect,
@@ -14,12 +24,11 @@ import {
 } from '@rsl/core/protocol';
 import { InputBuffer } from './input-buffer.ts';
 
-/** Read of the log at a time. */
 const readBytesMax = 1024 * 1024;
-/** A read of the log that has brought nothing is repeated. */
-const readAgainMs = 1_000;
+/** A log read that returns nothing is retried after this long. */
+const readRetryMs = 1_000;
 
-type Installed = Extract<Input, { readonly kind: 'snapshot-installed' }>;
+type InstalledInput = Extract<Input, { readonly kind: 'snapshot-installed' }>;
 
 export interface AwaitingSnapshotContext {
   readonly self: ReplicaId;
@@ -29,37 +38,26 @@ export interface AwaitingSnapshotContext {
   readonly bufferedInputsMax: number;
 }
 
-/**
- * In the place of a protocol whose state is lost: no snapshot that it has is good, and its log
- * begins behind slot 1 (S6).
- *
- *   waits ── a peer's is installed ─▶ executes what the log has behind it ─▶ begins
- *
- * Until then it promises, votes, answers and executes nothing, as if it were down. Then there is a
- * state and the log behind it, as after any start, and the protocol begins with all that the log
- * remembers of promises and votes. It must not begin earlier: what the log knows to be decided is
- * reported in no 1b as a vote, but counts as released.
- */
 export class AwaitingSnapshotProtocol implements Protocol {
-  readonly #parts: AwaitingSnapshotContext;
-  readonly #kept: InputBuffer;
-  #begun: Protocol | undefined;
+  readonly #context: AwaitingSnapshotContext;
+  readonly #buffered: InputBuffer;
+  #inner: Protocol | undefined;
   #firstSlot: Slot;
-  /** The state that took the place of none. */
-  #installed: Installed | undefined;
+  /** The input that reported the installed snapshot. */
+  #installed: InstalledInput | undefined;
   #dispatchedThrough: Slot = 0;
   #executedThrough: Slot = 0;
   #readMs = -Infinity;
 
-  constructor(parts: AwaitingSnapshotContext) {
-    this.#parts = parts;
-    this.#firstSlot = parts.restored.firstSlot;
-    this.#kept = new InputBuffer(parts.bufferedInputsMax);
+  constructor(context: AwaitingSnapshotContext) {
+    this.#context = context;
+    this.#firstSlot = context.restored.firstSlot;
+    this.#buffered = new InputBuffer(context.bufferedInputsMax);
   }
 
   get view(): ReplicaView {
-    if (this.#begun !== undefined) return this.#begun.view;
-    const { membership, restored } = this.#parts;
+    if (this.#inner !== undefined) return this.#inner.view;
+    const { membership, restored } = this.#context;
     return {
       role: 'follower',
       ballot: restored.promised,
@@ -75,26 +73,25 @@ export class AwaitingSnapshotProtocol implements Protocol {
     };
   }
 
-  /** Somebody has to give it a state. */
   get isIdle(): boolean {
-    return this.#begun?.isIdle ?? false;
+    return this.#inner?.isIdle ?? false;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
-    if (this.#begun !== undefined) return this.#begun.step(input, nowMs);
-    const effects = this.#take(input, nowMs);
-    return this.#isWhole ? [...effects, ...this.#begin(nowMs)] : effects;
+    if (this.#inner !== undefined) return this.#inner.step(input, nowMs);
+    const effects = this.#handle(input, nowMs);
+    return this.#isReplayed ? [...effects, ...this.#startInner(nowMs)] : effects;
   }
 
-  #take(input: Input, nowMs: number): readonly Effect[] {
+  #handle(input: Input, nowMs: number): readonly Effect[] {
     switch (input.kind) {
       case 'tick':
-        return this.#installed !== undefined ? this.#read(nowMs) : [this.#behind];
+        return this.#installed !== undefined ? this.#readLog(nowMs) : [this.#behindEffect];
       case 'snapshot-installed':
         return this.#onInstalled(input, nowMs);
       case 'message':
-        if (input.from !== this.#parts.self || input.message.kind !== 'learn-reply') return [];
-        return this.#onRead(input.message, nowMs);
+        if (input.from !== this.#context.self || input.message.kind !== 'learn-reply') return [];
+        return this.#onLogRead(input.message, nowMs);
       case 'executed':
         this.#executedThrough = Math.max(this.#executedThrough, input.through);
         return [];
@@ -105,86 +102,83 @@ export class AwaitingSnapshotProtocol implements Protocol {
       case 'storage':
       case 'layer-response':
       case 'connection':
-        this.#kept.add(input);
+        this.#buffered.add(input);
         return [];
       default:
         return [];
     }
   }
 
-  /** It has nothing, and needs the slot before the first of its log. */
-  get #behind(): Effect {
-    const { restored, self } = this.#parts;
+  /** Requests a snapshot that covers every slot before the start of the log. */
+  get #behindEffect(): Effect {
+    const { restored, self } = this.#context;
     return { kind: 'behind', neededSlot: restored.firstSlot - 1, peer: self };
   }
 
-  /** What is cut is in the snapshot; what the log has behind it stays, and is executed. */
-  #onInstalled(input: Installed, nowMs: number): readonly Effect[] {
+  /** Truncates the log up to the snapshot, and starts replaying the rest. */
+  #onInstalled(input: InstalledInput, nowMs: number): readonly Effect[] {
     const { slot } = input;
-    const { firstSlot } = this.#parts.restored;
+    const { firstSlot } = this.#context.restored;
     requires(
       () => this.#installed === undefined,
-      'awaiting-snapshot-1 one state takes the place of none',
+      'awaiting-snapshot-1 only one snapshot is installed',
     );
-    requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the state reaches the log (S6)');
+    requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the snapshot reaches the log (S6)');
     this.#installed = input;
     this.#dispatchedThrough = slot;
     this.#executedThrough = slot;
     this.#firstSlot = slot + 1;
-    const before = slot + 1;
-    const installed = [
+    return [
       { kind: 'installed', slot },
-      { kind: 'truncate-log', before },
-    ] as const;
-    return [...installed, ...this.#read(nowMs)];
+      { kind: 'truncate-log', before: slot + 1 },
+      ...this.#readLog(nowMs),
+    ];
   }
 
-  /** The next slots of its own log, one read at a time; those it has are executed first. */
-  #read(nowMs: number): readonly Effect[] {
-    const { decidedThrough: through } = this.#parts.restored;
-    const { self } = this.#parts;
-    if (this.#dispatchedThrough >= through || nowMs - this.#readMs < readAgainMs) return [];
+  /** Reads the next slots of the local log by serving them to itself, one read at a time. */
+  #readLog(nowMs: number): readonly Effect[] {
+    const { decidedThrough: through } = this.#context.restored;
+    const { self } = this.#context;
+    if (this.#dispatchedThrough >= through || nowMs - this.#readMs < readRetryMs) return [];
     this.#readMs = nowMs;
     const slots = { fromSlot: this.#dispatchedThrough + 1, through, bytesMax: readBytesMax };
-    const known = { firstSlot: this.#firstSlot, decidedThrough: through };
-    return [{ kind: 'serve', to: self, ...slots, ...known }];
+    const bounds = { firstSlot: this.#firstSlot, decidedThrough: through };
+    return [{ kind: 'serve', to: self, ...slots, ...bounds }];
   }
 
-  #onRead({ fromSlot, values }: LearnReply, nowMs: number): readonly Effect[] {
-    // One that was repeated comes twice.
+  #onLogRead({ fromSlot, values }: LearnReply, nowMs: number): readonly Effect[] {
+    // A retried read can be answered twice.
     if (this.#installed === undefined || fromSlot !== this.#dispatchedThrough + 1) return [];
-    const { membership } = this.#parts;
+    const { membership } = this.#context;
     const effects = values.map((value, i): Effect => {
       return { kind: 'execute', slot: fromSlot + i, value, membership };
     });
     this.#dispatchedThrough += values.length;
     if (values.length > 0) this.#readMs = -Infinity;
-    return [...effects, ...this.#read(nowMs)];
+    return [...effects, ...this.#readLog(nowMs)];
   }
 
-  /** All that the log knows to be decided is executed: nothing is missing any more. */
-  get #isWhole(): boolean {
-    const { decidedThrough } = this.#parts.restored;
+  /** Every slot that the log records as decided has been executed. */
+  get #isReplayed(): boolean {
+    const { decidedThrough } = this.#context.restored;
     if (this.#installed === undefined || this.#dispatchedThrough < decidedThrough) return false;
     return this.#executedThrough >= this.#dispatchedThrough;
   }
 
-  #begin(nowMs: number): readonly Effect[] {
-    const { createProtocol, membership, restored } = this.#parts;
-    const { isAwaitingSnapshot: _, ...remembered } = restored;
-    const after = advanceToSnapshot(remembered, this.#dispatchedThrough);
-    const begun = createProtocol(membership, { ...after, firstSlot: this.#firstSlot });
-    this.#begun = begun;
+  #startInner(nowMs: number): readonly Effect[] {
+    const { createProtocol, membership, restored } = this.#context;
+    const { isAwaitingSnapshot: _, ...logState } = restored;
+    const advanced = advanceToSnapshot(logState, this.#dispatchedThrough);
+    const inner = createProtocol(membership, { ...advanced, firstSlot: this.#firstSlot });
+    this.#inner = inner;
     ensures(
-      () => begun.view.dispatchedThrough === this.#dispatchedThrough,
-      'awaiting-snapshot-3 the protocol begins behind what is executed (P7)',
+      () => inner.view.dispatchedThrough === this.#dispatchedThrough,
+      'awaiting-snapshot-3 the protocol starts after the last executed slot (P7)',
     );
-    // What it has loaded may go on in a later configuration than its log knows of: then it has left
-    // that one, and must never vote in it again (R2, R8).
-    const inputs = [
-      ...(this.#installed === undefined ? [] : [this.#installed]),
-      ...this.#kept.drain(),
-    ];
-    return inputs.flatMap((input) => begun.step(input, nowMs));
+    // The snapshot may be from a later configuration than the log. The protocol must learn that
+    // first, so that it never votes in the earlier configuration again.
+    const installed = this.#installed === undefined ? [] : [this.#installed];
+    const inputs = [...installed, ...this.#buffered.drain()];
+    return inputs.flatMap((input) => inner.step(input, nowMs));
   }
 }

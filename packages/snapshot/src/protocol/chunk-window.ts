@@ -1,153 +1,150 @@
+/**
+ * The sliding window of one snapshot download. Tracks these offsets:
+ *
+ *   0 …… written …… drained …… requested …… bytes      requested − written ≤ windowBytes
+ *
+ * Chunks between `drained` and `requested` are either in flight or were received out of order.
+ */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
 
-/** A piece of a snapshot that is to be asked for. */
 export interface ChunkRange {
   readonly offset: number;
   readonly bytes: number;
 }
 
-interface Asked {
+interface PendingRequest {
   readonly bytes: number;
   readonly atMs: number;
-  /** Counts whatever was asked for. */
-  readonly turn: number;
+  /** The order in which requests were sent. */
+  readonly sequence: number;
 }
 
-/**
- * Which bytes of one copy are asked for, here, handed to the writer, and written.
- *
- *   0 …… written …… handed …… asked …… bytes      asked − written ≤ windowBytes
- *
- * Between `handed` and `asked` some pieces are here, out of order, and some are on their way.
- */
 export class ChunkWindow {
   readonly bytes: number;
   readonly #chunkBytes: number;
   readonly #windowBytes: number;
-  readonly #asked = new Map<number, Asked>();
-  readonly #here = new Map<number, Uint8Array>();
-  #askedThrough: number;
-  #handed: number;
+  readonly #pending = new Map<number, PendingRequest>();
+  readonly #received = new Map<number, Uint8Array>();
+  #requested: number;
+  #drained: number;
   #written: number;
-  #turn = 0;
-  /** Of what has come, the turn that was the last. */
-  #cameTurn = 0;
+  #sequence = 0;
+  /** The highest sequence number of a request that has been answered. */
+  #answeredSequence = 0;
 
-  /** `begun`: so many bytes are written already. */
-  constructor(bytes: number, begun: number, sizes: { chunkBytes: number; windowChunks: number }) {
-    requires(() => begun <= bytes, 'fetch-1 what is written of a copy is a part of it');
+  /** The download resumes at `offset`: the bytes before it are already written. */
+  constructor(bytes: number, offset: number, sizes: { chunkBytes: number; windowChunks: number }) {
+    requires(() => offset <= bytes, 'fetch-1 a copy resumes within the snapshot');
     this.bytes = bytes;
     this.#chunkBytes = sizes.chunkBytes;
     this.#windowBytes = sizes.chunkBytes * sizes.windowChunks;
-    this.#askedThrough = begun;
-    this.#handed = begun;
-    this.#written = begun;
+    this.#requested = offset;
+    this.#drained = offset;
+    this.#written = offset;
   }
 
   get written(): number {
     return this.#written;
   }
 
-  /** Nothing of it is here, not from an earlier start either. */
+  /** No bytes have been received, including by an earlier attempt. */
   get isEmpty(): boolean {
-    return this.#written === 0 && this.#handed === 0 && this.#here.size === 0;
+    return this.#written === 0 && this.#drained === 0 && this.#received.size === 0;
   }
 
   get isComplete(): boolean {
     return this.#written === this.bytes;
   }
 
-  /** Something is on its way. */
   get hasPendingRequests(): boolean {
-    return this.#asked.size > 0;
+    return this.#pending.size > 0;
   }
 
-  /** Bytes that are asked for or here, and not yet written. */
+  /** Bytes that were requested but are not yet written. */
   get inFlightBytes(): number {
-    return this.#askedThrough - this.#written;
+    return this.#requested - this.#written;
   }
 
-  /** What can be asked for now, in order. */
+  /** Returns the next ranges that fit in the window, and marks them as requested. */
   requestNext(nowMs: number): ChunkRange[] {
-    const pieces: ChunkRange[] = [];
+    const ranges: ChunkRange[] = [];
     for (;;) {
-      const bytes = Math.min(this.#chunkBytes, this.bytes - this.#askedThrough);
+      const bytes = Math.min(this.#chunkBytes, this.bytes - this.#requested);
       if (bytes === 0 || this.inFlightBytes + bytes > this.#windowBytes) break;
-      pieces.push(this.#askFor(this.#askedThrough, bytes, nowMs));
-      this.#askedThrough += bytes;
+      ranges.push(this.#request(this.#requested, bytes, nowMs));
+      this.#requested += bytes;
     }
     invariant(
       () => this.inFlightBytes <= this.#windowBytes,
-      'fetch-2 what is asked for and not written stays within the window',
+      'fetch-2 bytes requested but not yet written fit in the window',
     );
-    return pieces;
+    return ranges;
   }
 
   /**
-   * What is overdue: asked for `forMs` ago or longer, and overtaken by what was asked for later. A
-   * lane keeps the order, so it was lost. What nothing has overtaken is on its way over a slow
-   * link: to ask for it again would make the link slower.
+   * Retries requests that are at least `timeoutMs` old and were overtaken by a later one. A lane
+   * preserves order, so those were lost. Others are just slow, and a retry would add to the load.
    */
-  retryOverdue(forMs: number, nowMs: number): ChunkRange[] {
-    const isOverdue = ({ atMs, turn }: Asked): boolean =>
-      turn < this.#cameTurn && nowMs - atMs >= forMs;
-    return this.#askWhat(isOverdue, nowMs);
+  retryOverdue(timeoutMs: number, nowMs: number): ChunkRange[] {
+    const isOverdue = ({ atMs, sequence }: PendingRequest): boolean =>
+      sequence < this.#answeredSequence && nowMs - atMs >= timeoutMs;
+    return this.#retry(isOverdue, nowMs);
   }
 
-  /** All that has not come, of somebody else. */
+  /** Retries every pending request, after a change of source. */
   retryAll(nowMs: number): ChunkRange[] {
-    return this.#askWhat(() => true, nowMs);
+    return this.#retry(() => true, nowMs);
   }
 
-  #askWhat(isWanted: (asked: Asked) => boolean, nowMs: number): ChunkRange[] {
-    return [...this.#asked]
-      .filter(([, asked]) => isWanted(asked))
+  #retry(shouldRetry: (request: PendingRequest) => boolean, nowMs: number): ChunkRange[] {
+    return [...this.#pending]
+      .filter(([, request]) => shouldRetry(request))
       .sort(([a], [b]) => a - b)
-      .map(([offset, { bytes }]) => this.#askFor(offset, bytes, nowMs));
+      .map(([offset, { bytes }]) => this.#request(offset, bytes, nowMs));
   }
 
-  #askFor(offset: number, bytes: number, nowMs: number): ChunkRange {
-    this.#turn += 1;
-    this.#asked.set(offset, { bytes, atMs: nowMs, turn: this.#turn });
+  #request(offset: number, bytes: number, nowMs: number): ChunkRange {
+    this.#sequence += 1;
+    this.#pending.set(offset, { bytes, atMs: nowMs, sequence: this.#sequence });
     return { offset, bytes };
   }
 
-  /** False if it was not asked for, has come already, or does not fit. */
+  /** Returns false for a chunk that is unrequested, a duplicate, empty or too large. */
   accept(offset: number, bytes: Uint8Array): boolean {
-    const asked = this.#asked.get(offset);
-    if (asked === undefined || bytes.length === 0 || bytes.length > asked.bytes) return false;
-    this.#asked.delete(offset);
-    this.#cameTurn = Math.max(this.#cameTurn, asked.turn);
-    // A peer with a smaller limit gave less: the rest is a piece of its own.
-    const rest = asked.bytes - bytes.length;
-    if (rest > 0) this.#asked.set(offset + bytes.length, { bytes: rest, atMs: -Infinity, turn: 0 });
-    this.#here.set(offset, bytes);
+    const request = this.#pending.get(offset);
+    if (request === undefined || bytes.length === 0 || bytes.length > request.bytes) return false;
+    this.#pending.delete(offset);
+    this.#answeredSequence = Math.max(this.#answeredSequence, request.sequence);
+    // A peer with a smaller chunk limit sends less. The remainder is overdue immediately.
+    const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
+    if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
+    this.#received.set(offset, bytes);
     return true;
   }
 
-  /** What comes next and is here: to be written, in this order. */
+  /** Removes and returns the received chunks that can be written next. */
   drainInOrder(): Uint8Array[] {
-    const before = old(() => this.#handed);
-    const parts: Uint8Array[] = [];
+    const before = old(() => this.#drained);
+    const chunks: Uint8Array[] = [];
     for (;;) {
-      const bytes = this.#here.get(this.#handed);
+      const bytes = this.#received.get(this.#drained);
       if (bytes === undefined) break;
-      this.#here.delete(this.#handed);
-      this.#handed += bytes.length;
-      parts.push(bytes);
+      this.#received.delete(this.#drained);
+      this.#drained += bytes.length;
+      chunks.push(bytes);
     }
     ensures(
-      () => this.#handed === before + parts.reduce((sum, { length }) => sum + length, 0),
+      () => this.#drained === before + chunks.reduce((sum, { length }) => sum + length, 0),
       'fetch-3 a copy is written in order, without a gap',
     );
-    return parts;
+    return chunks;
   }
 
-  /** The writer has so many bytes. */
+  /** `bytes` is the total written so far. */
   onWritten(bytes: number): void {
     requires(
-      () => bytes >= this.#written && bytes <= this.#handed,
-      'fetch-4 what is written was handed on before',
+      () => bytes >= this.#written && bytes <= this.#drained,
+      'fetch-4 only drained bytes are reported as written',
     );
     this.#written = bytes;
   }

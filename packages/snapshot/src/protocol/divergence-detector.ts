@@ -1,10 +1,14 @@
+/**
+ * Detects replicas whose states differ. At each comparison slot, every member saves a snapshot and
+ * broadcasts its digest. Copied snapshots do not count, since they reflect a peer's execution.
+ */
 import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
-import type { StateDigest } from '../messages.ts';
+import type { DivergenceVerdict, StateDigest } from '../messages.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** Digests of one replica that are remembered: the last ones that it said. */
+/** How many recent digests are retained per replica. */
 const digestsMax = 4;
-/** More than any group has members. */
+/** Exceeds the size of any group. */
 const replicasMax = 256;
 
 export interface DivergenceDetectorContext {
@@ -13,80 +17,66 @@ export interface DivergenceDetectorContext {
   readonly membership: () => Membership;
 }
 
-/** What a difference means: see P7. */
-export type DivergenceVerdict =
-  /** A quorum agrees among itself, and not with this replica. */
-  | 'here'
-  /** This replica agrees with a quorum, and somebody does not. */
-  | 'elsewhere'
-  /** No quorum agrees, or not yet. */
-  | 'unknown';
-
-/**
- * Compares what members have made of the same slots: after some of them all save, and say the
- * digest of what they saved. Only what was executed counts: a snapshot that was copied from a
- * peer says what that one has executed.
- */
 export class DivergenceDetector {
-  readonly #parts: DivergenceDetectorContext;
-  readonly #said = new Map<ReplicaId, StateDigest[]>();
-  /** Of slots whose difference was told: as what. */
-  readonly #told = new Map<Slot, DivergenceVerdict>();
+  readonly #context: DivergenceDetectorContext;
+  readonly #digests = new Map<ReplicaId, StateDigest[]>();
+  /** The verdict last reported for each slot. */
+  readonly #reported = new Map<Slot, DivergenceVerdict>();
 
-  constructor(parts: DivergenceDetectorContext) {
-    this.#parts = parts;
+  constructor(context: DivergenceDetectorContext) {
+    this.#context = context;
   }
 
-  /** This replica has made this of the slot. */
-  onLocalDigest(own: StateDigest, out: SnapshotOutbox): void {
-    this.#remember(this.#parts.self, own);
-    for (const peer of this.#parts.peers()) out.send(peer, { kind: 'digest', ...own });
-    this.#judge(own.slot, out);
+  onLocalDigest(local: StateDigest, out: SnapshotOutbox): void {
+    this.#record(this.#context.self, local);
+    for (const peer of this.#context.peers()) out.send(peer, { kind: 'digest', ...local });
+    this.#compare(local.slot, out);
   }
 
   onPeerDigest(from: ReplicaId, { digest, layout, slot }: StateDigest, out: SnapshotOutbox): void {
-    this.#remember(from, { slot, layout, digest });
-    this.#judge(slot, out);
+    this.#record(from, { slot, layout, digest });
+    this.#compare(slot, out);
   }
 
-  /** What was said while it could not be reached did not arrive. */
+  /** Resends the local digests, which the peer missed while it was disconnected. */
   onConnected(peer: ReplicaId, out: SnapshotOutbox): void {
-    for (const own of this.#said.get(this.#parts.self) ?? []) {
-      out.send(peer, { kind: 'digest', ...own });
+    for (const local of this.#digests.get(this.#context.self) ?? []) {
+      out.send(peer, { kind: 'digest', ...local });
     }
   }
 
-  #remember(id: ReplicaId, said: StateDigest): void {
-    const before = this.#said.get(id) ?? [];
-    if (before.length === 0 && this.#said.size >= replicasMax && id !== this.#parts.self) return;
-    const others = before.filter(({ slot }) => slot !== said.slot);
-    this.#said.set(id, [...others, said].slice(-digestsMax));
+  #record(id: ReplicaId, entry: StateDigest): void {
+    const previous = this.#digests.get(id) ?? [];
+    const isNewPeer = previous.length === 0 && id !== this.#context.self;
+    if (isNewPeer && this.#digests.size >= replicasMax) return;
+    const others = previous.filter(({ slot }) => slot !== entry.slot);
+    this.#digests.set(id, [...others, entry].slice(-digestsMax));
   }
 
-  #judge(slot: Slot, out: SnapshotOutbox): void {
-    const own = this.#at(this.#parts.self, slot);
-    if (own === undefined) return;
-    const { agreeing, differing } = this.#sides(own);
+  #compare(slot: Slot, out: SnapshotOutbox): void {
+    const local = this.#digestAt(this.#context.self, slot);
+    if (local === undefined) return;
+    const { agreeing, differing } = this.#partition(local);
     if (differing.length === 0) return;
     const verdict = this.#verdictOf(agreeing, differing);
-    if (this.#told.get(slot) === verdict) return;
-    this.#told.set(slot, verdict);
-    for (const [first] of this.#told) {
-      if (this.#told.size <= digestsMax) break;
-      this.#told.delete(first);
+    if (this.#reported.get(slot) === verdict) return;
+    this.#reported.set(slot, verdict);
+    for (const [oldest] of this.#reported) {
+      if (this.#reported.size <= digestsMax) break;
+      this.#reported.delete(oldest);
     }
     const others = differing.map(([id]) => id).sort((a, b) => a - b);
     out.request({ kind: 'diverged', slot, verdict, others });
   }
 
-  /** Only what has the same layout can be compared. */
-  #sides(own: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
+  /** Ignores digests of a different layout, which are not comparable. */
+  #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];
-    for (const id of this.#said.keys()) {
-      const other = this.#at(id, own.slot);
-      if (other?.layout !== own.layout) continue;
-      if (other.digest === own.digest) agreeing.add(id);
+    for (const id of this.#digests.keys()) {
+      const other = this.#digestAt(id, local.slot);
+      if (other?.layout !== local.layout) continue;
+      if (other.digest === local.digest) agreeing.add(id);
       else differing.push([id, other.digest]);
     }
     return { agreeing, differing };
@@ -96,17 +86,17 @@ export class DivergenceDetector {
     agreeing: ReadonlySet<ReplicaId>,
     differing: readonly [ReplicaId, string][],
   ): DivergenceVerdict {
-    const quorum = new Quorum(this.#parts.membership());
+    const quorum = new Quorum(this.#context.membership());
     if (quorum.isMetBy(agreeing)) return 'elsewhere';
     const digests = new Set(differing.map(([, digest]) => digest));
     for (const digest of digests) {
-      const ids = differing.filter(([, one]) => one === digest).map(([id]) => id);
+      const ids = differing.filter(([, other]) => other === digest).map(([id]) => id);
       if (quorum.isMetBy(new Set(ids))) return 'here';
     }
     return 'unknown';
   }
 
-  #at(id: ReplicaId, slot: Slot): StateDigest | undefined {
-    return this.#said.get(id)?.find((said) => said.slot === slot);
+  #digestAt(id: ReplicaId, slot: Slot): StateDigest | undefined {
+    return this.#digests.get(id)?.find((entry) => entry.slot === slot);
   }
 }

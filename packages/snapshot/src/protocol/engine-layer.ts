@@ -1,24 +1,24 @@
+/** The engine side of the snapshot layer, which wraps the protocol in a `SnapshotLayer`. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';
 import { SnapshotLayer } from './snapshot-layer.ts';
 import { AwaitingSnapshotProtocol } from './awaiting-snapshot.ts';
 
-/** The half of the snapshot layer that decides. */
 export const createSnapshotEngineLayer = (options: SnapshotProtocolOptions): EngineLayer => ({
   codec: snapshotCodec,
-  wrap: (createProtocol, about) => (membership, restored) => {
-    const { self } = about;
+  wrap: (createProtocol, layerContext) => (membership, restored) => {
     const { bufferedInputsMax } = options;
+    const context = {
+      self: layerContext.self,
+      createProtocol,
+      membership,
+      restored,
+      bufferedInputsMax,
+    };
     const inner = restored.isAwaitingSnapshot
-      ? new AwaitingSnapshotProtocol({
-          self,
-          createProtocol,
-          membership,
-          restored,
-          bufferedInputsMax,
-        })
+      ? new AwaitingSnapshotProtocol(context)
       : createProtocol(membership, restored);
-    return new SnapshotLayer(inner, about, options);
+    return new SnapshotLayer(inner, layerContext, options);
   },
 });

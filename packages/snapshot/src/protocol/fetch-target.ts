@@ -1,80 +1,76 @@
+/** Chooses which snapshot to fetch, preferring one that is already partially copied. */
 import type { Slot, SnapshotKey } from '@rsl/core/protocol';
 import type { Offer, SourceSelector } from './source-selector.ts';
 
-/** What is fetched, and for what. */
 export interface FetchGoal {
-  /** The first slot that a snapshot has to cover. */
+  /** The snapshot must be at or after this slot. */
   readonly neededSlot: Slot;
-  /** `state`: to go on from it. `store`: to have it. */
+  /** `state`: install the snapshot. `store`: only store it. */
   readonly purpose: 'state' | 'store';
 }
 
 export interface FetchTargetContext {
   readonly giveUpMs: number;
-  /** Handed to the state machine: what a snapshot has to go beyond. */
+  /** A snapshot is worth installing only if it is after this slot. */
   readonly dispatchedThrough: () => Slot;
 }
 
-/** Which snapshot is wanted, and which one was begun: that one first, if it still serves. */
 export class FetchTarget {
-  readonly #parts: FetchTargetContext;
+  readonly #context: FetchTargetContext;
   goal: FetchGoal | undefined;
-  /** A part of it may be here; `sinceMs`: when it was wanted or given last. */
-  #begun: { readonly name: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
+  /** A partial copy may exist. `sinceMs` is when the wait for a source of it started. */
+  #partial: { readonly key: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
 
-  constructor(parts: FetchTargetContext) {
-    this.#parts = parts;
+  constructor(context: FetchTargetContext) {
+    this.#context = context;
   }
 
-  /** The log has what was missing, from somebody who was not asked before. */
+  /** The needed slot was learned from a peer's log in the meantime. */
   get isObsolete(): boolean {
-    return (
-      this.goal?.purpose === 'state' && this.goal.neededSlot <= this.#parts.dispatchedThrough()
-    );
+    const { goal } = this;
+    return goal?.purpose === 'state' && goal.neededSlot <= this.#context.dispatchedThrough();
   }
 
   isSatisfiedBy({ slot }: SnapshotKey): boolean {
     if (this.goal === undefined || slot < this.goal.neededSlot) return false;
-    return this.goal.purpose === 'store' || slot > this.#parts.dispatchedThrough();
+    return this.goal.purpose === 'store' || slot > this.#context.dispatchedThrough();
   }
 
-  /** What is there of it is gone on with when it is wanted again. */
-  onCopyStarted(name: SnapshotKey, nowMs: number): void {
-    this.#begun = { name, sinceMs: nowMs };
+  onCopyStarted(key: SnapshotKey, nowMs: number): void {
+    this.#partial = { key, sinceMs: nowMs };
   }
 
-  /** The same, from before the start. */
-  onPartialCopy(name: SnapshotKey): void {
-    this.#begun ??= { name, sinceMs: undefined };
+  /** Records a partial copy found at startup. */
+  onPartialCopy(key: SnapshotKey): void {
+    this.#partial ??= { key, sinceMs: undefined };
   }
 
-  /** It is over with it, or it was lost. */
   clearPartialCopy(): void {
-    this.#begun = undefined;
+    this.#partial = undefined;
   }
 
-  /** It is wanted anew: whoever has it gets the time again to say so. */
+  /** Restarts the wait for a source of the partial copy. */
   resetTimeout(): void {
-    if (this.#begun !== undefined) this.#begun = { ...this.#begun, sinceMs: undefined };
+    if (this.#partial !== undefined) this.#partial = { ...this.#partial, sinceMs: undefined };
   }
 
   /**
-   * What was begun, from whoever has it; the newest other if nobody has had it for a while, or if
-   * all have said what they have: nobody is left to wait for, and a leader would halt its group.
+   * Prefers an offer of the partial copy. Falls back to the best other offer after `giveUpMs`, or
+   * once all peers have responded: waiting is then pointless, and would stall a leader's group.
    */
   chooseOffer(
     sources: SourceSelector,
     nowMs: number,
     { allPeersResponded = false } = {},
   ): Offer | undefined {
-    const begun = this.#begun;
-    if (begun !== undefined && this.isSatisfiedBy(begun.name)) {
-      const { name } = begun;
-      const same = sources.bestOffer(({ digest }) => digest === name.digest);
-      if (same !== undefined) return same;
-      const sinceMs = begun.sinceMs ?? nowMs;
-      this.#begun = { name, sinceMs };
-      if (!allPeersResponded && nowMs - sinceMs < this.#parts.giveUpMs) return undefined;
+    const partial = this.#partial;
+    if (partial !== undefined && this.isSatisfiedBy(partial.key)) {
+      const { key } = partial;
+      const offer = sources.bestOffer(({ digest }) => digest === key.digest);
+      if (offer !== undefined) return offer;
+      const sinceMs = partial.sinceMs ?? nowMs;
+      this.#partial = { key, sinceMs };
+      if (!allPeersResponded && nowMs - sinceMs < this.#context.giveUpMs) return undefined;
     }
     return sources.bestOffer((meta) => this.isSatisfiedBy(meta));
   }

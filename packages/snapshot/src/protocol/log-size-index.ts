@@ -1,49 +1,48 @@
+/**
+ * Estimates the bytes of values between two slots. Counts only slots executed or replayed since
+ * startup. The error is at most one sampling interval, which doubles when there are too many marks.
+ */
 import { requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
 
 const marksMax = 4_096;
 
-/** So many bytes of values had been executed when `slot` was. */
+/** The cumulative bytes of values up to and including `slot`. */
 interface Mark {
   readonly slot: Slot;
   readonly bytes: number;
 }
 
-/**
- * How many bytes of values lie between slots, roughly: of those executed since the start, or again
- * at it; what came before counts as none. Off by at most one grain, which doubles when the marks
- * become too many.
- */
 export class LogSizeIndex {
-  #grainBytes: number;
+  #intervalBytes: number;
   #marks: Mark[] = [];
   #bytes = 0;
 
-  constructor(grainBytes = 1024 * 1024) {
-    this.#grainBytes = grainBytes;
+  constructor(intervalBytes = 1024 * 1024) {
+    this.#intervalBytes = intervalBytes;
   }
 
-  /** The last slot that is known to begin a grain. */
+  /** The slot of the latest mark. */
   get lastSlot(): Slot {
     return this.#marks.at(-1)?.slot ?? 0;
   }
 
-  /** In the order of the slots; `bytes` are those since the last one that was added. */
+  /** Call in slot order. `bytes` is the amount since the previous call. */
   add(slot: Slot, bytes: number): void {
     const last = this.#marks.at(-1);
     requires(
       () => last === undefined || slot > last.slot,
-      'snap-1 bytes are counted in the order of the slots',
+      'snap-1 bytes are counted in slot order',
     );
     this.#bytes += bytes;
-    if (last !== undefined && this.#bytes - last.bytes < this.#grainBytes) return;
+    if (last !== undefined && this.#bytes - last.bytes < this.#intervalBytes) return;
     this.#marks.push({ slot, bytes: this.#bytes });
     if (this.#marks.length <= marksMax) return;
-    this.#grainBytes *= 2;
+    this.#intervalBytes *= 2;
     this.#marks = this.#marks.filter((_, i) => i % 2 === 0);
   }
 
-  /** From this slot up to `through` there are at most `bytesMax`; 0 if that bounds nothing. */
+  /** The first slot from which at most `bytesMax` lie up to `through`, or 0 if everything fits. */
   firstWithin(bytesMax: number, through: Slot): Slot {
     const end = this.#marks.find(({ slot }) => slot >= through)?.bytes ?? this.#bytes;
     if (end <= bytesMax) return 0;
@@ -51,7 +50,6 @@ export class LogSizeIndex {
     return Math.min(before?.slot ?? through, through) + 1;
   }
 
-  /** The log does not have what is below. */
   truncateBefore(before: Slot): void {
     const last = this.#marks.findLastIndex(({ slot }) => slot < before);
     if (last > 0) this.#marks = this.#marks.slice(last);

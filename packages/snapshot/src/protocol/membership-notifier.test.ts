@@ -1,3 +1,4 @@
+/** Tests for deriving membership and leadership notifications from protocol effects. */
 import { type Effect, type Membership, noOp } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { MembershipNotifier } from './membership-notifier.ts';
@@ -10,7 +11,7 @@ const membershipOf = (number: number): Membership => ({
   previous: [],
 });
 
-const [one, two] = [membershipOf(1), membershipOf(2)];
+const [first, second] = [membershipOf(1), membershipOf(2)];
 const stop = { bytes: Uint8Array.of(2), checksum: 0 };
 const execute = (slot: number, membership: Membership, value = noOp): Effect => ({
   kind: 'execute',
@@ -20,37 +21,42 @@ const execute = (slot: number, membership: Membership, value = noOp): Effect => 
 });
 const ballot = { configuration: 1, round: 1, proposer: 1 };
 
-test('what governs is said before the first slot, and before the first of another (R8)', () => {
-  const telling = new MembershipNotifier();
-  const governs = (fromSlot: number, membership: Membership) => ({
+test('notifies the membership before the first slot of each configuration (R8)', () => {
+  const notifier = new MembershipNotifier();
+  const membershipChanged = (fromSlot: number, membership: Membership) => ({
     kind: 'membership-changed',
     fromSlot,
     membership,
   });
-  expect(telling.notificationBefore(execute(5, one))).toEqual(governs(5, one));
-  expect(telling.notificationBefore(execute(6, one))).toBeUndefined();
-  expect(telling.notificationBefore(execute(7, two))).toEqual(governs(7, two));
-  expect(telling.notificationBefore(execute(8, two))).toBeUndefined();
+  expect(notifier.notificationBefore(execute(5, first))).toEqual(membershipChanged(5, first));
+  expect(notifier.notificationBefore(execute(6, first))).toBeUndefined();
+  expect(notifier.notificationBefore(execute(7, second))).toEqual(membershipChanged(7, second));
+  expect(notifier.notificationBefore(execute(8, second))).toBeUndefined();
 });
 
-test('behind a stop it is said anew, whatever it is', () => {
-  const telling = new MembershipNotifier();
-  telling.notificationBefore(execute(1, one));
-  expect(telling.notificationBefore(execute(2, one, stop))).toBeUndefined();
-  expect(telling.notificationBefore(execute(3, one))).toEqual({
+test('notifies again after a stop, even if the membership is the same', () => {
+  const notifier = new MembershipNotifier();
+  notifier.notificationBefore(execute(1, first));
+  expect(notifier.notificationBefore(execute(2, first, stop))).toBeUndefined();
+  expect(notifier.notificationBefore(execute(3, first))).toEqual({
     kind: 'membership-changed',
     fromSlot: 3,
-    membership: one,
+    membership: first,
   });
 });
 
-test('leading is said when it changes', () => {
-  const telling = new MembershipNotifier();
+test('notifies leadership only when it changes', () => {
+  const notifier = new MembershipNotifier();
   const following: Effect = { kind: 'following', leader: undefined };
-  const heard = [following, { kind: 'leading', ballot } as const, following, following].map(
-    (effect) => telling.notificationBefore(effect),
+  const notifications = [following, { kind: 'leading', ballot } as const, following, following].map(
+    (effect) => notifier.notificationBefore(effect),
   );
-  const leads = (is: boolean) => ({ kind: 'leadership-changed', isLeader: is });
-  expect(heard).toEqual([undefined, leads(true), leads(false), undefined]);
-  expect(telling.notificationBefore({ kind: 'truncate-log', before: 3 })).toBeUndefined();
+  const leadershipChanged = (isLeader: boolean) => ({ kind: 'leadership-changed', isLeader });
+  expect(notifications).toEqual([
+    undefined,
+    leadershipChanged(true),
+    leadershipChanged(false),
+    undefined,
+  ]);
+  expect(notifier.notificationBefore({ kind: 'truncate-log', before: 3 })).toBeUndefined();
 });

@@ -1,129 +1,120 @@
+/** Options for log truncation and snapshot transfer. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
+import { type Range, resolveIntegers } from '../integer-options.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 const GiB = 1024 * MiB;
 
-/** The most that one chunk on the wire may hold, whoever asks. */
+/** The largest chunk on the wire, whatever size the peer requests. */
 export const wireChunkBytesMax = MiB;
 
-/** What the snapshot layer goes by, each with its unit in the name. */
+/** The defaults for `SnapshotProtocolOptions`. */
 export const defaultProtocolOptions = {
-  // ---- how much log stays below the newest snapshot
+  // ---- log retention below the newest snapshot
 
-  /** For followers a little behind: they learn from the log. Slots below the newest snapshot. */
+  /** Slots retained so that a slightly lagging follower can catch up from the log. */
   retainSlots: 10_000,
-  /** The same in bytes of values: what is reached first counts. */
+  /** The same limit in bytes of values. The limit reached first applies. */
   retainBytes: 64 * MiB,
-  /** So many older snapshots can be gone on from too, if the newest turns out to be bad. */
+  /** The log is retained back to this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
   /**
-   * The most that stays for older snapshots, and for peers that copy one: in slots, in bytes. With
-   * less than is executed while one is copied and loaded, whoever fetches is behind again.
+   * Caps the log retained for older snapshots and for peers that are copying. If more than this is
+   * executed while a peer copies and loads a snapshot, that peer has to fetch another.
    */
   keepSlotsMax: 10_000_000,
   keepBytesMax: 4 * GiB,
 
-  // ---- copying one from a peer
+  // ---- fetching from a peer
 
-  /** Asked for at a time; never more than half of `frameBytesMax`. One must come in `stallMs`. */
+  /** The size of one request, capped at half of `frameBytesMax`. Must arrive within `stallMs`. */
   chunkBytes: MiB,
   /**
-   * Chunks that are asked for and not yet written: memory is at most their product. Never more than
-   * fill three quarters of `sendQueueBytesMax`.
+   * Chunks requested but not yet written. Bounds memory at `windowChunks * chunkBytes`, which is
+   * capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often everybody is asked what they have. */
+  /** How often all peers are queried for their snapshots. */
   queryIntervalMs: 1_000,
-  /** How long is asked before a source is chosen: somebody may turn out to have the log. */
+  /** The delay before choosing a source, in case a peer can still serve the slots from its log. */
   offerWaitMs: 250,
-  /** A chunk that is missing for so long, while later ones come, is asked for again. */
+  /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /** A source that has given nothing for so long is left for another. */
+  /** A source that sends nothing for this long is replaced. */
   stallMs: 5_000,
-  /** A snapshot of which nobody has given anything for so long is left for another one. */
+  /** A snapshot that no peer serves for this long is abandoned for another. */
   giveUpMs: 60_000,
-  /** After a write that failed, for example because the medium is full. */
+  /** The delay after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
   /**
-   * A leader whose newest snapshot is so many slots old copies one from a follower, and so need
-   * not save its own; 0: never for that reason.
+   * A leader whose newest snapshot is this many slots old copies one from a follower, so that it
+   * does not have to save. 0 disables this trigger.
    */
   copyAfterSlots: 0,
-  /** The same after so many bytes of executed values; 0: never for that reason. */
+  /** The same trigger in bytes of executed values. 0 disables it. */
   copyAfterBytes: 0,
 
-  // ---- giving them to peers
+  // ---- serving peers
 
-  /** Chunks that one peer waits for; what it asks for beyond is dropped, and asked for again. */
+  /** Pending chunk requests per peer. Further requests are dropped, and the peer retries. */
   requestsPerPeerMax: 64,
-  /** Chunks of all peers that are being read: memory is at most this times 1 MiB. */
+  /** Concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
-  /** Over all peers; 0: no limit. */
+  /** The rate limit across all peers. 0 means unlimited. */
   bytesPerSecondMax: 0,
-  /**
-   * How long a snapshot stays readable, and the log behind it stays, for a peer that makes no
-   * progress with it, or is done.
-   */
+  /** How long a snapshot and the log after it stay pinned once a peer stalls or finishes. */
   pinMs: 600_000,
-  /** Snapshots that stay for peers. */
+  /** How many snapshots can be pinned for peers. */
   pinsMax: 4,
 
-  // ---- while a snapshot takes the place of the state
+  // ---- installing
 
-  /** Inputs kept for the protocol meanwhile; reads beyond end as if nobody had answered. */
+  /** Protocol inputs buffered during an install. Further reads are dropped, and time out. */
   bufferedInputsMax: 65_536,
 } as const;
 
-/** When to cut, and how to fetch and give; docs/reference/limits.md has the ranges. */
+/** Options for log truncation and snapshot transfer. See docs/reference/limits.md for ranges. */
 export type SnapshotProtocolOptions = {
   readonly [K in keyof typeof defaultProtocolOptions]: number;
 };
 
-const ranges: Readonly<Record<keyof SnapshotProtocolOptions, readonly [min: number, max: number]>> =
-  {
-    retainSlots: [0, Number.MAX_SAFE_INTEGER],
-    retainBytes: [0, Number.MAX_SAFE_INTEGER],
-    spareSnapshots: [0, 1_024],
-    keepSlotsMax: [0, Number.MAX_SAFE_INTEGER],
-    keepBytesMax: [0, Number.MAX_SAFE_INTEGER],
-    chunkBytes: [512, wireChunkBytesMax],
-    windowChunks: [1, 1_024],
-    queryIntervalMs: [1, 2 ** 31],
-    offerWaitMs: [1, 2 ** 31],
-    chunkRetryMs: [1, 2 ** 31],
-    stallMs: [1, 2 ** 31],
-    giveUpMs: [1, 2 ** 31],
-    writeRetryMs: [1, 2 ** 31],
-    copyAfterSlots: [0, Number.MAX_SAFE_INTEGER],
-    copyAfterBytes: [0, Number.MAX_SAFE_INTEGER],
-    requestsPerPeerMax: [1, 65_536],
-    readsMax: [1, 1_024],
-    bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
-    pinMs: [1, 2 ** 31],
-    pinsMax: [1, 1_024],
-    bufferedInputsMax: [1, 2 ** 31],
-  };
+const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
+  retainSlots: [0, Number.MAX_SAFE_INTEGER],
+  retainBytes: [0, Number.MAX_SAFE_INTEGER],
+  spareSnapshots: [0, 1_024],
+  keepSlotsMax: [0, Number.MAX_SAFE_INTEGER],
+  keepBytesMax: [0, Number.MAX_SAFE_INTEGER],
+  chunkBytes: [512, wireChunkBytesMax],
+  windowChunks: [1, 1_024],
+  queryIntervalMs: [1, 2 ** 31],
+  offerWaitMs: [1, 2 ** 31],
+  chunkRetryMs: [1, 2 ** 31],
+  stallMs: [1, 2 ** 31],
+  giveUpMs: [1, 2 ** 31],
+  writeRetryMs: [1, 2 ** 31],
+  copyAfterSlots: [0, Number.MAX_SAFE_INTEGER],
+  copyAfterBytes: [0, Number.MAX_SAFE_INTEGER],
+  requestsPerPeerMax: [1, 65_536],
+  readsMax: [1, 1_024],
+  bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
+  pinMs: [1, 2 ** 31],
+  pinsMax: [1, 1_024],
+  bufferedInputsMax: [1, 2 ** 31],
+};
 
-/** RSL_INVALID_OPTION for anything that cannot be meant. */
+/** Applies the defaults. Throws RSL_INVALID_OPTION for invalid or inconsistent options. */
 export function resolveProtocolOptions(
-  given: Partial<SnapshotProtocolOptions> = {},
+  options: Partial<SnapshotProtocolOptions> = {},
 ): SnapshotProtocolOptions {
-  const out: Record<string, number> = { ...defaultProtocolOptions };
-  for (const [name, value] of Object.entries(given)) {
-    if (value === undefined) continue;
-    if (!Object.hasOwn(ranges, name)) throw new InvalidOptionError(name, 'is no such option');
-    checkRange(name as keyof SnapshotProtocolOptions, value);
-    out[name] = value;
-  }
-  const complete = out as SnapshotProtocolOptions;
-  checkTogether(complete);
-  return complete;
+  const resolved = resolveIntegers(options, defaultProtocolOptions, ranges);
+  checkTimeouts(resolved);
+  return resolved;
 }
 
 /**
- * Asks for no more than a peer with these limits can send: a chunk that is too large for a frame
- * never comes, and what a full queue drops has to be missed first. Values share the lane.
+ * Limits requests to what a peer with the same limits can send. A chunk too large for a frame never
+ * arrives, and one dropped from a full queue costs a retry. Log values share the same lane.
  */
 export function clampToLimits(
   options: SnapshotProtocolOptions,
@@ -134,22 +125,16 @@ export function clampToLimits(
   return { ...options, chunkBytes, windowChunks: Math.min(options.windowChunks, queuedChunks) };
 }
 
-function checkRange(name: keyof SnapshotProtocolOptions, value: number): void {
-  const [min, max] = ranges[name];
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  throw new InvalidOptionError(name, `an integer from ${min} to ${max}, not ${String(value)}`);
-}
-
-function checkTogether({ giveUpMs, pinMs, chunkRetryMs, stallMs }: SnapshotProtocolOptions): void {
+function checkTimeouts({ giveUpMs, pinMs, chunkRetryMs, stallMs }: SnapshotProtocolOptions): void {
   if (stallMs < chunkRetryMs) {
-    const why = 'at least chunkRetryMs, or a source is left before it was asked again';
-    throw new InvalidOptionError('stallMs', why);
+    const reason = 'must be at least chunkRetryMs, or a source is replaced before any retry';
+    throw new InvalidOptionError('stallMs', reason);
   }
   if (giveUpMs < 2 * stallMs) {
-    throw new InvalidOptionError('giveUpMs', 'at least twice stallMs: another source is tried');
+    throw new InvalidOptionError('giveUpMs', 'must be at least twice stallMs, to try two sources');
   }
   if (pinMs < giveUpMs) {
-    const why = 'at least giveUpMs, or what a peer waits for goes before it has given up';
-    throw new InvalidOptionError('pinMs', why);
+    const reason = 'must be at least giveUpMs, or a pin expires while a peer is still waiting';
+    throw new InvalidOptionError('pinMs', reason);
   }
 }

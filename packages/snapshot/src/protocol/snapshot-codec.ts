@@ -1,3 +1,4 @@
+/** Encodes and decodes `SnapshotMessage` frames. Incoming frames are untrusted. */
 import { FrameError } from '@rsl/core';
 import {
   type Frame,
@@ -11,12 +12,11 @@ import {
 import type { SnapshotMessage } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
-/** Snapshots in one `have`. */
 export const offeredSnapshotsMax = 16;
-/** Of a membership, as JSON: 31 members before and after a change take a tenth of it. */
+/** As JSON. A membership with 31 current and 31 previous members takes a tenth of this. */
 const membershipBytesMax = 256 * 1024;
 
-/** Never renumbered. */
+/** Part of the wire format: never renumber. */
 export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   query: 1,
   offer: 2,
@@ -27,77 +27,74 @@ export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   digest: 7,
 };
 
-const wordOfKind = new Map(
+const kindsByCode = new Map(
   Object.entries(messageCodes).map(([kind, code]) => [code, kind as SnapshotMessage['kind']]),
 );
 
-/** What snapshot layers say to each other, as frames. Nothing that comes in is trusted. */
 export const snapshotCodec: LayerCodec = {
   kindOf: (message) => messageCodes[(message as SnapshotMessage).kind],
   laneOf: (message) => ((message as SnapshotMessage).kind === 'chunk' ? 'bulk' : 'votes'),
   write: (message, out) => write(message as SnapshotMessage, out),
   read(frame) {
-    const kind = wordOfKind.get(frame.kind);
+    const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
-    const word = read(kind, frame);
+    const message = read(kind, frame);
     frame.fields.end();
     frame.values.end();
-    return word;
+    return message;
   },
 };
 
-function write(word: SnapshotMessage, out: FrameWriter): void {
+function write(message: SnapshotMessage, out: FrameWriter): void {
   const { fields } = out;
-  if (word.kind === 'query') {
-    fields.u64(word.neededSlot);
-    return fields.u8(word.purpose === 'state' ? 1 : 0);
+  if (message.kind === 'query') {
+    fields.u64(message.neededSlot);
+    return fields.u8(message.purpose === 'state' ? 1 : 0);
   }
-  if (word.kind === 'offer') return writeHave(word, out);
-  fields.raw(Buffer.from(word.digest, 'hex'));
-  if (word.kind === 'digest') {
-    fields.u64(word.slot);
-    fields.u16(word.layout);
-  } else if (word.kind === 'get') {
-    fields.u64(word.offset);
-    fields.u32(word.bytesMax);
-  } else if (word.kind === 'chunk') {
-    fields.u64(word.offset);
-    out.bytes(word.bytes);
+  if (message.kind === 'offer') return writeOffer(message, out);
+  fields.raw(Buffer.from(message.digest, 'hex'));
+  if (message.kind === 'digest') {
+    fields.u64(message.slot);
+    fields.u16(message.layout);
+  } else if (message.kind === 'get') {
+    fields.u64(message.offset);
+    fields.u32(message.bytesMax);
+  } else if (message.kind === 'chunk') {
+    fields.u64(message.offset);
+    out.bytes(message.bytes);
   }
 }
 
 function read(kind: SnapshotMessage['kind'], frame: Frame): SnapshotMessage {
   const { fields, values } = frame;
-  if (kind === 'query') return readAsk(frame);
-  if (kind === 'offer') return readHave(frame);
+  if (kind === 'query') return readQuery(frame);
+  if (kind === 'offer') return readOffer(frame);
   const digest = Buffer.from(fields.raw(32)).toString('hex');
   if (kind === 'unavailable' || kind === 'done') return { kind, digest };
   if (kind === 'digest') return { kind, digest, slot: fields.slot(), layout: fields.u16() };
   const offset = fields.u64();
   if (kind === 'get') {
     const bytesMax = fields.u32();
-    if (bytesMax === 0) throw new FrameError('asks for no bytes');
+    if (bytesMax === 0) throw new FrameError('chunk request for 0 bytes');
     return { kind, digest, offset, bytesMax };
   }
   const bytes = values.nextBytes(fields);
   if (bytes.length === 0 || bytes.length > wireChunkBytesMax) {
-    throw new FrameError(`a chunk of ${bytes.length} bytes, not of 1 to ${wireChunkBytesMax}`);
+    throw new FrameError(`expected 1 to ${wireChunkBytesMax} chunk bytes, got ${bytes.length}`);
   }
   return { kind, digest, offset, bytes };
 }
 
-function readAsk({ fields }: Frame): SnapshotMessage {
+function readQuery({ fields }: Frame): SnapshotMessage {
   const neededSlot = fields.slot();
-  const isForState = fields.u8();
-  if (isForState > 1) throw new FrameError('neither for a state nor for a store');
-  return { kind: 'query', neededSlot, purpose: isForState === 1 ? 'state' : 'store' };
+  const purposeCode = fields.u8();
+  if (purposeCode > 1) throw new FrameError(`invalid query purpose ${purposeCode}`);
+  return { kind: 'query', neededSlot, purpose: purposeCode === 1 ? 'state' : 'store' };
 }
 
-/** The newest ones; without those whose membership is larger than any can be. */
-function writeHave(
-  { isLeader, snapshots }: SnapshotMessage & { kind: 'offer' },
-  out: FrameWriter,
-): void {
+/** Writes the newest snapshots, omitting any whose membership exceeds the size limit. */
+function writeOffer(offer: SnapshotMessage & { kind: 'offer' }, out: FrameWriter): void {
+  const { isLeader, snapshots } = offer;
   const { fields } = out;
   const rows = snapshots
     .map((meta) => ({ meta, membership: membershipToJson(meta.membership) }))
@@ -114,14 +111,15 @@ function writeHave(
   }
 }
 
-function readHave(frame: Frame): SnapshotMessage {
-  const leads = frame.fields.u8();
+function readOffer(frame: Frame): SnapshotMessage {
+  const leaderFlag = frame.fields.u8();
   const count = frame.fields.u8();
-  if (leads > 1) throw new FrameError('neither leads nor does not');
-  if (count > offeredSnapshotsMax)
-    throw new FrameError(`${count} snapshots, at most ${offeredSnapshotsMax}`);
+  if (leaderFlag > 1) throw new FrameError(`invalid isLeader flag ${leaderFlag}`);
+  if (count > offeredSnapshotsMax) {
+    throw new FrameError(`expected at most ${offeredSnapshotsMax} snapshots, got ${count}`);
+  }
   const snapshots = Array.from({ length: count }, () => readMeta(frame));
-  return { kind: 'offer', snapshots, isLeader: leads === 1 };
+  return { kind: 'offer', snapshots, isLeader: leaderFlag === 1 };
 }
 
 function readMeta(frame: Frame): SnapshotMeta {
@@ -131,16 +129,16 @@ function readMeta(frame: Frame): SnapshotMeta {
   const bytes = fields.u64();
   const digest = Buffer.from(fields.raw(32)).toString('hex');
   const membership = readMembership(values.nextBytes(fields));
-  if (layout === 0) throw new FrameError('a snapshot of no layout');
+  if (layout === 0) throw new FrameError('invalid snapshot layout 0');
   if (membership.firstSlot > slot + 1) {
-    throw new FrameError('a snapshot whose membership does not govern the slot after it');
+    throw new FrameError(`snapshot of slot ${slot} has a membership that starts too late`);
   }
   return { slot, membership, layout, bytes, digest };
 }
 
 function readMembership(json: Uint8Array): Membership {
-  if (json.length > membershipBytesMax) throw new FrameError('a membership too large');
+  if (json.length > membershipBytesMax) throw new FrameError('membership too large');
   const membership = membershipFromJson(json);
-  if (membership === undefined) throw new FrameError('no membership');
+  if (membership === undefined) throw new FrameError('invalid membership');
   return membership;
 }

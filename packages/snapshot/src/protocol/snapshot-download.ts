@@ -1,3 +1,4 @@
+/** Downloads one snapshot, switching to another source when the current one fails. */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
@@ -9,22 +10,21 @@ type Options = Pick<
   'chunkBytes' | 'chunkRetryMs' | 'stallMs' | 'windowChunks'
 >;
 
-/** One snapshot on its way here, from one source after the other. */
 export class SnapshotDownload {
   readonly meta: SnapshotMeta;
-  /** Of the order that began it: the store's answers bear it. */
+  /** The ID of the `copy` request, which the store's responses carry. */
   readonly requestId: number;
   readonly #options: Options;
   readonly #sources: SourceSelector;
-  /** Undefined until the store has said how much of it is there. */
+  /** Undefined until the store has reported how many bytes it already has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
-  /** Whoever was asked for some of it: to be told when it is over, or blamed. */
+  /** Every peer that was sent a request. Each is sent `done` at the end, or penalized. */
   readonly usedSources = new Set<ReplicaId>();
-  /** When the source gave something last, or began to be asked. */
-  #heardMs = 0;
-  /** When anybody gave something last. */
-  #givenMs: number;
+  /** When the current source last sent a chunk, or the wait for it started. */
+  #sourceActiveMs = 0;
+  /** When the download last made progress, from any source. */
+  #progressMs: number;
   #isCommitting = false;
 
   constructor(
@@ -37,54 +37,50 @@ export class SnapshotDownload {
     this.requestId = requestId;
     this.#sources = sources;
     this.#options = options;
-    this.#givenMs = nowMs;
+    this.#progressMs = nowMs;
   }
 
-  /** Nobody has given anything for `forMs`, and nobody is left who could be about to. */
-  hasNoLiveSource(forMs: number, nowMs: number): boolean {
+  /** There was no progress for `timeoutMs`, and the current source is missing or stalled. */
+  hasNoLiveSource(timeoutMs: number, nowMs: number): boolean {
     const window = this.#window;
-    if (window === undefined || this.#isCommitting || nowMs - this.#givenMs < forMs) return false;
+    if (window === undefined || this.#isCommitting) return false;
+    if (nowMs - this.#progressMs < timeoutMs) return false;
     return this.#source === undefined || (window.hasPendingRequests && this.#isStalled(nowMs));
   }
 
-  /** To leave it for another one costs nothing. */
+  /** Nothing would be lost by abandoning this download. */
   get isEmpty(): boolean {
     return this.#window?.isEmpty === true;
   }
 
-  /** Somebody is heard again: whoever has it gets the time to say so. */
+  /** Restarts the wait for a source, after this replica was cut off from all peers. */
   resetTimeout(nowMs: number): void {
-    this.#givenMs = nowMs;
+    this.#progressMs = nowMs;
   }
 
   #isStalled(nowMs: number): boolean {
-    return nowMs - this.#heardMs >= this.#options.stallMs;
+    return nowMs - this.#sourceActiveMs >= this.#options.stallMs;
   }
 
-  /** Bytes that are asked for or here, and not yet written. */
   get inFlightBytes(): number {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  // ---- the store
-
-  /** It has so many bytes of it already. */
+  /** The store already has the first `bytes`. */
   onCopyStarted(bytes: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, bytes, this.#options);
-    this.#givenMs = nowMs;
-    this.#goOn(nowMs, out);
+    this.#progressMs = nowMs;
+    this.#advance(nowMs, out);
   }
 
   onWritten(bytes: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window === undefined || this.#isCommitting) return;
     this.#window.onWritten(bytes);
-    // It was waiting for the store, and not for anybody else.
-    this.#givenMs = nowMs;
-    this.#goOn(nowMs, out);
+    // Time spent waiting for the store does not count against the sources.
+    this.#progressMs = nowMs;
+    this.#advance(nowMs, out);
   }
-
-  // ---- the sources
 
   onChunk(
     from: ReplicaId,
@@ -95,18 +91,17 @@ export class SnapshotDownload {
   ): void {
     if (this.#window === undefined || !this.usedSources.has(from)) return;
     if (!this.#window.accept(offset, bytes)) return;
-    this.#givenMs = nowMs;
-    if (from === this.#source) this.#heardMs = nowMs;
-    for (const part of this.#window.drainInOrder()) out.request({ kind: 'write', bytes: part });
-    this.#goOn(nowMs, out);
+    this.#progressMs = nowMs;
+    if (from === this.#source) this.#sourceActiveMs = nowMs;
+    for (const chunk of this.#window.drainInOrder()) out.request({ kind: 'write', bytes: chunk });
+    this.#advance(nowMs, out);
   }
 
-  /** That one cannot be asked any more. */
   onSourceLost(from: ReplicaId, nowMs: number, out: SnapshotOutbox): void {
     if (from !== this.#source) return;
     this.#sources.recordFailure(from);
     this.#source = undefined;
-    this.#goOn(nowMs, out);
+    this.#advance(nowMs, out);
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
@@ -116,27 +111,27 @@ export class SnapshotDownload {
       this.#sources.recordFailure(source);
       this.#source = undefined;
     }
-    this.#goOn(nowMs, out);
+    this.#advance(nowMs, out);
   }
 
-  /** Asks for whatever can be asked for now; commits what is complete. */
-  #goOn(nowMs: number, out: SnapshotOutbox): void {
+  /** Sends the requests that are due, or commits the copy if it is complete. */
+  #advance(nowMs: number, out: SnapshotOutbox): void {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return;
     if (window.isComplete) {
       this.#isCommitting = true;
       return out.request({ kind: 'commit' });
     }
-    const isNew = this.#source === undefined;
+    const isNewSource = this.#source === undefined;
     this.#source ??= this.#sources.selectSource(this.meta.digest);
     const source = this.#source;
     if (source === undefined) return;
     this.usedSources.add(source);
-    if (isNew || !window.hasPendingRequests) this.#heardMs = nowMs;
-    // Another source begins where the last one ended: with what has not come from it.
+    if (isNewSource || !window.hasPendingRequests) this.#sourceActiveMs = nowMs;
+    // A new source takes over the pending requests of the previous one.
     const { chunkRetryMs } = this.#options;
-    const again = isNew ? window.retryAll(nowMs) : window.retryOverdue(chunkRetryMs, nowMs);
-    for (const { offset, bytes } of [...again, ...window.requestNext(nowMs)]) {
+    const retries = isNewSource ? window.retryAll(nowMs) : window.retryOverdue(chunkRetryMs, nowMs);
+    for (const { offset, bytes } of [...retries, ...window.requestNext(nowMs)]) {
       out.send(source, { kind: 'get', digest: this.meta.digest, offset, bytesMax: bytes });
     }
   }

@@ -1,3 +1,8 @@
+/**
+ * Wraps a protocol to fetch snapshots when it falls behind, serve snapshots to peers, and truncate
+ * the log. Other inputs pass through, except during an install: the protocol is then paused, so
+ * that the install is a single atomic step for it, however long it takes.
+ */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
   Effect,
@@ -20,45 +25,39 @@ import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
 import { computeTruncationPoint } from './truncation.ts';
 
-type Installed = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
+type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
-/** How often it looks whether the log can be cut, unless something has changed. */
-const lookMs = 1_000;
+/** How often log truncation is considered, in addition to whenever the snapshots change. */
+const compactIntervalMs = 1_000;
 
-/**
- * Around a protocol that knows slots and no bytes: fetches a snapshot when the protocol is behind
- * what anybody keeps, gives its own to others, and says when the log can be cut. All else passes
- * through, but while a snapshot takes the place of the state: that is one turn for the protocol,
- * however long it takes (R8).
- */
 export class SnapshotLayer implements Protocol {
   readonly #inner: Protocol;
-  readonly #about: LayerContext;
+  readonly #context: LayerContext;
   readonly #options: SnapshotProtocolOptions;
   readonly #fetcher: SnapshotFetcher;
   readonly #server: SnapshotServer;
-  readonly #comparing: DivergenceDetector;
-  readonly #kept: InputBuffer;
-  readonly #bytes = new LogSizeIndex();
+  readonly #divergence: DivergenceDetector;
+  readonly #buffered: InputBuffer;
+  readonly #logSizes = new LogSizeIndex();
   readonly #connected = new Set<ReplicaId>();
-  readonly #telling = new MembershipNotifier();
+  readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
-  #lookedMs = -Infinity;
+  #compactedMs = -Infinity;
 
-  constructor(inner: Protocol, about: LayerContext, options: SnapshotProtocolOptions) {
+  constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
     this.#inner = inner;
-    this.#about = about;
+    this.#context = context;
     this.#options = options;
     this.#server = new SnapshotServer(options);
-    this.#comparing = new DivergenceDetector({
-      self: about.self,
+    this.#divergence = new DivergenceDetector({
+      self: context.self,
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
     });
-    this.#kept = new InputBuffer(options.bufferedInputsMax);
+    this.#buffered = new InputBuffer(options.bufferedInputsMax);
     this.#fetcher = new SnapshotFetcher({
       options,
-      randomBelow: about.randomInt,
+      randomBelow: context.randomInt,
       peers: () => this.#peers(),
       dispatchedThrough: () => this.#inner.view.dispatchedThrough,
       localSnapshots: () => this.#server.snapshots,
@@ -74,28 +73,28 @@ export class SnapshotLayer implements Protocol {
     return this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle;
   }
 
-  /** What it is doing, for whoever watches. */
+  /** For tests and diagnostics. */
   get fetchState(): SnapshotFetcher['state'] {
     return this.#fetcher.state;
   }
 
-  /** Bytes of a snapshot that are asked for or here, and not yet written. */
+  /** Snapshot bytes that were requested but are not yet written. */
   get inFlightBytes(): number {
     return this.#fetcher.inFlightBytes;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
     const wasInstalling = old(() => this.#fetcher.isInstalling);
-    const released = old(() => this.#inner.view.dispatchedThrough);
+    const dispatchedBefore = old(() => this.#inner.view.dispatchedThrough);
     this.#route(input, nowMs);
     ensures(
-      () => this.#inner.view.dispatchedThrough === released,
-      'snap-4 while a snapshot takes the place of the state the protocol stands still (R8)',
+      () => this.#inner.view.dispatchedThrough === dispatchedBefore,
+      'snap-4 the protocol is paused while a snapshot is installed (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
-      () => this.#fetcher.isInstalling || this.#kept.size === 0,
-      'snap-5 nothing is kept from the protocol but while a snapshot is installed',
+      () => this.#fetcher.isInstalling || this.#buffered.size === 0,
+      'snap-5 inputs are buffered only while a snapshot is installed',
     );
     return this.#out.drain();
   }
@@ -107,66 +106,64 @@ export class SnapshotLayer implements Protocol {
       case 'connection':
         return this.#onConnection(input, nowMs);
       case 'layer-message':
-        if (input.channel !== snapshotChannel) return this.#give(input, nowMs);
-        return this.#onWord(input.from, input.message as SnapshotMessage, nowMs);
+        if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
+        return this.#onMessage(input.from, input.message as SnapshotMessage, nowMs);
       case 'layer-response':
-        if (input.channel !== snapshotChannel) return this.#give(input, nowMs);
-        return this.#onAnswer(input.response as SnapshotResponse, nowMs);
+        if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
+        return this.#onResponse(input.response as SnapshotResponse, nowMs);
       default:
-        return this.#give(input, nowMs);
+        return this.#deliver(input, nowMs);
     }
   }
 
-  // ---- the protocol
-
-  /** Now, or once the snapshot is in place. */
-  #give(input: Input, nowMs: number): void {
-    if (!this.#fetcher.isInstalling) return this.#pass(input, nowMs);
+  /** Passes an input to the protocol, or defers it during an install. */
+  #deliver(input: Input, nowMs: number): void {
+    if (!this.#fetcher.isInstalling) return this.#stepInner(input, nowMs);
     switch (input.kind) {
       case 'message':
       case 'layer-message':
       case 'tick':
-        // Messages may be lost, and the next tick comes soon.
+        // Safe to drop: the protocol tolerates message loss, and another tick follows.
         return;
       case 'propose': {
         const leader = this.#inner.view.leader?.id;
         return this.#out.add({ kind: 'reject', value: input.value, leader });
       }
       default:
-        return this.#kept.add(input);
+        return this.#buffered.add(input);
     }
   }
 
-  #pass(input: Input, nowMs: number): void {
+  #stepInner(input: Input, nowMs: number): void {
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
-    let need: Slot | undefined;
-    let told = 0;
-    for (let at = 0; at < effects.length; at += 1) {
-      const effect = effects[at] as Effect;
-      if (effect.kind === 'execute') this.#bytes.add(effect.slot, effect.value.bytes.length);
-      else if (effect.kind === 'behind') need = effect.neededSlot;
-      const order = this.#telling.notificationBefore(effect);
-      if (order === undefined) continue;
-      this.#hand(effects.slice(told, at));
-      this.#out.request(order);
-      told = at;
+    let neededSlot: Slot | undefined;
+    let start = 0;
+    for (let i = 0; i < effects.length; i += 1) {
+      const effect = effects[i] as Effect;
+      if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
+      else if (effect.kind === 'behind') neededSlot = effect.neededSlot;
+      const request = this.#notifier.notificationBefore(effect);
+      if (request === undefined) continue;
+      this.#forward(effects.slice(start, i));
+      this.#out.request(request);
+      start = i;
     }
-    this.#hand(told === 0 ? effects : effects.slice(told));
-    if (need !== undefined) this.#fetcher.onBehind(need, nowMs, this.#out);
+    this.#forward(start === 0 ? effects : effects.slice(start));
+    if (neededSlot !== undefined) this.#fetcher.onBehind(neededSlot, nowMs, this.#out);
   }
 
-  /** What is behind is fetched here, and told nobody. */
-  #hand(effects: readonly Effect[]): void {
+  /** Forwards effects to the engine, except `behind`, which this layer handles. */
+  #forward(effects: readonly Effect[]): void {
     const isBehind = effects.some(({ kind }) => kind === 'behind');
     this.#out.addAll(isBehind ? effects.filter(({ kind }) => kind !== 'behind') : effects);
   }
 
   #onTick(nowMs: number): void {
-    this.#give({ kind: 'tick' }, nowMs);
+    this.#deliver({ kind: 'tick' }, nowMs);
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
-    if (nowMs - this.#lookedMs >= lookMs) this.#look(nowMs);
+    if (nowMs - this.#compactedMs >= compactIntervalMs) this.#compact(nowMs);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -174,111 +171,102 @@ export class SnapshotLayer implements Protocol {
     else this.#connected.delete(input.peer);
     this.#server.onConnection(input.peer, input.up, nowMs, this.#out);
     this.#fetcher.onConnection(input.peer, input.up, nowMs, this.#out);
-    if (input.up) this.#comparing.onConnected(input.peer, this.#out);
-    this.#give(input, nowMs);
+    if (input.up) this.#divergence.onConnected(input.peer, this.#out);
+    this.#deliver(input, nowMs);
   }
 
-  // ---- its own kind, and its other half
-
-  #onWord(from: ReplicaId, word: SnapshotMessage, nowMs: number): void {
-    if (from === this.#about.self) return;
-    if (word.kind === 'digest') return this.#comparing.onPeerDigest(from, word, this.#out);
+  #onMessage(from: ReplicaId, message: SnapshotMessage, nowMs: number): void {
+    if (from === this.#context.self) return;
+    if (message.kind === 'digest') return this.#divergence.onPeerDigest(from, message, this.#out);
     const { executedThrough, role } = this.#inner.view;
-    const here = { executedThrough, isLeader: role === 'phase2' };
-    this.#server.onMessage(from, word, here, nowMs, this.#out);
-    this.#fetcher.onMessage(from, this.#ofThisGroup(word), nowMs, this.#out);
+    const local = { executedThrough, isLeader: role === 'phase2' };
+    this.#server.onMessage(from, message, local, nowMs, this.#out);
+    this.#fetcher.onMessage(from, this.#filterOffer(message), nowMs, this.#out);
   }
 
   /**
-   * Whoever has snapshots of another group has been given a wrong directory; those of another
-   * layout can be loaded by members of another version only.
+   * Removes offered snapshots of another group (the peer was started with the wrong directory) or
+   * of another layout (only another software version can load them).
    */
-  #ofThisGroup(word: SnapshotMessage): SnapshotMessage {
-    if (word.kind !== 'offer') return word;
+  #filterOffer(message: SnapshotMessage): SnapshotMessage {
+    if (message.kind !== 'offer') return message;
     const { group } = this.#inner.view.membership;
-    const snapshots = word.snapshots.filter(
+    const snapshots = message.snapshots.filter(
       ({ layout, membership }) => membership.group === group && layout === imageLayout,
     );
-    return { ...word, snapshots };
+    return { ...message, snapshots };
   }
 
-  #onAnswer(answer: SnapshotResponse, nowMs: number): void {
-    if (answer.kind === 'installed') return this.#onInstalled(answer, nowMs);
-    if (answer.kind === 'state-digest') return this.#onCommon(answer);
-    if (answer.kind === 'replayed') return this.#onReplayed(answer);
-    const wasInstalling = this.#fetcher.isInstalling;
-    this.#server.onResponse(answer, nowMs, this.#out);
-    this.#fetcher.onResponse(answer, nowMs, this.#out);
-    if (answer.kind === 'snapshots') {
-      this.#fetcher.onPartialCopy(answer.partialCopy);
-      this.#look(nowMs);
+  #onResponse(response: SnapshotResponse, nowMs: number): void {
+    if (response.kind === 'installed') return this.#onInstalled(response, nowMs);
+    if (response.kind === 'state-digest') {
+      const { digest, layout, slot } = response;
+      return this.#divergence.onLocalDigest({ slot, layout, digest }, this.#out);
     }
-    if (wasInstalling && !this.#fetcher.isInstalling) this.#giveKept(nowMs);
+    if (response.kind === 'replayed') return this.#onReplayed(response);
+    const wasInstalling = this.#fetcher.isInstalling;
+    this.#server.onResponse(response, nowMs, this.#out);
+    this.#fetcher.onResponse(response, nowMs, this.#out);
+    if (response.kind === 'snapshots') {
+      this.#fetcher.onPartialCopy(response.partialCopy);
+      this.#compact(nowMs);
+    }
+    if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
   }
 
-  #onCommon({
-    digest,
-    layout,
-    slot,
-  }: Extract<SnapshotResponse, { readonly kind: 'state-digest' }>): void {
-    this.#comparing.onLocalDigest({ slot, layout, digest }, this.#out);
-  }
-
-  /** Said before anything else is executed; from another thread it may come too late to count. */
+  /** Replay precedes live execution, but a report from another thread can arrive too late. */
   #onReplayed({ bytes, slot }: Extract<SnapshotResponse, { readonly kind: 'replayed' }>): void {
-    if (slot > this.#bytes.lastSlot) this.#bytes.add(slot, bytes);
+    if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);
   }
 
-  /** The only thing between the order and what was kept meanwhile. */
-  #onInstalled({ membership, slot }: Installed, nowMs: number): void {
+  /** The protocol learns of the install before it receives any buffered input. */
+  #onInstalled({ membership, slot }: InstalledResponse, nowMs: number): void {
     if (!this.#fetcher.onInstalled(slot)) return;
-    this.#bytes.truncateBefore(slot + 1);
-    this.#pass({ kind: 'snapshot-installed', slot, membership }, nowMs);
+    this.#logSizes.truncateBefore(slot + 1);
+    this.#stepInner({ kind: 'snapshot-installed', slot, membership }, nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough >= slot,
-      'snap-6 the protocol goes on behind what was installed (R8)',
+      'snap-6 the protocol continues after the installed snapshot (R8)',
     );
-    this.#giveKept(nowMs);
-    this.#look(nowMs);
+    this.#flushBuffered(nowMs);
+    this.#compact(nowMs);
   }
 
-  #giveKept(nowMs: number): void {
-    for (const input of this.#kept.drain()) this.#give(input, nowMs);
+  #flushBuffered(nowMs: number): void {
+    for (const input of this.#buffered.drain()) this.#deliver(input, nowMs);
   }
 
-  // ---- policy
-
-  /** Cuts what can go of the log; has a leader that does not save copy one. */
-  #look(nowMs: number): void {
-    this.#lookedMs = nowMs;
+  /** Truncates the log, and makes a leader copy a snapshot if its newest is too old. */
+  #compact(nowMs: number): void {
+    this.#compactedMs = nowMs;
     if (this.#fetcher.isInstalling) return;
     const { executedThrough, firstSlot } = this.#inner.view;
     const snapshots = this.#server.snapshots.map(({ slot }) => slot);
     const { pinnedSlots } = this.#server;
-    const kept = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#bytes };
-    const before = computeTruncationPoint(kept, this.#options);
+    const retention = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#logSizes };
+    const before = computeTruncationPoint(retention, this.#options);
     if (before > firstSlot) {
-      this.#bytes.truncateBefore(before);
-      this.#pass({ kind: 'truncate', before }, nowMs);
+      this.#logSizes.truncateBefore(before);
+      this.#stepInner({ kind: 'truncate', before }, nowMs);
     }
-    this.#copyIfOld(snapshots[0] ?? 0, nowMs);
+    this.#copyIfStale(snapshots[0] ?? 0, nowMs);
   }
 
-  #copyIfOld(newest: Slot, nowMs: number): void {
+  #copyIfStale(newest: Slot, nowMs: number): void {
     const { copyAfterBytes, copyAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;
     const bySlots = copyAfterSlots > 0 ? through - copyAfterSlots + 1 : 0;
-    const byBytes = copyAfterBytes > 0 ? this.#bytes.firstWithin(copyAfterBytes, through) : 0;
-    const need = Math.max(bySlots, byBytes);
-    const isOld = newest < need && role === 'phase2';
-    this.#fetcher.fetchForStore(isOld ? need : undefined, nowMs, this.#out);
+    const byBytes = copyAfterBytes > 0 ? this.#logSizes.firstWithin(copyAfterBytes, through) : 0;
+    const neededSlot = Math.max(bySlots, byBytes);
+    const isStale = newest < neededSlot && role === 'phase2';
+    this.#fetcher.fetchForStore(isStale ? neededSlot : undefined, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {
     const { members, previous } = this.#inner.view.membership;
     const peers = new Set(this.#connected);
     for (const { id } of [...members, ...previous]) peers.add(id);
-    peers.delete(this.#about.self);
+    peers.delete(this.#context.self);
     return peers;
   }
 }

@@ -1,8 +1,8 @@
-import { LayerOutbox as OutboxOfLayer } from '@rsl/core/protocol';
+/** Collects the effects of one step of the snapshot layer, in order. */
+import { LayerOutbox } from '@rsl/core/protocol';
 import { type SnapshotRequest, snapshotChannel, type SnapshotMessage } from '../messages.ts';
 
-/** Collects the effects of one step, in order. */
-export class SnapshotOutbox extends OutboxOfLayer<SnapshotMessage, SnapshotRequest> {
+export class SnapshotOutbox extends LayerOutbox<SnapshotMessage, SnapshotRequest> {
   constructor() {
     super(snapshotChannel);
   }

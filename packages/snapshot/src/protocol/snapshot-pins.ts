@@ -1,10 +1,15 @@
+/**
+ * Pins the snapshots that peers are copying: one per peer, at most `pinsMax` in total, and for at
+ * most `pinMs` without progress. A peer that has finished still pins the log after the snapshot,
+ * because it needs those slots next.
+ */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 
 interface Reader {
-  /** As far as it has asked. */
+  /** The highest offset that the peer has requested. */
   through: number;
-  /** Then it is forgotten, unless it asks for more. */
+  /** When the pin expires, unless the peer makes progress. */
   untilMs: number;
   isDone: boolean;
 }
@@ -12,15 +17,10 @@ interface Reader {
 interface Pin {
   readonly meta: SnapshotMeta;
   readonly readers: Map<ReplicaId, Reader>;
-  /** Its reader beside the state machine is open, or about to be. */
+  /** The application side has the snapshot open, or is about to open it. */
   isOpen: boolean;
 }
 
-/**
- * Which snapshots stay because peers read them: each peer one, each for a bounded time without
- * progress, and a bounded number in all. Whoever is done still pins the log behind what it read:
- * it is about to ask for it.
- */
 export class SnapshotPins {
   readonly #pinMs: number;
   readonly #pinsMax: number;
@@ -31,7 +31,7 @@ export class SnapshotPins {
     this.#pinsMax = pinsMax;
   }
 
-  /** Of those that are read. */
+  /** Finds only snapshots that are open. */
   metaOf(digest: string): SnapshotMeta | undefined {
     const pin = this.#pins.get(digest);
     return pin?.isOpen === true ? pin.meta : undefined;
@@ -41,12 +41,12 @@ export class SnapshotPins {
     return [...this.#pins.values()].filter(({ isOpen }) => isOpen).map(({ meta }) => meta);
   }
 
-  /** What the log is kept behind of. */
+  /** The log after each of these slots must be retained. */
   get slots(): readonly Slot[] {
     return [...this.#pins.values()].map(({ meta }) => meta.slot);
   }
 
-  /** `peer` reads this one up to `through`. False: too many are read already. */
+  /** Records that `peer` reads up to offset `through`. False if too many snapshots are open. */
   tryPin(peer: ReplicaId, meta: SnapshotMeta, through: number, nowMs: number): boolean {
     const pin = this.#pins.get(meta.digest) ?? this.#add(meta);
     if (pin === undefined) return false;
@@ -55,15 +55,12 @@ export class SnapshotPins {
     if (reader === undefined || reader.isDone) {
       pin.readers.set(peer, { through, untilMs: nowMs + this.#pinMs, isDone: false });
     } else if (through > reader.through) {
-      // Only progress counts: whoever asks for the same again and again keeps nothing for ever.
+      // Only progress extends the pin, so repeating one request cannot hold it forever.
       reader.through = through;
       reader.untilMs = nowMs + this.#pinMs;
     }
     pin.isOpen = true;
-    ensures(
-      () => this.#pins.size <= this.#pinsMax,
-      'serve-1 a bounded number of snapshots stays for peers',
-    );
+    ensures(() => this.#pins.size <= this.#pinsMax, 'serve-1 at most pinsMax snapshots are pinned');
     return true;
   }
 
@@ -78,7 +75,7 @@ export class SnapshotPins {
     return pin;
   }
 
-  /** `peer` reads it no more; the log behind it stays for a while. */
+  /** `peer` has finished. The log after the snapshot stays pinned for another `pinMs`. */
   markDone(peer: ReplicaId, digest: string, nowMs: number): void {
     const reader = this.#pins.get(digest)?.readers.get(peer);
     if (reader === undefined || reader.isDone) return;
@@ -86,22 +83,22 @@ export class SnapshotPins {
     reader.untilMs = nowMs + this.#pinMs;
   }
 
-  /** Nobody can read it any more. True if it was read. */
+  /** Unpins a snapshot that has become unreadable. Returns true if it was open. */
   drop(digest: string): boolean {
     const isOpen = this.#pins.get(digest)?.isOpen === true;
     this.#pins.delete(digest);
     return isOpen;
   }
 
-  /** Forgets whose time is over; gives the digests that nobody reads any more, each once. */
+  /** Expires readers. Returns the digests of snapshots that can now be closed, each only once. */
   sweep(nowMs: number): string[] {
     const released: string[] = [];
     for (const [digest, pin] of this.#pins) {
       for (const [peer, { untilMs }] of pin.readers) {
         if (untilMs <= nowMs) pin.readers.delete(peer);
       }
-      const isRead = [...pin.readers.values()].some(({ isDone }) => !isDone);
-      if (pin.isOpen && !isRead) {
+      const hasActiveReader = [...pin.readers.values()].some(({ isDone }) => !isDone);
+      if (pin.isOpen && !hasActiveReader) {
         pin.isOpen = false;
         released.push(digest);
       }

@@ -1,3 +1,7 @@
+/**
+ * Serves local snapshots to peers, limiting concurrent reads and bytes per second. Requests beyond
+ * a peer's queue limit are dropped, and the peer retries them.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotResponse, SnapshotMessage } from '../messages.ts';
@@ -12,194 +16,181 @@ type Options = Pick<
   'requestsPerPeerMax' | 'bytesPerSecondMax' | 'giveUpMs' | 'pinMs' | 'pinsMax' | 'readsMax'
 >;
 
-type Asking = Extract<SnapshotMessage, { readonly kind: 'query' }>;
+type Query = Extract<SnapshotMessage, { readonly kind: 'query' }>;
 
-/** A piece that a peer waits for. */
-interface Ask {
+interface ChunkRequest {
   readonly peer: ReplicaId;
   readonly digest: string;
   readonly offset: number;
   readonly bytesMax: number;
 }
 
-/** How things stand with this replica. */
 export interface LocalReplicaState {
   readonly isLeader: boolean;
   readonly executedThrough: Slot;
 }
 
-/**
- * Gives peers the snapshots that are here: so many reads at a time, so many bytes per second. What
- * is asked for beyond is dropped; whoever asked asks again.
- */
 export class SnapshotServer {
   readonly #options: Options;
-  readonly #allowance: TokenBucket;
+  readonly #tokenBucket: TokenBucket;
   readonly #pins: SnapshotPins;
-  /** The durable ones, the newest first. */
-  #listed: readonly SnapshotMeta[] = [];
-  /** In the order in which they came. */
-  #waiting: Ask[] = [];
-  readonly #reading = new Map<number, Ask>();
-  /** Their peer is not reached any more: the answers are nobody's. */
+  /** Durable local snapshots, newest first. */
+  #snapshots: readonly SnapshotMeta[] = [];
+  /** In arrival order. */
+  #queue: ChunkRequest[] = [];
+  readonly #reading = new Map<number, ChunkRequest>();
+  /** Reads in progress that the peer does not need any more. Their results are discarded. */
   readonly #orphans = new Set<number>();
   #requestId = 0;
-  /** When one was ordered that nobody has. */
-  #wantedMs = -Infinity;
+  /** When `save-needed` was last requested. */
+  #saveRequestedMs = -Infinity;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#allowance = new TokenBucket(options.bytesPerSecondMax);
+    this.#tokenBucket = new TokenBucket(options.bytesPerSecondMax);
     this.#pins = new SnapshotPins(options);
   }
 
   get snapshots(): readonly SnapshotMeta[] {
-    return this.#listed;
+    return this.#snapshots;
   }
 
-  /** Slots of the snapshots behind which the log stays. */
+  /** The log after each of these slots must be retained. */
   get pinnedSlots(): readonly Slot[] {
     return this.#pins.slots;
   }
 
-  /** Nobody waits for anything. */
   get isIdle(): boolean {
-    return this.#waiting.length === 0 && this.#reading.size === 0;
+    return this.#queue.length === 0 && this.#reading.size === 0;
   }
-
-  // ---- peers
 
   onMessage(
     from: ReplicaId,
-    word: SnapshotMessage,
-    here: LocalReplicaState,
+    message: SnapshotMessage,
+    local: LocalReplicaState,
     nowMs: number,
     out: SnapshotOutbox,
   ): void {
-    if (word.kind === 'query') this.#onAsk(from, word, here, nowMs, out);
-    else if (word.kind === 'get') this.#onGet({ ...word, peer: from }, nowMs, out);
-    else if (word.kind === 'done') this.#onDone(from, word.digest, nowMs, out);
+    if (message.kind === 'query') this.#onQuery(from, message, local, nowMs, out);
+    else if (message.kind === 'get') this.#onGet({ ...message, peer: from }, nowMs, out);
+    else if (message.kind === 'done') this.#onDone(from, message.digest, nowMs, out);
   }
 
-  /** Whoever cuts its log has what it cut: one that is missing was lost, there or here (S6). */
-  #onAsk(
+  /** A truncated slot was once in a snapshot. If none has it any more, requests a new save. */
+  #onQuery(
     from: ReplicaId,
-    ask: Asking,
-    here: LocalReplicaState,
+    request: Query,
+    local: LocalReplicaState,
     nowMs: number,
     out: SnapshotOutbox,
   ): void {
-    const { neededSlot } = ask;
-    const { executedThrough, isLeader } = here;
+    const { neededSlot } = request;
+    const { executedThrough, isLeader } = local;
     out.send(from, { kind: 'offer', snapshots: this.#offered, isLeader });
-    if (ask.purpose === 'store' || executedThrough < neededSlot) return;
+    if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offered.some(({ slot }) => slot >= neededSlot)) return;
-    if (nowMs - this.#wantedMs < this.#options.giveUpMs) return;
-    this.#wantedMs = nowMs;
+    if (nowMs - this.#saveRequestedMs < this.#options.giveUpMs) return;
+    this.#saveRequestedMs = nowMs;
     out.request({ kind: 'save-needed', neededSlot });
   }
 
   onConnection(peer: ReplicaId, up: boolean, nowMs: number, out: SnapshotOutbox): void {
-    if (!up) this.#forget((ask) => ask.peer === peer);
-    this.#pump(nowMs, out);
+    if (!up) this.#cancel((request) => request.peer === peer);
+    this.#startReads(nowMs, out);
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
     this.#sweep(nowMs, out);
-    this.#pump(nowMs, out);
+    this.#startReads(nowMs, out);
   }
 
-  /** Also those that are not listed any more and that somebody reads: it must not start over. */
+  /** Includes discarded snapshots that are still open, so that their readers can finish. */
   get #offered(): readonly SnapshotMeta[] {
-    const digests = new Set(this.#listed.map(({ digest }) => digest));
+    const digests = new Set(this.#snapshots.map(({ digest }) => digest));
     const others = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));
-    return [...others, ...this.#listed]
+    return [...others, ...this.#snapshots]
       .slice(0, offeredSnapshotsMax)
       .sort((a, b) => b.slot - a.slot);
   }
 
   #metaOf(digest: string): SnapshotMeta | undefined {
-    return this.#listed.find((meta) => meta.digest === digest) ?? this.#pins.metaOf(digest);
+    return this.#snapshots.find((meta) => meta.digest === digest) ?? this.#pins.metaOf(digest);
   }
 
-  #onGet(ask: Ask, nowMs: number, out: SnapshotOutbox): void {
-    const { bytesMax, digest, offset, peer } = ask;
+  #onGet(request: ChunkRequest, nowMs: number, out: SnapshotOutbox): void {
+    const { bytesMax, digest, offset, peer } = request;
     const meta = this.#metaOf(digest);
     if (meta === undefined) return out.send(peer, { kind: 'unavailable', digest });
     if (offset >= meta.bytes || bytesMax === 0) return;
     const bytes = Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset);
-    const open = [...this.#waiting, ...this.#reading.values()].filter((a) => a.peer === peer);
-    const isKnown = open.some((a) => a.offset === offset && a.digest === digest);
-    if (isKnown || open.length >= this.#options.requestsPerPeerMax) return;
+    const pending = [...this.#queue, ...this.#reading.values()].filter((a) => a.peer === peer);
+    const isDuplicate = pending.some((a) => a.offset === offset && a.digest === digest);
+    if (isDuplicate || pending.length >= this.#options.requestsPerPeerMax) return;
     if (!this.#pins.tryPin(peer, meta, offset + bytes, nowMs)) {
       return out.send(peer, { kind: 'unavailable', digest });
     }
-    this.#waiting.push({ peer, digest, offset, bytesMax: bytes });
+    this.#queue.push({ peer, digest, offset, bytesMax: bytes });
     this.#sweep(nowMs, out);
-    this.#pump(nowMs, out);
+    this.#startReads(nowMs, out);
   }
 
   #onDone(from: ReplicaId, digest: string, nowMs: number, out: SnapshotOutbox): void {
-    this.#forget((ask) => ask.peer === from && ask.digest === digest);
+    this.#cancel((request) => request.peer === from && request.digest === digest);
     this.#pins.markDone(from, digest, nowMs);
     this.#sweep(nowMs, out);
-    this.#pump(nowMs, out);
+    this.#startReads(nowMs, out);
   }
 
-  // ---- the half beside the state machine
-
-  onResponse(answer: SnapshotResponse, nowMs: number, out: SnapshotOutbox): void {
-    if (answer.kind === 'snapshots') this.#listed = answer.snapshots;
-    if (answer.kind !== 'read' && answer.kind !== 'read-failed') return;
-    const ask = this.#reading.get(answer.requestId);
-    requires(() => ask !== undefined, 'serve-2 a read is answered once');
-    if (ask === undefined) return;
-    this.#reading.delete(answer.requestId);
-    const isOrphan = this.#orphans.delete(answer.requestId);
-    const { digest, offset, peer } = ask;
-    if (answer.kind === 'read-failed') this.#onUnreadable(ask, isOrphan, out);
-    else if (!isOrphan) out.send(peer, { kind: 'chunk', digest, offset, bytes: answer.bytes });
-    this.#pump(nowMs, out);
+  onResponse(response: SnapshotResponse, nowMs: number, out: SnapshotOutbox): void {
+    if (response.kind === 'snapshots') this.#snapshots = response.snapshots;
+    if (response.kind !== 'read' && response.kind !== 'read-failed') return;
+    const request = this.#reading.get(response.requestId);
+    requires(() => request !== undefined, 'serve-2 a read is answered once');
+    if (request === undefined) return;
+    this.#reading.delete(response.requestId);
+    const isOrphan = this.#orphans.delete(response.requestId);
+    const { digest, offset, peer } = request;
+    if (response.kind === 'read-failed') this.#onReadFailed(request, isOrphan, out);
+    else if (!isOrphan) out.send(peer, { kind: 'chunk', digest, offset, bytes: response.bytes });
+    this.#startReads(nowMs, out);
   }
 
-  /** Whoever waits for it is told at once: it may get it elsewhere. */
-  #onUnreadable({ digest, peer }: Ask, isOrphan: boolean, out: SnapshotOutbox): void {
+  /** Notifies every waiting peer immediately, so that it can switch to another source. */
+  #onReadFailed({ digest, peer }: ChunkRequest, isOrphan: boolean, out: SnapshotOutbox): void {
     const peers = new Set(isOrphan ? [] : [peer]);
-    for (const ask of this.#waiting) if (ask.digest === digest) peers.add(ask.peer);
-    for (const [requestId, ask] of this.#reading) {
-      if (ask.digest === digest && !this.#orphans.has(requestId)) peers.add(ask.peer);
+    for (const request of this.#queue) if (request.digest === digest) peers.add(request.peer);
+    for (const [requestId, request] of this.#reading) {
+      if (request.digest === digest && !this.#orphans.has(requestId)) peers.add(request.peer);
     }
-    for (const each of peers) out.send(each, { kind: 'unavailable', digest });
-    this.#forget((ask) => ask.digest === digest);
+    for (const id of peers) out.send(id, { kind: 'unavailable', digest });
+    this.#cancel((request) => request.digest === digest);
     if (this.#pins.drop(digest)) out.request({ kind: 'release', digest });
   }
 
-  // ---- what waits
-
-  #pump(nowMs: number, out: SnapshotOutbox): void {
+  #startReads(nowMs: number, out: SnapshotOutbox): void {
     while (this.#reading.size < this.#options.readsMax) {
-      const [ask] = this.#waiting;
-      if (ask === undefined || !this.#allowance.tryConsume(ask.bytesMax, nowMs)) break;
-      this.#waiting.shift();
+      const [request] = this.#queue;
+      if (request === undefined || !this.#tokenBucket.tryConsume(request.bytesMax, nowMs)) break;
+      this.#queue.shift();
       this.#requestId += 1;
-      this.#reading.set(this.#requestId, ask);
-      const { bytesMax, digest, offset } = ask;
+      this.#reading.set(this.#requestId, request);
+      const { bytesMax, digest, offset } = request;
       out.request({ kind: 'read', digest, offset, bytesMax, requestId: this.#requestId });
     }
     ensures(
       () => this.#reading.size <= this.#options.readsMax,
-      'serve-3 a bounded number of chunks is read at a time',
+      'serve-3 at most readsMax chunks are read at a time',
     );
   }
 
-  #forget(isGone: (ask: Ask) => boolean): void {
-    this.#waiting = this.#waiting.filter((ask) => !isGone(ask));
-    for (const [requestId, ask] of this.#reading) if (isGone(ask)) this.#orphans.add(requestId);
+  #cancel(matches: (request: ChunkRequest) => boolean): void {
+    this.#queue = this.#queue.filter((request) => !matches(request));
+    for (const [id, request] of this.#reading) if (matches(request)) this.#orphans.add(id);
   }
 
   #sweep(nowMs: number, out: SnapshotOutbox): void {
     for (const digest of this.#pins.sweep(nowMs)) {
-      this.#forget((ask) => ask.digest === digest);
+      this.#cancel((request) => request.digest === digest);
       out.request({ kind: 'release', digest });
     }
   }

@@ -1,49 +1,47 @@
+/** Tracks which peers offer which snapshots, and picks the best source. */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 
-/** A leader has other things to do: it is asked when the others have failed that often more. */
-const leaderHandicap = 3;
-/** More than any group has members. */
+/** A leader is busy, so it is ranked as if it had already failed this many times. */
+const leaderPenalty = 3;
+/** Exceeds the size of any group. */
 const sourcesMax = 256;
 
 interface Source {
   readonly id: ReplicaId;
   readonly snapshots: readonly SnapshotMeta[];
-  readonly leads: boolean;
+  readonly isLeader: boolean;
 }
 
-/** One snapshot, and who is to give it. */
 export interface Offer {
   readonly from: ReplicaId;
   readonly meta: SnapshotMeta;
 }
 
-/** Which peer has which snapshots, as far as it is known, and how well it gave them. */
 export class SourceSelector {
-  readonly #below: (limit: number) => number;
+  readonly #randomBelow: (limit: number) => number;
   readonly #sources = new Map<ReplicaId, Source>();
   readonly #failures = new Map<ReplicaId, number>();
 
-  /** `below`: drawn anew, so that not everybody asks the same one. */
-  constructor(below: (limit: number) => number) {
-    this.#below = below;
+  /** Ties are broken at random, so that replicas do not all pick the same source. */
+  constructor(randomBelow: (limit: number) => number) {
+    this.#randomBelow = randomBelow;
   }
 
-  onOffer(id: ReplicaId, snapshots: readonly SnapshotMeta[], leads: boolean): void {
+  onOffer(id: ReplicaId, snapshots: readonly SnapshotMeta[], isLeader: boolean): void {
     if (this.#sources.size >= sourcesMax && !this.#sources.has(id)) return;
-    this.#sources.set(id, { id, snapshots, leads });
+    this.#sources.set(id, { id, snapshots, isLeader });
   }
 
-  /** It has told what it has, and can still be reached. */
+  /** The peer has sent an offer and has not disconnected since. */
   hasResponded(id: ReplicaId): boolean {
     return this.#sources.has(id);
   }
 
-  /** It cannot be reached. */
   removePeer(id: ReplicaId): void {
     this.#sources.delete(id);
   }
 
-  /** It does not have this one any more, until it says that it has. */
+  /** Ignores this snapshot of the peer until the peer offers it again. */
   removeOffer(id: ReplicaId, digest: string): void {
     const source = this.#sources.get(id);
     if (source === undefined) return;
@@ -56,32 +54,30 @@ export class SourceSelector {
     this.#failures.set(id, (this.#failures.get(id) ?? 0) + times);
   }
 
-  /** All that is known is old. */
   reset(): void {
     this.#sources.clear();
     this.#failures.clear();
   }
 
-  /** Who is asked for this one: not a leader where another can, else whoever failed least. */
   selectSource(digest: string): ReplicaId | undefined {
     return this.bestOffer((meta) => meta.digest === digest)?.from;
   }
 
-  /** The newest that covers what is needed, of the peer that is best to be asked. */
-  bestOffer(covers: (meta: SnapshotMeta) => boolean): Offer | undefined {
+  /** The newest matching snapshot among the peers with the lowest penalty. */
+  bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
-    let least = Infinity;
-    for (const { id, snapshots, leads } of this.#sources.values()) {
-      const handicap = (this.#failures.get(id) ?? 0) + (leads ? leaderHandicap : 0);
-      const meta = newestOf(snapshots.filter(covers));
-      if (meta === undefined || handicap > least) continue;
-      if (handicap < least) offers.length = 0;
-      least = handicap;
+    let lowest = Infinity;
+    for (const { id, snapshots, isLeader } of this.#sources.values()) {
+      const penalty = (this.#failures.get(id) ?? 0) + (isLeader ? leaderPenalty : 0);
+      const meta = newestOf(snapshots.filter(matches));
+      if (meta === undefined || penalty > lowest) continue;
+      if (penalty < lowest) offers.length = 0;
+      lowest = penalty;
       offers.push({ from: id, meta });
     }
     const newest = newestOf(offers.map(({ meta }) => meta));
-    const equal = offers.filter(({ meta }) => meta.slot === newest?.slot);
-    return equal.length > 1 ? equal[this.#below(equal.length)] : equal[0];
+    const ties = offers.filter(({ meta }) => meta.slot === newest?.slot);
+    return ties.length > 1 ? ties[this.#randomBelow(ties.length)] : ties[0];
   }
 }
 

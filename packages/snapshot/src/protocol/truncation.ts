@@ -1,13 +1,13 @@
+/** Decides how much of the log can be truncated. */
 import { ensures } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { LogSizeIndex } from './log-size-index.ts';
 
-/** What decides how much of the log can go. */
 export interface RetentionState {
-  /** Of the durable snapshots here, the newest first. */
+  /** The slots of the durable local snapshots, newest first. */
   readonly snapshots: readonly Slot[];
-  /** Of those that peers copy from here, or have just copied. */
+  /** The slots of snapshots that peers are copying or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
   readonly logSizes: Pick<LogSizeIndex, 'firstWithin'>;
@@ -19,32 +19,29 @@ type Options = Pick<
 >;
 
 /**
- * The log can be cut before this slot; 0 while there is no snapshot. Above the newest snapshot all
- * stays. Below it stays, within one bound for all reasons together:
+ * Returns the first slot to retain, or 0 if there is no snapshot. Slots after the newest snapshot
+ * are always retained. Earlier slots are retained:
  *
- *   - what a follower a little behind may ask for: it learns from the log, not by a snapshot;
- *   - what follows the spare snapshots: one of them is gone on from when the newest turns out bad;
- *   - what follows a snapshot that a peer copies, or has just copied. Without it the peer would
- *     install, miss the next slot, and copy again, for ever.
+ *   - for slightly lagging followers, so that they catch up from the log instead of a snapshot;
+ *   - back to the spare snapshots, which are the fallback if the newest is corrupt;
+ *   - back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
+ *     install it, miss the next slot, and copy again, forever.
  *
- * So what lies below the newest snapshot takes at most `keepBytesMax` (of values that were executed
- * since the start) and `keepSlotsMax`; what lies above, what is executed between two saves.
+ * Together these are capped at `keepSlotsMax` and `keepBytesMax`. The byte count includes only
+ * values executed since startup.
  */
-export function computeTruncationPoint(kept: RetentionState, options: Options): Slot {
-  const { logSizes, executedThrough, pinned, snapshots } = kept;
+export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
+  const { logSizes, executedThrough, pinned, snapshots } = retention;
   const newest = snapshots[0];
   if (newest === undefined) return 0;
   const floorOf = (slotsMax: number, bytesMax: number): Slot =>
     Math.max(newest + 1 - slotsMax, logSizes.firstWithin(bytesMax, newest));
   const retained = floorOf(options.retainSlots, options.retainBytes);
   const spare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const wanted = Math.min(retained, spare + 1, ...pinned.map((slot) => slot + 1));
+  const desired = Math.min(retained, spare + 1, ...pinned.map((slot) => slot + 1));
   const floor = floorOf(options.keepSlotsMax, options.keepBytesMax);
-  const before = Math.min(Math.max(wanted, floor, 0), newest + 1, executedThrough + 1);
-  ensures(
-    () => before <= newest + 1,
-    'snap-2 nothing is cut that the newest durable snapshot does not cover',
-  );
-  ensures(() => before <= executedThrough + 1, 'snap-3 nothing is cut that was not executed here');
+  const before = Math.min(Math.max(desired, floor, 0), newest + 1, executedThrough + 1);
+  ensures(() => before <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
+  ensures(() => before <= executedThrough + 1, 'snap-3 only executed slots are truncated');
   return before;
 }

@@ -1,3 +1,4 @@
+/** Tests for tracking the membership that belongs in a snapshot. */
 import { type Membership, noOp } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { AppliedMembership } from './applied-membership.ts';
@@ -10,64 +11,61 @@ const membershipOf = (number: number): Membership => ({
   previous: [],
 });
 
-const [one, two] = [membershipOf(1), membershipOf(2)];
+const [first, second] = [membershipOf(1), membershipOf(2)];
 const stop = { bytes: Uint8Array.of(2), checksum: 0 };
 
-test('what is said of a slot counts from the slot before it on, however early it comes', () => {
-  const governing = new AppliedMembership();
-  governing.onMembershipChanged({ fromSlot: 1, membership: one });
-  // The engine is ahead: it has released the stop in slot 3, and what comes behind it.
-  governing.onMembershipChanged({ fromSlot: 4, membership: two });
+test('an early notification takes effect once the preceding slot is executed', () => {
+  const applied = new AppliedMembership();
+  applied.onMembershipChanged({ fromSlot: 1, membership: first });
+  // The engine is ahead: it has dispatched the stop in slot 3 and the slots after it.
+  applied.onMembershipChanged({ fromSlot: 4, membership: second });
   for (const [slot, value, expected] of [
-    [1, noOp, one],
-    [2, noOp, one],
-    [3, stop, two],
-    [4, noOp, two],
+    [1, noOp, first],
+    [2, noOp, first],
+    [3, stop, second],
+    [4, noOp, second],
   ] as const) {
-    governing.onExecuted(slot, value);
-    expect(governing.membership, `slot ${slot}`).toBe(expected);
+    applied.onExecuted(slot, value);
+    expect(applied.membership, `slot ${slot}`).toBe(expected);
   }
 });
 
-test('behind a stop nothing is known until it is said, however late', () => {
-  const governing = new AppliedMembership();
-  governing.onMembershipChanged({ fromSlot: 1, membership: one });
-  governing.onExecuted(1, stop);
-  expect(governing.membership).toBeUndefined();
-  governing.onExecuted(2, noOp);
-  expect(governing.membership).toBeUndefined();
-  governing.onMembershipChanged({ fromSlot: 2, membership: two });
-  expect(governing.membership).toBe(two);
+test('the membership is unknown after a stop until the notification arrives', () => {
+  const applied = new AppliedMembership();
+  applied.onMembershipChanged({ fromSlot: 1, membership: first });
+  applied.onExecuted(1, stop);
+  expect(applied.membership).toBeUndefined();
+  applied.onExecuted(2, noOp);
+  expect(applied.membership).toBeUndefined();
+  applied.onMembershipChanged({ fromSlot: 2, membership: second });
+  expect(applied.membership).toBe(second);
 });
 
-test('what was said of slots up to a loaded snapshot counts no more, what follows does', () => {
-  const governing = new AppliedMembership();
-  governing.onMembershipChanged({ fromSlot: 9, membership: one });
-  governing.onMembershipChanged({ fromSlot: 12, membership: one });
-  governing.onLoaded(9, two);
-  expect(governing.membership).toBe(two);
-  governing.onExecuted(10, noOp);
-  expect(governing.membership).toBe(two);
-  governing.onExecuted(11, noOp);
-  expect(governing.membership).toBe(one);
+test('loading a snapshot discards pending notifications for the slots it covers', () => {
+  const applied = new AppliedMembership();
+  applied.onMembershipChanged({ fromSlot: 9, membership: first });
+  applied.onMembershipChanged({ fromSlot: 12, membership: first });
+  applied.onLoaded(9, second);
+  expect(applied.membership).toBe(second);
+  applied.onExecuted(10, noOp);
+  expect(applied.membership).toBe(second);
+  applied.onExecuted(11, noOp);
+  expect(applied.membership).toBe(first);
 });
 
-test('what is said late of a slot that a loaded snapshot has in it counts no more either', () => {
-  const governing = new AppliedMembership();
-  governing.onLoaded(9, two);
-  governing.onMembershipChanged({ fromSlot: 9, membership: one });
-  expect(governing.membership).toBe(two);
-  governing.onMembershipChanged({ fromSlot: 10, membership: one });
-  expect(governing.membership).toBe(one);
+test('ignores a late notification for a slot that the loaded snapshot covers', () => {
+  const applied = new AppliedMembership();
+  applied.onLoaded(9, second);
+  applied.onMembershipChanged({ fromSlot: 9, membership: first });
+  expect(applied.membership).toBe(second);
+  applied.onMembershipChanged({ fromSlot: 10, membership: first });
+  expect(applied.membership).toBe(first);
 });
 
-test.runIf(CONTRACTS)(
-  'applied-membership-1 what governs is said in the order of the slots (R8)',
-  () => {
-    const governing = new AppliedMembership();
-    governing.onMembershipChanged({ fromSlot: 9, membership: one });
-    expect(() => governing.onMembershipChanged({ fromSlot: 8, membership: two })).toThrow(
-      'applied-membership-1',
-    );
-  },
-);
+test.runIf(CONTRACTS)('applied-membership-1 notifications arrive in slot order (R8)', () => {
+  const applied = new AppliedMembership();
+  applied.onMembershipChanged({ fromSlot: 9, membership: first });
+  expect(() => applied.onMembershipChanged({ fromSlot: 8, membership: second })).toThrow(
+    'applied-membership-1',
+  );
+});

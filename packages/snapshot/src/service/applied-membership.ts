@@ -1,65 +1,64 @@
+/**
+ * Tracks the membership of the slot after the last executed one, which is what a snapshot stores.
+ * Each notification names its slot, because it can arrive earlier or later than that slot does.
+ */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
 
-/** That it governs the slots from this one on, until another does. */
-interface Word {
+/** `membership` applies from `fromSlot` on. */
+interface Notification {
   readonly fromSlot: Slot;
   readonly membership: Membership;
 }
 
-/**
- * Which membership governs the slot after the last one that was executed: the one that belongs into
- * a snapshot of it (R8). What is said of it names a slot, for on its way from the engine it may
- * come before slots that were released earlier, or after its own.
- */
 export class AppliedMembership {
-  #slot: Slot = 0;
-  #loaded: Slot = 0;
-  /** The last one that was executed. */
-  #stop: Slot = 0;
+  #executedThrough: Slot = 0;
+  #loadedSlot: Slot = 0;
+  /** The slot of the last executed stop. */
+  #stopSlot: Slot = 0;
   #membership: Membership | undefined;
-  /** Of slots to come, in their order. */
-  #coming: Word[] = [];
+  /** Notifications for future slots, in slot order. */
+  #pending: Notification[] = [];
 
-  /** Undefined: not known, or not known yet. */
+  /** Undefined until the notification for the next slot has arrived. */
   get membership(): Membership | undefined {
     return this.#membership;
   }
 
-  onMembershipChanged(word: Word): void {
+  onMembershipChanged(notification: Notification): void {
     requires(
-      () => word.fromSlot >= (this.#coming.at(-1)?.fromSlot ?? 0),
-      'applied-membership-1 what governs is said in the order of the slots (R8)',
+      () => notification.fromSlot >= (this.#pending.at(-1)?.fromSlot ?? 0),
+      'applied-membership-1 notifications arrive in slot order (R8)',
     );
-    // It is of slots that are in the snapshot, or of a configuration that has ended since.
-    if (word.fromSlot <= Math.max(this.#loaded, this.#stop)) return;
-    this.#coming.push(word);
-    this.#take();
+    // Stale: the loaded snapshot covers the slot, or its configuration has already ended.
+    if (notification.fromSlot <= Math.max(this.#loadedSlot, this.#stopSlot)) return;
+    this.#pending.push(notification);
+    this.#applyPending();
   }
 
   onExecuted(slot: Slot, value: Value): void {
-    this.#slot = slot;
-    // What governs the slot behind a stop is said of that slot.
+    this.#executedThrough = slot;
+    // The slot after a stop always gets a new notification.
     if (valueKindOf(value) === 'stop') {
-      this.#stop = slot;
+      this.#stopSlot = slot;
       this.#membership = undefined;
     }
-    this.#take();
+    this.#applyPending();
   }
 
-  /** The state is that of a snapshot of `slot`, which has `membership` in it; a backup has none. */
+  /** A snapshot of `slot` was loaded. `membership` is undefined for a restored backup. */
   onLoaded(slot: Slot, membership: Membership | undefined): void {
-    this.#slot = slot;
-    this.#loaded = slot;
-    this.#coming = this.#coming.filter(({ fromSlot }) => fromSlot > slot + 1);
+    this.#executedThrough = slot;
+    this.#loadedSlot = slot;
+    this.#pending = this.#pending.filter(({ fromSlot }) => fromSlot > slot + 1);
     this.#membership = membership;
   }
 
-  #take(): void {
-    while (this.#coming.length > 0) {
-      const { fromSlot, membership } = this.#coming[0] as Word;
-      if (fromSlot > this.#slot + 1) return;
-      this.#coming.shift();
+  #applyPending(): void {
+    while (this.#pending.length > 0) {
+      const { fromSlot, membership } = this.#pending[0] as Notification;
+      if (fromSlot > this.#executedThrough + 1) return;
+      this.#pending.shift();
       this.#membership = membership;
     }
   }

@@ -1,65 +1,64 @@
+/** Writes copies of peers' snapshots to the store, one at a time. */
 import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
 import { errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { ProgressReporter } from './progress.ts';
 
-/** A copy of a peer's snapshot, one at a time. */
 export class CopyWriter {
-  readonly #kept: SnapshotCatalog;
-  readonly #teller: ProgressReporter;
+  readonly #catalog: SnapshotCatalog;
+  readonly #reporter: ProgressReporter;
   #copy: { readonly meta: SnapshotMeta; readonly writer: SnapshotWriter } | undefined;
-  /** Of the last `copy` that was ordered. */
+  /** The ID of the latest `copy` request. */
   #requestId = 0;
 
-  constructor(kept: SnapshotCatalog, teller: ProgressReporter) {
-    this.#kept = kept;
-    this.#teller = teller;
+  constructor(catalog: SnapshotCatalog, reporter: ProgressReporter) {
+    this.#catalog = catalog;
+    this.#reporter = reporter;
   }
 
-  /** Begins, or goes on with the same. */
+  /** Starts a copy, or resumes it if it is of the same snapshot. */
   begin(meta: SnapshotMeta, requestId: number): Promise<SnapshotResponse> {
     this.#requestId = requestId;
-    return this.#answered(async () => {
+    return this.#catchFailure(async () => {
       const { digest, slot } = meta;
-      const open = this.#copy?.meta;
-      if (open?.digest !== digest || open.slot !== slot) {
+      const current = this.#copy?.meta;
+      if (current?.digest !== digest || current.slot !== slot) {
         await this.suspend();
-        this.#copy = { meta, writer: await this.#kept.store.copy(meta) };
+        this.#copy = { meta, writer: await this.#catalog.store.copy(meta) };
       }
-      return { kind: 'copying', bytes: this.#tell(), requestId };
+      return { kind: 'copying', bytes: this.#reportProgress(), requestId };
     });
   }
 
-  /** Undefined: the copy has failed before, and that was said. */
+  /** Returns undefined if the copy has already failed, since that failure was reported. */
   async write(bytes: Uint8Array): Promise<SnapshotResponse | undefined> {
     const copy = this.#copy;
     if (copy === undefined) return undefined;
-    return this.#answered(async () => {
+    return this.#catchFailure(async () => {
       await copy.writer.write(bytes);
-      return { kind: 'written', bytes: this.#tell(), requestId: this.#requestId };
+      return { kind: 'written', bytes: this.#reportProgress(), requestId: this.#requestId };
     });
   }
 
   async commit(): Promise<SnapshotResponse | undefined> {
     const copy = this.#copy;
     if (copy === undefined) return undefined;
-    return this.#answered(async () => {
+    return this.#catchFailure(async () => {
       const meta = await copy.writer.commit();
       this.#copy = undefined;
-      this.#teller.report({ kind: 'copied', meta });
+      this.#reporter.report({ kind: 'copied', meta });
       return { kind: 'copied', meta, requestId: this.#requestId };
     });
   }
 
-  /** It rests where it is. */
   async suspend(): Promise<void> {
     const copy = this.#copy;
     this.#copy = undefined;
     await copy?.writer.suspend();
   }
 
-  async #answered(run: () => Promise<SnapshotResponse>): Promise<SnapshotResponse> {
+  async #catchFailure(run: () => Promise<SnapshotResponse>): Promise<SnapshotResponse> {
     try {
       return await run();
     } catch (error) {
@@ -68,10 +67,11 @@ export class CopyWriter {
     }
   }
 
-  #tell(): number {
+  /** Reports progress, and returns the number of bytes copied. */
+  #reportProgress(): number {
     if (this.#copy === undefined) return 0;
     const { meta, writer } = this.#copy;
-    this.#teller.report({ kind: 'copying', meta, bytes: writer.bytes });
+    this.#reporter.report({ kind: 'copying', meta, bytes: writer.bytes });
     return writer.bytes;
   }
 }

@@ -1,34 +1,36 @@
+/** Progress events for saving, copying and loading snapshots. */
 import type { Logger, ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 
-/** What is on its way, and what became of it. */
+/** An event passed to `onProgress`. Events with `bytes` are emitted about every 16 MiB. */
 export type SnapshotProgress =
-  /** A snapshot is being written: so many bytes so far. */
+  /** A snapshot is being written. `bytes` is the total so far. */
   | { readonly kind: 'saving'; readonly slot: Slot; readonly bytes: number }
-  /** It is durable: where, for people, and after how many milliseconds. */
+  /** The snapshot is durable. `location` is for display, and `ms` is how long the save took. */
   | {
       readonly kind: 'saved';
       readonly meta: SnapshotMeta;
       readonly location: string;
       readonly ms: number;
     }
-  /** Nothing of it stays; what was there before does. */
+  /** The incomplete snapshot was deleted. Earlier snapshots are intact. */
   | { readonly kind: 'save-failed'; readonly slot: Slot; readonly error: Error }
-  /** A copy of a peer's: so many bytes are here. */
+  /** A peer's snapshot is being copied. `bytes` is the total so far. */
   | { readonly kind: 'copying'; readonly meta: SnapshotMeta; readonly bytes: number }
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }
-  /** It takes the place of the state: so many bytes so far. */
+  /** A snapshot is being loaded into the state machine. `bytes` is the total so far. */
   | { readonly kind: 'loading'; readonly meta: SnapshotMeta; readonly bytes: number }
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }
-  /** It cannot be verified, or its state has diverged: it is set aside. */
+  /** The snapshot is corrupt or holds a diverged state, and will not be used again. */
   | { readonly kind: 'quarantined'; readonly meta: SnapshotMeta; readonly error: Error }
   /**
-   * At a start: none that is good reaches the log, which begins behind slot `need`. The replica
-   * runs without a state, silent, until a peer has given it a snapshot of this slot or a later one.
+   * At startup, no valid snapshot reaches the start of the log. The replica takes no part in the
+   * group until it has fetched a snapshot at or after `neededSlot`.
    */
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
-   * Members have made different states of the same slots: a state machine does not do the same
-   * everywhere, or a machine is faulty. `here`: this one differs from a quorum, and stops.
+   * After `slot`, the states of `others` differ from this replica's: the state machine is not
+   * deterministic, or hardware is faulty. The verdict is `here` if this replica differs from a
+   * quorum (see `onDiverged`), and `elsewhere` if it agrees with one.
    */
   | {
       readonly kind: 'diverged';
@@ -37,17 +39,16 @@ export type SnapshotProgress =
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }
-  /** Nobody has given one with this slot in it for `giveUpMs`; asking goes on. */
+  /** No peer has served a snapshot that covers this slot for `giveUpMs`. The fetch continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
-/** How often `bytes` are told. */
 const stepBytes = 16 * 1024 * 1024;
 
-/** Tells a listener, and lets nothing that it does matter. */
+/** Thins out byte counts, and isolates the caller from exceptions in the listener. */
 export class ProgressReporter {
   readonly #listener: ((progress: SnapshotProgress) => void) | undefined;
   readonly #logger: Logger;
-  #toldBytes = 0;
+  #lastBytes = 0;
 
   constructor(listener: ((progress: SnapshotProgress) => void) | undefined, logger: Logger) {
     this.#listener = listener;
@@ -56,17 +57,17 @@ export class ProgressReporter {
 
   report(progress: SnapshotProgress): void {
     if (this.#listener === undefined) return;
-    if ('bytes' in progress && !this.#isStep(progress.bytes)) return;
+    if ('bytes' in progress && !this.#shouldReport(progress.bytes)) return;
     try {
       this.#listener(progress);
     } catch (err) {
-      this.#logger.error({ err }, 'a listener of snapshots threw');
+      this.#logger.error({ err }, 'snapshot progress listener threw');
     }
   }
 
-  #isStep(bytes: number): boolean {
-    const isStep = bytes < this.#toldBytes || bytes === 0 || bytes >= this.#toldBytes + stepBytes;
-    if (isStep) this.#toldBytes = bytes;
-    return isStep;
+  #shouldReport(bytes: number): boolean {
+    const isDue = bytes < this.#lastBytes || bytes === 0 || bytes >= this.#lastBytes + stepBytes;
+    if (isDue) this.#lastBytes = bytes;
+    return isDue;
   }
 }

@@ -1,67 +1,64 @@
+/** Holds snapshots open while peers copy them, so that they stay readable even if discarded. */
 import { requires } from '@rsl/contracts';
 import { OverloadedError, SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 
-/** A chunk on its way is never larger. */
+/** No chunk request is larger. */
 const readBytesMax = 16 * 1024 * 1024;
 
-/** What peers copy from here: open until the last of them is done, whatever is discarded. */
 export class ReaderPool {
-  readonly #kept: SnapshotCatalog;
-  readonly #max: number;
-  readonly #open = new Map<string, SnapshotReader>();
+  readonly #catalog: SnapshotCatalog;
+  readonly #readersMax: number;
+  readonly #readers = new Map<string, SnapshotReader>();
 
-  constructor(kept: SnapshotCatalog, max: number) {
-    this.#kept = kept;
-    this.#max = max;
+  constructor(catalog: SnapshotCatalog, readersMax: number) {
+    this.#catalog = catalog;
+    this.#readersMax = readersMax;
   }
 
-  /** RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT, RSL_OVERLOADED, and what the medium says. */
-  async read({
-    bytesMax,
-    digest,
-    offset,
-  }: SnapshotRequest & { kind: 'read' }): Promise<Uint8Array> {
-    requires(() => bytesMax <= readBytesMax, 'reader-1 what is read at once is bounded');
-    const reader = this.#open.get(digest) ?? (await this.#opened(digest));
+  /** Rejects with RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT, RSL_OVERLOADED or a storage error. */
+  async read(request: SnapshotRequest & { kind: 'read' }): Promise<Uint8Array> {
+    const { bytesMax, digest, offset } = request;
+    requires(() => bytesMax <= readBytesMax, 'reader-1 the size of a read is bounded');
+    const reader = this.#readers.get(digest) ?? (await this.#openReader(digest));
     const length = Math.max(0, Math.min(bytesMax, reader.meta.bytes - offset));
     const first = await reader.read(offset, length);
     if (first.length === length) return first;
     const bytes = new Uint8Array(length);
     bytes.set(first);
-    for (let at = first.length; at < length; ) {
-      const part = await reader.read(offset + at, length - at);
-      bytes.set(part, at);
-      at += part.length;
+    for (let filled = first.length; filled < length; ) {
+      const part = await reader.read(offset + filled, length - filled);
+      bytes.set(part, filled);
+      filled += part.length;
     }
     return bytes;
   }
 
   metaOf(digest: string): SnapshotMeta | undefined {
-    return this.#open.get(digest)?.meta ?? this.#kept.findByDigest(digest);
+    return this.#readers.get(digest)?.meta ?? this.#catalog.findByDigest(digest);
   }
 
   async release(digest: string): Promise<void> {
-    const reader = this.#open.get(digest);
-    this.#open.delete(digest);
+    const reader = this.#readers.get(digest);
+    this.#readers.delete(digest);
     await reader?.close();
   }
 
   async close(): Promise<void> {
-    for (const digest of this.#open.keys()) await this.release(digest);
+    for (const digest of this.#readers.keys()) await this.release(digest);
   }
 
-  async #opened(digest: string): Promise<SnapshotReader> {
-    const meta = this.#kept.findByDigest(digest);
+  async #openReader(digest: string): Promise<SnapshotReader> {
+    const meta = this.#catalog.findByDigest(digest);
     if (meta === undefined) throw new SnapshotGoneError(0);
-    if (this.#open.size >= this.#max) {
-      const why = `${this.#max} snapshots are being copied from here (readersMax)`;
-      throw new OverloadedError('readersMax', why);
+    if (this.#readers.size >= this.#readersMax) {
+      const reason = `too many open snapshots (readersMax = ${this.#readersMax}); retry later`;
+      throw new OverloadedError('readersMax', reason);
     }
-    const reader = await this.#kept.store.open(meta);
-    this.#open.set(digest, reader);
+    const reader = await this.#catalog.store.open(meta);
+    this.#readers.set(digest, reader);
     return reader;
   }
 }

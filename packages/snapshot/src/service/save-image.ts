@@ -1,3 +1,4 @@
+/** Streams a state machine image into a new snapshot. */
 import type {
   SnapshotDescriptor,
   SnapshotMeta,
@@ -6,31 +7,30 @@ import type {
 } from '@rsl/core/protocol';
 import { withFreezeCheck } from '../late-freeze.ts';
 
-/** Thrown when a save is given up. */
-export const saveAbortedError = new Error('this save was given up');
+export const saveAbortedError = new Error('the save was aborted');
 
-/** So much is written before everybody else has had a turn. */
+/** A save yields to the event loop after writing this much. */
 const sliceBytes = 256 * 1024;
 
 export interface SaveImageHooks {
   readonly isAborted: () => boolean;
   readonly onWritten: (bytes: number) => void;
-  /** After so many bytes: resolves once others have had their turn, and more may be written. */
+  /** Called after each slice of `bytes`. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
 
-/** Writes an image as a snapshot, a piece at a time; or leaves nothing of it. */
+/** On failure, deletes the incomplete snapshot. Always closes `image`. */
 export async function saveImage(
   store: SnapshotStore,
-  about: SnapshotDescriptor,
+  descriptor: SnapshotDescriptor,
   image: AsyncIterableIterator<Uint8Array, undefined, undefined>,
-  run: SaveImageHooks,
+  hooks: SaveImageHooks,
 ): Promise<SnapshotMeta> {
-  const pieces = withFreezeCheck(image);
+  const chunks = withFreezeCheck(image);
   let writer: SnapshotWriter | undefined;
   try {
-    writer = await store.create(about);
-    await writeAll(writer, pieces, run);
+    writer = await store.create(descriptor);
+    await writeAll(writer, chunks, hooks);
     return await writer.commit();
   } catch (error) {
     await writer?.abort().catch(() => {});
@@ -45,15 +45,15 @@ async function writeAll(
   image: AsyncIterable<Uint8Array>,
   { isAborted, throttle, onWritten }: SaveImageHooks,
 ): Promise<void> {
-  let slice = 0;
-  for await (const piece of image) {
+  let unthrottledBytes = 0;
+  for await (const chunk of image) {
     if (isAborted()) throw saveAbortedError;
-    await writer.write(piece);
+    await writer.write(chunk);
     onWritten(writer.bytes);
-    slice += piece.length;
-    if (slice < sliceBytes) continue;
-    await throttle(slice);
-    slice = 0;
+    unthrottledBytes += chunk.length;
+    if (unthrottledBytes < sliceBytes) continue;
+    await throttle(unthrottledBytes);
+    unthrottledBytes = 0;
   }
   if (isAborted()) throw saveAbortedError;
 }

@@ -1,51 +1,53 @@
+/** Options for when snapshots are saved and how many are retained. */
 import { InvalidOptionError } from '@rsl/core';
+import { type Range, resolveIntegers } from '../integer-options.ts';
 import type { SnapshotProgress } from './progress.ts';
 
 const MiB = 1024 * 1024;
 
-/** When snapshots are saved, and how many stay; each with its unit in the name. */
+/** The defaults for the numeric `SaveOptions`. */
 export const defaultSaveOptions = {
-  /** A snapshot is due after so many executed slots; 0: not for that reason. */
+  /** Saves after this many executed slots. 0 disables this trigger. */
   everySlots: 1_000_000,
-  /** After so many bytes of executed values, which is what the log grows by; 0: not for that. */
+  /** Saves after this many bytes of executed values, that is, of log growth. 0 disables it. */
   everyBytes: 512 * MiB,
-  /** After so much group time, if anything was executed in it; 0: not for that. */
+  /** Saves after this much group time, if any slot was executed in it. 0 disables it. */
   everyMs: 0,
-  /** All members save after each multiple of so many slots, to compare what they have; 0: never. */
+  /** All members save at each multiple of this slot count and compare digests. 0 disables it. */
   compareEverySlots: 10_000_000,
-  /** So many snapshots stay, the newest; older ones go once the next is durable. */
+  /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
-  /** After a save that failed, for example because the medium is full. */
+  /** The delay after a failed save, for example on a full disk. */
   saveRetryMs: 30_000,
   /**
-   * Written by a save, and no more: others want disk and processors too. What changes before it
-   * was written is kept as it was, so slower is more memory; 0: as fast as it goes.
+   * Limits the disk and CPU load of a save. 0 means unlimited. A slower save uses more memory,
+   * because the old value of anything that changes is retained until it has been written.
    */
   saveBytesPerSecondMax: 32 * MiB,
-  /** Snapshots that peers copy from here at the same time. */
+  /** How many snapshots can be open at once for peers to copy. */
   readersMax: 4,
 } as const;
 
-type Numbers = { readonly [K in keyof typeof defaultSaveOptions]: number };
+type NumericOptions = { readonly [K in keyof typeof defaultSaveOptions]: number };
 
-/** When to save and how many to keep; docs/reference/limits.md has the ranges. */
-export interface SaveOptions extends Numbers {
+/** Options for saving and retaining snapshots. See docs/reference/limits.md for ranges. */
+export interface SaveOptions extends NumericOptions {
   /**
-   * A leader with followers saves nothing by itself: it copies what one of them has saved, so that
-   * no command waits for a save. It does save for a peer that cannot go on from any that it has.
+   * If true, a leader copies snapshots from its followers instead of saving, so that saves do not
+   * delay commands. It still saves when a peer needs a newer snapshot. Defaults to false.
    */
   readonly followersOnly: boolean;
   /**
-   * When this replica has another state than a quorum has of the same slots: `stop`, the default,
-   * sets its snapshots aside and ends it with RSL_DIVERGED; `warn` only says so. For state
-   * machines whose saved bytes may differ although their states do not.
+   * What to do when this replica's state differs from a quorum's. `stop`, the default, quarantines
+   * its snapshots and stops it with RSL_DIVERGED. `warn` only logs, which suits state machines that
+   * can save equal states as different bytes.
    */
   readonly onDiverged: 'stop' | 'warn';
-  /** Hears of saves, copies and loads. What it throws is logged. */
+  /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */
   readonly onProgress: ((progress: SnapshotProgress) => void) | undefined;
 }
 
-const ranges: Readonly<Record<keyof Numbers, readonly [min: number, max: number]>> = {
+const ranges: Readonly<Record<keyof NumericOptions, Range>> = {
   everySlots: [0, Number.MAX_SAFE_INTEGER],
   everyBytes: [0, Number.MAX_SAFE_INTEGER],
   everyMs: [0, 2 ** 40],
@@ -56,29 +58,19 @@ const ranges: Readonly<Record<keyof Numbers, readonly [min: number, max: number]
   readersMax: [1, 1_024],
 };
 
-/** RSL_INVALID_OPTION for anything that cannot be meant. */
-export function resolveSaveOptions(given: Partial<SaveOptions> = {}): SaveOptions {
-  const { followersOnly = false, onDiverged = 'stop', onProgress, ...numbers } = given;
+/** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid option. */
+export function resolveSaveOptions(options: Partial<SaveOptions> = {}): SaveOptions {
+  const { followersOnly = false, onDiverged = 'stop', onProgress, ...numbers } = options;
   if (typeof followersOnly !== 'boolean') {
-    throw new InvalidOptionError('followersOnly', `true or false, not ${String(followersOnly)}`);
+    const reason = `expected true or false, got ${String(followersOnly)}`;
+    throw new InvalidOptionError('followersOnly', reason);
   }
   if (onDiverged !== 'stop' && onDiverged !== 'warn') {
-    throw new InvalidOptionError('onDiverged', `stop or warn, not ${String(onDiverged)}`);
+    throw new InvalidOptionError('onDiverged', `expected stop or warn, got ${String(onDiverged)}`);
   }
   if (onProgress !== undefined && typeof onProgress !== 'function') {
-    throw new InvalidOptionError('onProgress', 'a function is needed');
+    throw new InvalidOptionError('onProgress', 'expected a function');
   }
-  const complete: Record<string, number> = { ...defaultSaveOptions };
-  for (const [name, value] of Object.entries(numbers)) {
-    if (value === undefined) continue;
-    const range = Object.hasOwn(ranges, name) ? ranges[name as keyof Numbers] : undefined;
-    if (range === undefined) throw new InvalidOptionError(name, 'is no such option');
-    const [min, max] = range;
-    if (!Number.isSafeInteger(value) || value < min || value > max) {
-      const wanted = `an integer from ${min} to ${max} is needed`;
-      throw new InvalidOptionError(name, `${wanted}, not ${String(value)}`);
-    }
-    complete[name] = value;
-  }
-  return { ...(complete as Numbers), followersOnly, onDiverged, onProgress };
+  const integers = resolveIntegers(numbers, defaultSaveOptions, ranges);
+  return { ...integers, followersOnly, onDiverged, onProgress };
 }

@@ -1,19 +1,20 @@
+/** Tests for when a snapshot is due, and for staggering saves across members. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type SavePolicyOptions, SavePolicy } from './save-policy.ts';
 
-const off: SavePolicyOptions = {
+const disabled: SavePolicyOptions = {
   compareEverySlots: 0,
   everyBytes: 0,
   everyMs: 0,
   everySlots: 0,
   followersOnly: false,
 };
-const policyOf = (options: Partial<SavePolicyOptions>): SavePolicy =>
-  new SavePolicy({ ...off, ...options });
+const createPolicy = (options: Partial<SavePolicyOptions>): SavePolicy =>
+  new SavePolicy({ ...disabled, ...options });
 
-/** The slots after which it saves, a slot a millisecond, each of so many bytes. */
-function savesOf(policy: SavePolicy, slots: number, bytes = 10): number[] {
+/** Executes one slot of `bytes` per millisecond. Returns the slots at which a save was due. */
+function collectSaves(policy: SavePolicy, slots: number, bytes = 10): number[] {
   const saves: number[] = [];
   for (let slot = 1; slot <= slots; slot += 1) {
     policy.onExecuted(slot, bytes, 1_000 + slot);
@@ -24,26 +25,28 @@ function savesOf(policy: SavePolicy, slots: number, bytes = 10): number[] {
   return saves;
 }
 
-describe('what is due', () => {
-  test('nothing is, when everything is off', () => {
-    expect(savesOf(policyOf({}), 1_000)).toEqual([]);
+describe('save triggers', () => {
+  test('never saves if all triggers are disabled', () => {
+    expect(collectSaves(createPolicy({}), 1_000)).toEqual([]);
   });
 
-  test('after so many slots, bytes, or milliseconds of group time', () => {
-    expect(savesOf(policyOf({ everySlots: 30 }), 100)).toEqual([30, 60, 90]);
-    expect(savesOf(policyOf({ everyBytes: 250 }), 100)).toEqual([25, 50, 75, 100]);
-    expect(savesOf(policyOf({ everyMs: 40 }), 100)).toEqual([40, 80]);
-    expect(savesOf(policyOf({ everySlots: 30, everyBytes: 250 }), 60)).toEqual([25, 30, 55, 60]);
+  test('saves at the configured interval of slots, bytes or group time', () => {
+    expect(collectSaves(createPolicy({ everySlots: 30 }), 100)).toEqual([30, 60, 90]);
+    expect(collectSaves(createPolicy({ everyBytes: 250 }), 100)).toEqual([25, 50, 75, 100]);
+    expect(collectSaves(createPolicy({ everyMs: 40 }), 100)).toEqual([40, 80]);
+    expect(collectSaves(createPolicy({ everySlots: 30, everyBytes: 250 }), 60)).toEqual([
+      25, 30, 55, 60,
+    ]);
   });
 
-  test('after a slot after which all save, whatever the place; not a slot later', () => {
-    const common = { compareEverySlots: 40, everySlots: 1_000 };
-    for (const place of [0, 1, 2]) {
-      const policy = policyOf(common);
-      policy.stagger(place, 3);
-      expect(savesOf(policy, 100)).toEqual([40, 80]);
+  test('every member saves exactly at a comparison slot, and never a slot later', () => {
+    const options = { compareEverySlots: 40, everySlots: 1_000 };
+    for (const index of [0, 1, 2]) {
+      const policy = createPolicy(options);
+      policy.stagger(index, 3);
+      expect(collectSaves(policy, 100)).toEqual([40, 80]);
     }
-    const late = policyOf(common);
+    const late = createPolicy(options);
     late.onExecuted(40, 10, 1_040);
     expect([late.isComparisonSlot(40), late.isDue]).toEqual([true, true]);
     late.onExecuted(41, 10, 1_041);
@@ -53,16 +56,16 @@ describe('what is due', () => {
     expect(late.isDue).toBe(false);
   });
 
-  test('group time before the first slot that was seen counts for nothing', () => {
-    const policy = policyOf({ everyMs: 1_000 });
+  test('ignores group time before the first executed slot', () => {
+    const policy = createPolicy({ everyMs: 1_000 });
     policy.onExecuted(1, 1, 1_700_000_000_500);
     expect(policy.isDue).toBe(false);
     policy.onExecuted(2, 1, 1_700_000_001_000);
     expect(policy.isDue).toBe(true);
   });
 
-  test('it stays due until it is done', () => {
-    const policy = policyOf({ everySlots: 10 });
+  test('a save stays due until it happens', () => {
+    const policy = createPolicy({ everySlots: 10 });
     for (const slot of [10, 11, 12]) {
       policy.onExecuted(slot, 1, slot);
       expect(policy.isDue).toBe(true);
@@ -71,8 +74,8 @@ describe('what is due', () => {
     expect(policy.isDue).toBe(false);
   });
 
-  test('after what was loaded it goes on, not from the first slot', () => {
-    const policy = policyOf({ everySlots: 100, everyMs: 100 });
+  test('counts intervals from a loaded snapshot, not from the first slot', () => {
+    const policy = createPolicy({ everySlots: 100, everyMs: 100 });
     policy.onSaved(1_050, 5_050);
     policy.onExecuted(1_051, 1, 5_051);
     expect(policy.isDue).toBe(false);
@@ -80,8 +83,8 @@ describe('what is due', () => {
     expect(policy.isDue).toBe(true);
   });
 
-  test('what is missing is due at once, unless the operator has stopped it', () => {
-    const policy = policyOf({});
+  test('a missing snapshot makes a save due immediately, unless saving is paused', () => {
+    const policy = createPolicy({});
     policy.markMissing();
     expect(policy.isDue).toBe(true);
     policy.setPaused(true);
@@ -91,8 +94,8 @@ describe('what is due', () => {
     expect(policy.isDue).toBe(false);
   });
 
-  test('a leader leaves it to followers only if it is told to, and has some', () => {
-    const policy = policyOf({ everySlots: 1, followersOnly: true });
+  test('with followersOnly, a leader skips saves only if it has followers', () => {
+    const policy = createPolicy({ everySlots: 1, followersOnly: true });
     policy.onExecuted(1, 1, 1);
     policy.setLeader(true);
     expect(policy.isDue).toBe(true);
@@ -103,46 +106,46 @@ describe('what is due', () => {
   });
 });
 
-describe('members are staggered', () => {
+describe('staggering', () => {
   const members = fc.integer({ min: 1, max: 9 });
   const everySlots = fc.integer({ min: 9, max: 200 });
   const everyBytes = fc.integer({ min: 200, max: 2_000 });
 
-  test('no two save after the same slot, and none waits longer than an interval', () => {
-    const check = (count: number, every: number): void => {
-      const all = Array.from({ length: count }, (_, place) => {
-        const policy = policyOf({ everySlots: every });
-        policy.stagger(place, count);
-        return savesOf(policy, 1_000);
+  test('no two members save at the same slot, and none waits longer than one interval', () => {
+    const check = (count: number, interval: number): void => {
+      const savesByMember = Array.from({ length: count }, (_, index) => {
+        const policy = createPolicy({ everySlots: interval });
+        policy.stagger(index, count);
+        return collectSaves(policy, 1_000);
       });
-      const slots = all.flat();
+      const slots = savesByMember.flat();
       expect(new Set(slots).size).toBe(slots.length);
-      for (const saves of all) {
-        const steps = saves.map((slot, i) => slot - (saves[i - 1] ?? 0));
-        expect(Math.max(...steps)).toBeLessThanOrEqual(every);
+      for (const saves of savesByMember) {
+        const gaps = saves.map((slot, i) => slot - (saves[i - 1] ?? 0));
+        expect(Math.max(...gaps)).toBeLessThanOrEqual(interval);
       }
     };
     fc.assert(fc.property(members, everySlots, check));
   });
 
-  test('by bytes too, from the first save on', () => {
-    const check = (count: number, every: number): void => {
-      const all = Array.from({ length: count }, (_, place) => {
-        const policy = policyOf({ everyBytes: every });
-        policy.stagger(place, count);
-        return savesOf(policy, 500, 1);
+  test('saves by byte count are staggered too, starting with the first', () => {
+    const check = (count: number, interval: number): void => {
+      const savesByMember = Array.from({ length: count }, (_, index) => {
+        const policy = createPolicy({ everyBytes: interval });
+        policy.stagger(index, count);
+        return collectSaves(policy, 500, 1);
       });
-      const slots = all.flat();
+      const slots = savesByMember.flat();
       expect(new Set(slots).size).toBe(slots.length);
-      for (const saves of all) {
-        const steps = saves.map((slot, i) => slot - (saves[i - 1] ?? 0));
-        expect(Math.max(0, ...steps)).toBeLessThanOrEqual(every);
+      for (const saves of savesByMember) {
+        const gaps = saves.map((slot, i) => slot - (saves[i - 1] ?? 0));
+        expect(Math.max(0, ...gaps)).toBeLessThanOrEqual(interval);
       }
     };
     fc.assert(fc.property(members, everyBytes, check));
   });
 });
 
-test.runIf(CONTRACTS)('policy-1 a member has a place among members', () => {
-  expect(() => policyOf({}).stagger(3, 3)).toThrow('policy-1');
+test.runIf(CONTRACTS)('policy-1 the member index is within the member count', () => {
+  expect(() => createPolicy({}).stagger(3, 3)).toThrow('policy-1');
 });

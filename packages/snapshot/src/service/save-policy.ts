@@ -1,3 +1,7 @@
+/**
+ * Decides when a snapshot is due. All members execute the same slots at the same group time, so
+ * each is given a different offset within the interval, to avoid all of them saving at once.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
@@ -7,135 +11,132 @@ export type SavePolicyOptions = Pick<
   'compareEverySlots' | 'everyBytes' | 'everyMs' | 'everySlots' | 'followersOnly'
 >;
 
-/** Something that grows in the same way everywhere: slots, or group time. */
-class Beat {
-  readonly #every: number;
+/** A periodic trigger on a value that advances identically on all members: slot or group time. */
+class IntervalTrigger {
+  readonly #interval: number;
   #offset = 0;
-  #last: number | undefined;
-  #now = 0;
+  #lastSaved: number | undefined;
+  #current = 0;
 
-  constructor(every: number) {
-    this.#every = every;
+  constructor(interval: number) {
+    this.#interval = interval;
   }
 
-  /** Member `place` of so many beats so much later than the first: never two at once. */
-  stagger(place: number, members: number): void {
-    this.#offset = Math.floor((this.#every * place) / members);
+  stagger(index: number, members: number): void {
+    this.#offset = Math.floor((this.#interval * index) / members);
   }
 
-  at(now: number): void {
-    this.#now = now;
-    // What came before is not known: it begins here.
-    this.#last ??= now;
+  advance(value: number): void {
+    this.#current = value;
+    // The time of any earlier save is unknown, so count from the first value seen.
+    this.#lastSaved ??= value;
   }
 
-  saved(now: number): void {
-    this.#last = now;
-    this.#now = Math.max(this.#now, now);
+  onSaved(value: number): void {
+    this.#lastSaved = value;
+    this.#current = Math.max(this.#current, value);
   }
 
-  /** A beat has passed since the last save: at most `every` after it. */
+  /** An interval boundary has passed since the last save. */
   get isDue(): boolean {
-    if (this.#every === 0 || this.#last === undefined) return false;
-    return this.#beats(this.#now) > this.#beats(this.#last);
+    if (this.#interval === 0 || this.#lastSaved === undefined) return false;
+    return this.#periodOf(this.#current) > this.#periodOf(this.#lastSaved);
   }
 
-  #beats(at: number): number {
-    return Math.floor((at - this.#offset) / this.#every);
+  #periodOf(value: number): number {
+    return Math.floor((value - this.#offset) / this.#interval);
   }
 }
 
-/**
- * Says when a snapshot is to be saved: pure. All members execute the same slots at the same group
- * time; so that they do not save at the same time, each has its own place in every interval.
- */
 export class SavePolicy {
   readonly #options: SavePolicyOptions;
-  readonly #slots: Beat;
-  readonly #time: Beat;
+  readonly #slots: IntervalTrigger;
+  readonly #time: IntervalTrigger;
   #bytes = 0;
   #bytesMax: number;
   #hasSaved = false;
   #members = 1;
-  #leads = false;
-  #isStopped = false;
-  #isAtCommon = false;
-  /** The last one failed, or turned out bad. */
+  #isLeader = false;
+  #isPaused = false;
+  #isAtComparison = false;
+  /** The last save failed, or its snapshot was lost or corrupt. */
   #isMissing = false;
-  #isWanted = false;
+  #isNeeded = false;
 
   constructor(options: SavePolicyOptions) {
     this.#options = options;
-    this.#slots = new Beat(options.everySlots);
-    this.#time = new Beat(options.everyMs);
-    this.#slots.saved(0);
+    this.#slots = new IntervalTrigger(options.everySlots);
+    this.#time = new IntervalTrigger(options.everyMs);
+    this.#slots.onSaved(0);
     this.#bytesMax = options.everyBytes;
   }
 
-  /** Its place among so many members. */
-  stagger(place: number, members: number): void {
-    requires(() => place >= 0 && place < members, 'policy-1 a member has a place among members');
+  /** Offsets this member's saves by `index / members` of an interval. */
+  stagger(index: number, members: number): void {
+    requires(
+      () => index >= 0 && index < members,
+      'policy-1 the member index is within the member count',
+    );
     this.#members = members;
-    this.#slots.stagger(place, members);
-    this.#time.stagger(place, members);
+    this.#slots.stagger(index, members);
+    this.#time.stagger(index, members);
     if (this.#hasSaved) return;
-    // From there on all grow alike.
-    this.#bytesMax = Math.ceil((this.#options.everyBytes * (place + 1)) / members);
+    // Staggering the first save is enough, since the byte count grows equally on all members.
+    this.#bytesMax = Math.ceil((this.#options.everyBytes * (index + 1)) / members);
   }
 
-  setLeader(leads: boolean): void {
-    this.#leads = leads;
+  setLeader(isLeader: boolean): void {
+    this.#isLeader = isLeader;
   }
 
-  /** By the operator. */
-  setPaused(isStopped: boolean): void {
-    this.#isStopped = isStopped;
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
   }
 
   onExecuted(slot: Slot, bytes: number, timeMs: number): void {
-    this.#slots.at(slot);
-    this.#time.at(timeMs);
+    this.#slots.advance(slot);
+    this.#time.advance(timeMs);
     this.#bytes += bytes;
-    this.#isAtCommon = this.isComparisonSlot(slot);
+    this.#isAtComparison = this.isComparisonSlot(slot);
   }
 
-  /** All members save after this one, if they save nothing else just then: to be compared (P7). */
+  /** Every member that is not already saving saves at this slot, for divergence detection. */
   isComparisonSlot(slot: Slot): boolean {
-    const { compareEverySlots: every } = this.#options;
-    return every > 0 && slot % every === 0;
+    const { compareEverySlots: interval } = this.#options;
+    return interval > 0 && slot % interval === 0;
   }
 
-  /** There is a snapshot of this slot, or soon will be. */
+  /** A snapshot of this slot exists or is being saved. */
   onSaved(slot: Slot, timeMs: number): void {
-    this.#slots.saved(slot);
-    this.#time.saved(timeMs);
+    this.#slots.onSaved(slot);
+    this.#time.onSaved(timeMs);
     if (this.#bytes > 0) {
       this.#hasSaved = true;
       this.#bytesMax = this.#options.everyBytes;
     }
     this.#bytes = 0;
     this.#isMissing = false;
-    this.#isWanted = false;
-    this.#isAtCommon = false;
+    this.#isNeeded = false;
+    this.#isAtComparison = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
-  /** What was thought to be there is not. */
   markMissing(): void {
     this.#isMissing = true;
   }
 
-  /** A peer cannot go on without one. Then a leader saves too: it may be the only one that can. */
+  /** Overrides `followersOnly`, since the leader may be the only replica that has the state. */
   markNeededByPeer(): void {
-    this.#isWanted = true;
+    this.#isNeeded = true;
   }
 
   get isDue(): boolean {
-    if (this.#isStopped) return false;
-    if (this.#isWanted) return true;
+    if (this.#isPaused) return false;
+    if (this.#isNeeded) return true;
     const { everyBytes, followersOnly } = this.#options;
-    if (followersOnly && this.#leads && this.#members > 1) return false;
-    if (this.#isMissing || this.#isAtCommon || this.#slots.isDue || this.#time.isDue) return true;
+    if (followersOnly && this.#isLeader && this.#members > 1) return false;
+    if (this.#isMissing || this.#isAtComparison) return true;
+    if (this.#slots.isDue || this.#time.isDue) return true;
     return everyBytes > 0 && this.#bytes >= this.#bytesMax;
   }
 }

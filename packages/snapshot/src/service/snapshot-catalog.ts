@@ -1,3 +1,4 @@
+/** Caches the list of a store's committed snapshots, and applies retention and quarantine. */
 import {
   type Logger,
   emptyMembership,
@@ -8,87 +9,82 @@ import {
 import { imageLayout } from '../image-layout.ts';
 import type { ProgressReporter } from './progress.ts';
 
-/** The committed snapshots of a store, as they were listed last. */
 export class SnapshotCatalog {
-  readonly #store: SnapshotStore;
+  readonly store: SnapshotStore;
   readonly #keep: number;
   readonly #logger: Logger;
-  readonly #teller: ProgressReporter;
-  readonly #changed: (metas: readonly SnapshotMeta[]) => void;
+  readonly #reporter: ProgressReporter;
+  readonly #onChanged: (metas: readonly SnapshotMeta[]) => void;
   snapshots: readonly SnapshotMeta[] = [];
 
   constructor(
     store: SnapshotStore,
     keep: number,
     logger: Logger,
-    teller: ProgressReporter,
-    changed: (metas: readonly SnapshotMeta[]) => void,
+    reporter: ProgressReporter,
+    onChanged: (metas: readonly SnapshotMeta[]) => void,
   ) {
-    this.#store = store;
+    this.store = store;
     this.#keep = keep;
     this.#logger = logger;
-    this.#teller = teller;
-    this.#changed = changed;
+    this.#reporter = reporter;
+    this.#onChanged = onChanged;
   }
 
-  /** Those that can be gone on from: another version of the software may have saved others. */
+  /** Excludes snapshots that another software version saved in a different layout. */
   get loadable(): readonly SnapshotMeta[] {
     return this.snapshots.filter(({ layout }) => layout === imageLayout);
-  }
-
-  get store(): SnapshotStore {
-    return this.#store;
   }
 
   findByDigest(digest: string): SnapshotMeta | undefined {
     return this.snapshots.find((meta) => meta.digest === digest);
   }
 
-  /** Not a restored backup, which says of no group that it is its state. */
+  /** Excludes a restored backup, which has no membership. */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
-    const isNamed = ({ membership }: SnapshotMeta): boolean =>
+    const hasMembership = ({ membership }: SnapshotMeta): boolean =>
       membership.number > emptyMembership.number;
-    return this.snapshots.find((meta) => meta.slot === slot && isNamed(meta));
+    return this.snapshots.find((meta) => meta.slot === slot && hasMembership(meta));
   }
 
   async refresh(): Promise<readonly SnapshotMeta[]> {
-    this.snapshots = await this.#store.list();
+    this.snapshots = await this.store.list();
     return this.snapshots;
   }
 
-  /** Another one is durable: the oldest ones go. */
+  /** Call after a commit. Discards all but the newest `keep` snapshots. */
   async onAdded(): Promise<void> {
     await this.refresh();
     const oldest = this.snapshots[this.#keep - 1];
     if (oldest !== undefined && this.snapshots.length > this.#keep) {
       try {
-        await this.#store.discard(oldest.slot);
+        await this.store.discard(oldest.slot);
       } catch (err) {
-        this.#logger.warn({ err }, 'older snapshots cannot be removed; look after the medium');
+        this.#logger.warn({ err }, 'failed to delete old snapshots; check the disk');
       }
       await this.refresh();
     }
-    this.#changed(this.loadable);
+    this.#onChanged(this.loadable);
   }
 
-  /** One of them is not there any more, by nobody's order. */
+  /** A snapshot disappeared without having been discarded. */
   async onLost(meta: SnapshotMeta): Promise<void> {
-    this.#logger.error({ slot: meta.slot }, 'a snapshot is gone; look after the medium');
+    this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
     await this.refresh();
-    this.#changed(this.loadable);
+    this.#onChanged(this.loadable);
   }
 
-  /** It cannot be verified, or says what is wrong: nobody is given it any more. */
+  /** Takes a corrupt or diverged snapshot out of use. */
   async quarantine(meta: SnapshotMeta, error: Error): Promise<void> {
     const { slot } = meta;
-    this.#logger.error({ err: error, slot }, 'a snapshot is no good, and set aside');
-    this.#teller.report({ kind: 'quarantined', meta, error });
+    this.#logger.error({ err: error, slot }, 'quarantining a bad snapshot');
+    this.#reporter.report({ kind: 'quarantined', meta, error });
     try {
-      await this.#store.quarantine(meta);
+      await this.store.quarantine(meta);
     } catch (err) {
-      this.#logger.warn({ err, slot }, 'it cannot be set aside either; look after the medium');
+      this.#logger.warn({ err, slot }, 'failed to quarantine the snapshot; check the disk');
     }
     await this.refresh();
-    this.#changed(this.loadable);
+    this.#onChanged(this.loadable);
   }
 }

@@ -1,3 +1,4 @@
+/** Loads snapshots into the state machine, at startup and after a fetch. */
 import { FrameError, LogTruncatedError, SnapshotCorruptError, StorageError } from '@rsl/core';
 import {
   type ApplicationLayerContext,
@@ -21,119 +22,109 @@ export interface SnapshotLoaderContext {
   readonly reporter: ProgressReporter;
 }
 
-/** Of the log: its group, and what that began with. */
-type LogsGroup = Pick<ApplicationLayerContext, 'initialState' | 'group'>;
+/** The group that the log belongs to, and that group's initial state. */
+type LogIdentity = Pick<ApplicationLayerContext, 'initialState' | 'group'>;
 
-/** What a start has found. */
 export type LoadResult =
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }
-  /** There is no snapshot that the log goes on behind, and the log has everything. */
+  /** There is no usable snapshot, but the log starts at slot 1. */
   | { readonly kind: 'none' }
-  /** And it has not: the state is lost here. RSL_SNAPSHOT_CORRUPT, RSL_LOG_TRUNCATED. */
+  /** The local state is lost. The error is RSL_SNAPSHOT_CORRUPT or RSL_LOG_TRUNCATED. */
   | { readonly kind: 'awaiting-snapshot'; readonly error: Error };
 
-/** Puts a snapshot in the place of the state. */
 export class SnapshotLoader {
-  readonly #parts: SnapshotLoaderContext;
+  readonly #context: SnapshotLoaderContext;
 
-  constructor(parts: SnapshotLoaderContext) {
-    this.#parts = parts;
+  constructor(context: SnapshotLoaderContext) {
+    this.#context = context;
   }
 
   /**
-   * Loads the newest snapshot whose every byte is the one that was committed; older ones are tried
-   * if it is not. RSL_WRONG_STORE: there are snapshots of a group that the log is not in; the names
-   * may be equal. Whatever reading throws that says nothing of what was written, if that was all
-   * there is: another start may find it.
+   * Loads the newest snapshot that passes verification, falling back to older ones. Rejects with
+   * RSL_WRONG_STORE if a snapshot belongs to a different group than the log, even one of the same
+   * name. If the log is truncated and the last attempt hit an I/O error, rejects with that error,
+   * since a restart may succeed.
    */
-  async loadNewest(firstSlot: Slot, log: LogsGroup): Promise<LoadResult> {
-    const { catalog, logger } = this.#parts;
-    let why: Error | undefined;
-    for (const meta of ofGroup(await catalog.refresh(), log)) {
+  async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
+    const { catalog, logger } = this.#context;
+    let lastError: Error | undefined;
+    for (const meta of checkSameGroup(await catalog.refresh(), log)) {
       if (meta.slot < firstSlot - 1) break;
       try {
-        await this.#load(meta, 'verify');
+        await this.install(meta, 'verify');
         return { kind: 'loaded', meta };
       } catch (error) {
         if (errorCodeOf(error) === 'RSL_LOAD_FAILED') throw error;
-        why = toError(error);
-        // No log has what a backup has, and nobody can be asked: it stays, and is refused again.
-        if (log.group === undefined) throw why;
+        lastError = toError(error);
+        // A restored backup has no fallback. If it were quarantined, a restart would begin empty.
+        if (log.group === undefined) throw lastError;
         const { slot } = meta;
-        if (isCorrupt(error)) await catalog.quarantine(meta, why);
-        else
-          logger.error({ err: error, slot }, 'a snapshot cannot be loaded; an older one is tried');
+        if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
+        else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
-    if (firstSlot > 1) return this.#stateless(firstSlot, why);
-    if (why !== undefined) logger.warn({}, 'no snapshot is good; the log has every slot');
+    if (firstSlot > 1) return this.#awaitSnapshot(firstSlot, lastError);
+    if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     return { kind: 'none' };
   }
 
-  #stateless(firstSlot: Slot, why: Error | undefined): LoadResult {
-    const { catalog, logger, reporter } = this.#parts;
-    if (why !== undefined && !isCorrupt(why) && !(why instanceof FrameError)) throw why;
-    const error = nothingGood(firstSlot, catalog.snapshots[0]?.slot ?? 0, why);
+  #awaitSnapshot(firstSlot: Slot, lastError: Error | undefined): LoadResult {
+    const { catalog, logger, reporter } = this.#context;
+    const isPermanent = isCorrupt(lastError) || lastError instanceof FrameError;
+    if (lastError !== undefined && !isPermanent) throw lastError;
+    const error = stateLostError(firstSlot, catalog.snapshots[0]?.slot ?? 0, lastError);
     const neededSlot = firstSlot - 1;
-    const what = 'the state is lost here; nothing is executed or answered until a peer gives one';
-    logger.warn({ err: error, code: errorCodeOf(error), need: neededSlot }, what);
+    const message = 'local state is lost; waiting for a snapshot from a peer';
+    logger.warn({ err: error, code: errorCodeOf(error), neededSlot }, message);
     reporter.report({ kind: 'awaiting-snapshot', neededSlot, error });
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** `verified`: its content was, when it was committed in this life of the replica. */
-  async install(meta: SnapshotMeta, how: 'verified' | 'verify'): Promise<void> {
-    await this.#load(meta, how);
-  }
-
-  async #load(meta: SnapshotMeta, how: 'verified' | 'verify'): Promise<void> {
-    const { catalog, logger, state, reporter } = this.#parts;
-    if (meta.layout !== imageLayout) throw otherLayout(meta);
+  /** Pass `verified` if the content was checked when this process committed the snapshot. */
+  async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
+    const { catalog, logger, state, reporter } = this.#context;
+    if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {
-      if (how === 'verify') await reader.verify();
-      await state.load(
-        meta.slot,
-        streamContent(reader, (bytes) => reporter.report({ kind: 'loading', meta, bytes })),
-      );
+      if (mode === 'verify') await reader.verify();
+      const onProgress = (bytes: number): void => reporter.report({ kind: 'loading', meta, bytes });
+      await state.load(meta.slot, streamContent(reader, onProgress));
     } finally {
       await reader.close();
     }
     const { bytes, slot } = meta;
-    logger.info({ slot, bytes }, 'a snapshot was loaded');
+    logger.info({ slot, bytes }, 'snapshot loaded');
     reporter.report({ kind: 'loaded', meta });
   }
 }
 
 export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RSL_SNAPSHOT_CORRUPT';
 
-const otherLayout = ({ layout, slot }: SnapshotMeta): FrameError =>
+const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
   new FrameError(
-    `the snapshot of slot ${slot} has layout ${layout}, and this version knows ${imageLayout} only`,
+    `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
   );
 
-/** A group that is formed anew is another one, also under the same name: see P9, S10. */
-function ofGroup(
+/** Bootstrapping again creates a different group, even under the same name. */
+function checkSameGroup(
   metas: readonly SnapshotMeta[],
-  { initialState, group }: LogsGroup,
+  { initialState, group }: LogIdentity,
 ): readonly SnapshotMeta[] {
-  const other = metas.find(({ digest, membership, slot }) => {
+  const foreign = metas.find(({ digest, membership, slot }) => {
     if (membership.number !== emptyMembership.number) return membership.group !== group;
-    // A restored backup is of no group: the one that is formed on it names it.
+    // A restored backup has no membership, so it is matched against the group's initial state.
     return group !== undefined && !sameInitialState(initialState, { slot, digest });
   });
-  if (other === undefined) return metas;
-  const log = group === undefined ? 'the log is in no group yet' : `the log is of group ${group}`;
-  const whose = `the snapshot of slot ${other.slot} is of group ${other.membership.group}`;
-  throw new StorageError(
-    'RSL_WRONG_STORE',
-    `${whose}, and ${log}; move the snapshots elsewhere, or the log back`,
-  );
+  if (foreign === undefined) return metas;
+  const log = group === undefined ? 'the log has no group yet' : `the log belongs to ${group}`;
+  const owner = `the snapshot of slot ${foreign.slot} belongs to group ${foreign.membership.group}`;
+  const remedy = 'move the snapshots away, or restore the matching log';
+  throw new StorageError('RSL_WRONG_STORE', `${owner}, but ${log}; ${remedy}`);
 }
 
-function nothingGood(firstSlot: Slot, newest: Slot, cause: Error | undefined): Error {
+function stateLostError(firstSlot: Slot, newest: Slot, cause: Error | undefined): Error {
   if (cause === undefined) return new LogTruncatedError(newest + 1, firstSlot);
   const { file = 'the snapshots', offset = 0 } = cause as Partial<SnapshotCorruptError>;
-  const why = `no snapshot is good, and the log begins at slot ${firstSlot} only`;
-  return new SnapshotCorruptError(file, offset, `${why}: ${cause.message}`);
+  const problem = `there is no valid snapshot, and the log starts at slot ${firstSlot}`;
+  return new SnapshotCorruptError(file, offset, `${problem}: ${cause.message}`);
 }

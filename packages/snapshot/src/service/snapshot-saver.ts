@@ -1,3 +1,4 @@
+/** Saves snapshots in the background, one at a time, when they are due or requested. */
 import { requires } from '@rsl/contracts';
 import { ClosedError, OverloadedError } from '@rsl/core';
 import type { Clock, Logger, Membership, ReplicatedState, SnapshotMeta } from '@rsl/core/protocol';
@@ -9,10 +10,10 @@ import type { ProgressReporter } from './progress.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
-/** What `saveNow` resolves with. */
+/** The result of `saveNow`. */
 export interface SavedSnapshot {
   readonly meta: SnapshotMeta;
-  /** For people: the path of a file, or what else it is. */
+  /** Where the snapshot is stored, for display. For the file store, its path. */
   readonly location: string;
 }
 
@@ -21,11 +22,11 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** Callers that wait for a snapshot at a time. */
+/** The limit on pending `saveNow` calls. */
 export const saveCallersMax = 1_024;
 
 export interface SnapshotSaverContext {
-  /** Says what governs the slot after the last one that was executed (R8). */
+  /** The membership of the slot after the last executed one. */
   readonly appliedMembership: { readonly membership: Membership | undefined };
   readonly catalog: SnapshotCatalog;
   readonly policy: SavePolicy;
@@ -35,35 +36,34 @@ export interface SnapshotSaverContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
-  /** This one is of a slot after which all members save. */
+  /** Called after saving a snapshot at a comparison slot. */
   readonly onComparisonSnapshot: (meta: SnapshotMeta) => void;
-  /** What must not be has happened. */
+  /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
 
-/** Whoever gives up a save waits no longer than this for it. */
-const restMsMax = 50;
+/** The longest throttling sleep, which bounds how long an abort takes. */
+const sleepMsMax = 50;
 
-/** Saves when it is due or asked for: one at a time, in the background. */
 export class SnapshotSaver {
-  readonly #parts: SnapshotSaverContext;
+  readonly #context: SnapshotSaverContext;
   #waiters: Waiter[] = [];
-  /** Of `saveNow`, that have not been answered. */
+  /** Pending `saveNow` calls, including those that the running save will answer. */
   #callers = 0;
   #running: Promise<void> | undefined;
-  #runsForWaiters = false;
-  #isAbandoned = false;
-  #isHeld = false;
+  #isRequestedSave = false;
+  #isAborted = false;
+  #isSuspended = false;
   #retryAtMs = -Infinity;
   #isClosed = false;
 
-  constructor(parts: SnapshotSaverContext) {
-    this.#parts = parts;
+  constructor(context: SnapshotSaverContext) {
+    this.#context = context;
   }
 
   saveNow(): Promise<SavedSnapshot> {
-    if (this.#isClosed) return Promise.reject(closed());
-    if (this.#callers >= saveCallersMax) return Promise.reject(tooManyCallers());
+    if (this.#isClosed) return Promise.reject(closedError());
+    if (this.#callers >= saveCallersMax) return Promise.reject(overloadedError());
     this.#callers += 1;
     const saved = new Promise<SavedSnapshot>((resolve, reject) => {
       this.#waiters.push({ resolve, reject });
@@ -74,11 +74,11 @@ export class SnapshotSaver {
     });
   }
 
-  /** Begins to save if there is reason to: the state is that right after the last slot. */
+  /** Starts a save of the current state if one is due or requested. */
   saveIfDue(): void {
-    const { appliedMembership, state } = this.#parts;
+    const { appliedMembership, state } = this.#context;
     const { membership } = appliedMembership;
-    if (this.#running !== undefined || this.#isHeld || this.#isClosed) return;
+    if (this.#running !== undefined || this.#isSuspended || this.#isClosed) return;
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
@@ -87,54 +87,54 @@ export class SnapshotSaver {
         this.#running = undefined;
         this.saveIfDue();
       })
-      .catch((cause: unknown) => this.#parts.fail(toError(cause)));
+      .catch((cause: unknown) => this.#context.fail(toError(cause)));
   }
 
-  /** What is being written is given up, unless somebody waits for it. */
+  /** Aborts the running save, unless a `saveNow` caller is waiting for it. */
   abortScheduledSave(): void {
-    if (!this.#runsForWaiters) this.#isAbandoned = true;
+    if (!this.#isRequestedSave) this.#isAborted = true;
   }
 
-  /** Nothing is saved until `release`: what was being written is given up. */
+  /** Aborts the running save, and starts no other until `resume`. */
   async suspend(): Promise<void> {
-    this.#isHeld = true;
-    this.#isAbandoned = true;
+    this.#isSuspended = true;
+    this.#isAborted = true;
     await this.#running;
   }
 
   resume(): void {
-    this.#isHeld = false;
+    this.#isSuspended = false;
     this.saveIfDue();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.suspend();
-    for (const { reject } of this.#waiters.splice(0)) reject(closed());
+    for (const { reject } of this.#waiters.splice(0)) reject(closedError());
   }
 
   get #isDue(): boolean {
-    const { clock, policy } = this.#parts;
+    const { clock, policy } = this.#context;
     return policy.isDue && clock.nowMs() >= this.#retryAtMs;
   }
 
-  /** Until its first `await` in the turn of the slot: the image is that of exactly this state. */
+  /** Captures the image before the first `await`, so that no later slot can affect it. */
   async #run(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
-    const { clock, catalog, policy, state } = this.#parts;
+    const { clock, catalog, policy, state } = this.#context;
     const { executedThrough: slot, timeMs } = state;
     const existing = catalog.findBySlot(slot);
-    const isCommon = policy.isComparisonSlot(slot) && state.isComparable;
+    const shouldCompare = policy.isComparisonSlot(slot) && state.isComparable;
     policy.onSaved(slot, timeMs);
-    this.#isAbandoned = false;
-    this.#runsForWaiters = waiters.length > 0;
+    this.#isAborted = false;
+    this.#isRequestedSave = waiters.length > 0;
     try {
-      const fromMs = clock.nowMs();
+      const startMs = clock.nowMs();
       const meta = existing ?? (await this.#write({ slot, membership, layout: imageLayout }));
       const location = catalog.store.locationOf(meta);
       if (existing === undefined) {
-        this.#tellSaved(meta, location, clock.nowMs() - fromMs);
-        // Another one of this slot may be a copy: it does not say what was executed here.
-        if (isCommon) this.#parts.onComparisonSnapshot(meta);
+        this.#reportSaved(meta, location, clock.nowMs() - startMs);
+        // An existing snapshot may be a peer's copy, which says nothing about local execution.
+        if (shouldCompare) this.#context.onComparisonSnapshot(meta);
       }
       for (const { resolve } of waiters) resolve({ meta, location });
     } catch (cause) {
@@ -142,68 +142,65 @@ export class SnapshotSaver {
     }
   }
 
-  async #write(about: { slot: number; membership: Membership; layout: number }) {
-    const { catalog, saveBytesPerSecondMax, state, reporter } = this.#parts;
-    const { slot } = about;
+  async #write(descriptor: { slot: number; membership: Membership; layout: number }) {
+    const { catalog, saveBytesPerSecondMax, state, reporter } = this.#context;
+    const { slot } = descriptor;
     requires(
       () => state.executedThrough === slot,
-      'save-1 what is saved is the state right after its slot (P9)',
+      'save-1 a snapshot holds the state immediately after its slot (P9)',
     );
     const image = state.save();
-    const pace = new WriteThrottle(saveBytesPerSecondMax);
+    const throttle = new WriteThrottle(saveBytesPerSecondMax);
     reporter.report({ kind: 'saving', slot, bytes: 0 });
-    const meta = await saveImage(catalog.store, about, image, {
-      isAborted: () => this.#isAbandoned,
+    const meta = await saveImage(catalog.store, descriptor, image, {
+      isAborted: () => this.#isAborted,
       onWritten: (bytes) => reporter.report({ kind: 'saving', slot, bytes }),
-      throttle: (bytes) => this.#rest(pace, bytes),
+      throttle: (bytes) => this.#pause(throttle, bytes),
     });
     await catalog.onAdded();
     return meta;
   }
 
-  /** Everybody else has a turn, and as many as the pace leaves them. */
-  async #rest(pace: WriteThrottle, bytes: number): Promise<void> {
-    const { clock } = this.#parts;
-    pace.recordWrite(bytes, clock.nowMs());
+  /** Yields to the event loop at least once, and for as long as the rate limit requires. */
+  async #pause(throttle: WriteThrottle, bytes: number): Promise<void> {
+    const { clock } = this.#context;
+    throttle.recordWrite(bytes, clock.nowMs());
     do {
-      const waitMs = Math.min(Math.ceil(pace.waitMs(clock.nowMs())), restMsMax);
-      await (waitMs === 0 ? soon(clock) : after(clock, waitMs));
-    } while (pace.waitMs(clock.nowMs()) > 0 && !this.#isAbandoned);
+      const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);
+      await (waitMs === 0 ? nextTurn(clock) : sleep(clock, waitMs));
+    } while (throttle.waitMs(clock.nowMs()) > 0 && !this.#isAborted);
   }
 
-  #tellSaved(meta: SnapshotMeta, location: string, ms: number): void {
-    const { logger, reporter } = this.#parts;
+  #reportSaved(meta: SnapshotMeta, location: string, ms: number): void {
+    const { logger, reporter } = this.#context;
     const { bytes, slot } = meta;
-    logger.info({ slot, bytes, location, ms: Math.round(ms) }, 'a snapshot was saved');
+    logger.info({ slot, bytes, location, ms: Math.round(ms) }, 'snapshot saved');
     reporter.report({ kind: 'saved', meta, location, ms });
   }
 
-  /** The replica goes on: it has the older snapshots, and the log behind them. */
+  /** A failed save is not fatal: the older snapshots and the log after them remain. */
   #onFailure(slot: number, error: Error, waiters: readonly Waiter[]): void {
-    const { clock, logger, policy, saveRetryMs, reporter } = this.#parts;
+    const { clock, logger, policy, saveRetryMs, reporter } = this.#context;
     policy.markMissing();
     if (error === saveAbortedError) {
       this.#waiters.unshift(...waiters);
       return;
     }
     this.#retryAtMs = clock.nowMs() + saveRetryMs;
-    logger.warn(
-      { err: error, slot, saveRetryMs },
-      'a snapshot could not be saved; tried again later',
-    );
+    logger.warn({ err: error, slot, saveRetryMs }, 'failed to save a snapshot; will retry');
     reporter.report({ kind: 'save-failed', slot, error });
     for (const { reject } of waiters) reject(error);
   }
 }
 
-const tooManyCallers = (): OverloadedError => {
-  const why = `${saveCallersMax} callers wait for a snapshot (saveCallersMax); ask again later`;
-  return new OverloadedError('saveCallersMax', why);
+const overloadedError = (): OverloadedError => {
+  const reason = `too many pending saveNow calls (saveCallersMax = ${saveCallersMax}); retry later`;
+  return new OverloadedError('saveCallersMax', reason);
 };
 
-const soon = (clock: Clock): Promise<void> => new Promise((resolve) => clock.defer(resolve));
+const nextTurn = (clock: Clock): Promise<void> => new Promise((resolve) => clock.defer(resolve));
 
-const after = (clock: Clock, ms: number): Promise<void> =>
+const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => {
     const stop = clock.everyMs(ms, () => {
       stop();
@@ -211,4 +208,4 @@ const after = (clock: Clock, ms: number): Promise<void> =>
     });
   });
 
-const closed = (): ClosedError => new ClosedError('the replica was closed; nothing is saved');
+const closedError = (): ClosedError => new ClosedError('cannot save: the replica is closed');

@@ -1,3 +1,7 @@
+/**
+ * The application side of the snapshot layer, which owns the store. It loads a snapshot at startup,
+ * saves when one is due, and handles the engine side's disk requests one at a time, in order.
+ */
 import { invariant } from '@rsl/contracts';
 import { DivergedError } from '@rsl/core';
 import {
@@ -26,60 +30,52 @@ import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
 
-/** Orders that wait; the layer has fewer out at any time. */
-const ordersMax = 4_096;
+/** The engine side never has this many requests outstanding. */
+const queuedRequestsMax = 4_096;
 
-/** What waits for no medium. */
-type Noted = Extract<
-  SnapshotRequest,
-  { kind: 'membership-changed' | 'leadership-changed' | 'no-source' | 'save-needed' }
->;
-
-const notedKinds: ReadonlySet<SnapshotRequest['kind']> = new Set([
+/** Requests that need no disk I/O, and so bypass the queue. */
+const immediateKinds = [
   'membership-changed',
   'leadership-changed',
   'no-source',
   'save-needed',
-]);
+] as const;
 
-const waits = (order: SnapshotRequest): order is Exclude<SnapshotRequest, Noted> =>
-  !notedKinds.has(order.kind);
+type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)[number] }>;
 
-/** Bytes that are executed again at a start are told so many at a time. */
-const replayedBytes = 1024 * 1024;
+const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
+  (immediateKinds as readonly string[]).includes(request.kind);
 
-/** What a keeper is made of once it has begun. */
-interface Parts {
-  readonly host: ApplicationLayerContext;
-  readonly kept: SnapshotCatalog;
+/** Replayed bytes are reported in batches of this size. */
+const replayReportBytes = 1024 * 1024;
+
+/** The components that are created by `start`. */
+interface Components {
+  readonly replica: ApplicationLayerContext;
+  readonly catalog: SnapshotCatalog;
   readonly saver: SnapshotSaver;
-  readonly loading: SnapshotLoader;
+  readonly loader: SnapshotLoader;
   readonly readers: ReaderPool;
-  readonly copying: CopyWriter;
-  readonly teller: ProgressReporter;
+  readonly copyWriter: CopyWriter;
+  readonly reporter: ProgressReporter;
 }
 
-/**
- * The half of the snapshot layer beside the state machine. It owns the store: saves right behind
- * the slot after which a snapshot is due, loads at the start, and does what the layer orders, one
- * thing after the other; answers come in the order of the orders.
- */
 export class SnapshotService implements ApplicationLayer {
   readonly #store: SnapshotStore;
   readonly #options: SaveOptions;
   readonly #context: PortContext;
   readonly #policy: SavePolicy;
-  readonly #governing = new AppliedMembership();
-  #parts: Parts | undefined;
-  #orders: Promise<void> = Promise.resolve();
-  #waiting = 0;
-  /** Nothing was loaded at the start, and the log does not have everything (S6). */
+  readonly #appliedMembership = new AppliedMembership();
+  #components: Components | undefined;
+  #queue: Promise<void> = Promise.resolve();
+  #queueLength = 0;
+  /** No snapshot was loaded at startup, and the log is truncated. */
   #isAwaitingSnapshot = false;
-  /** The start has tried them: what is listed is what it has left. */
+  /** Startup has finished trying snapshots, so the catalog holds only those it did not reject. */
   #hasLoaded = false;
   #closing: Promise<void> | undefined;
-  /** Executed again at this start, and not told; undefined once the other half runs. */
-  #replayed: number | undefined = 0;
+  /** Replayed bytes not yet reported. Undefined once the engine side is running. */
+  #replayedBytes: number | undefined = 0;
 
   constructor(store: SnapshotStore, options: SaveOptions, context: PortContext) {
     this.#store = store;
@@ -88,49 +84,50 @@ export class SnapshotService implements ApplicationLayer {
     this.#policy = new SavePolicy(options);
   }
 
-  // ---- the replica
-
-  async start(host: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
-    const parts = this.#partsFor(host);
-    this.#parts = parts;
-    const found = await parts.loading.loadNewest(firstSlot, host);
-    // Whoever is in no group has nobody to ask.
-    if (found.kind === 'awaiting-snapshot' && host.group === undefined) throw found.error;
-    if (found.kind === 'loaded') {
-      this.#isAt(found.meta, host);
-      const { membership } = found.meta;
-      if (membership.number !== emptyMembership.number) host.setMembership(membership);
+  async start(
+    replica: ApplicationLayerContext,
+    firstSlot: Slot,
+  ): Promise<'awaiting-snapshot' | void> {
+    this.#components = this.#createComponents(replica);
+    const { catalog, loader } = this.#components;
+    const result = await loader.loadNewest(firstSlot, replica);
+    // A replica without a group has no peers to fetch from.
+    if (result.kind === 'awaiting-snapshot' && replica.group === undefined) throw result.error;
+    if (result.kind === 'loaded') {
+      this.#onLoaded(result.meta, replica);
+      const { membership } = result.meta;
+      if (membership.number !== emptyMembership.number) replica.setMembership(membership);
     }
-    const partialCopy = await parts.kept.store.findPartialCopy();
+    const partialCopy = await catalog.store.findPartialCopy();
     this.#hasLoaded = true;
-    this.#answer({ kind: 'snapshots', snapshots: parts.kept.loadable, partialCopy });
-    if (found.kind !== 'awaiting-snapshot') return;
+    this.#respond({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
+    if (result.kind !== 'awaiting-snapshot') return;
     this.#isAwaitingSnapshot = true;
     return 'awaiting-snapshot';
   }
 
   onExecuted(slot: Slot, value: Value): void {
-    const { host, saver } = this.#begun;
+    const { replica, saver } = this.#started;
     this.#countReplayed(slot, value.bytes.length);
-    this.#policy.onExecuted(slot, value.bytes.length, host.state.timeMs);
-    this.#governing.onExecuted(slot, value);
+    this.#policy.onExecuted(slot, value.bytes.length, replica.state.timeMs);
+    this.#appliedMembership.onExecuted(slot, value);
     saver.saveIfDue();
   }
 
-  onRequest(order: LayerRequest): void {
-    const what = order as SnapshotRequest;
-    this.#replayed = undefined;
-    if (!waits(what)) return this.#note(what);
-    this.#waiting += 1;
+  onRequest(layerRequest: LayerRequest): void {
+    const request = layerRequest as SnapshotRequest;
+    this.#replayedBytes = undefined;
+    if (isImmediate(request)) return this.#handleImmediate(request);
+    this.#queueLength += 1;
     invariant(
-      () => this.#waiting <= ordersMax,
-      'snapshot-service-1 the orders that wait are bounded',
+      () => this.#queueLength <= queuedRequestsMax,
+      'snapshot-service-1 the request queue is bounded',
     );
-    this.#orders = this.#orders
-      .then(() => (this.#closing === undefined ? this.#obey(what) : undefined))
-      .catch((cause: unknown) => this.#begun.host.fail(toError(cause)))
+    this.#queue = this.#queue
+      .then(() => (this.#closing === undefined ? this.#handleQueued(request) : undefined))
+      .catch((cause: unknown) => this.#started.replica.fail(toError(cause)))
       .finally(() => {
-        this.#waiting -= 1;
+        this.#queueLength -= 1;
       });
   }
 
@@ -139,122 +136,93 @@ export class SnapshotService implements ApplicationLayer {
     return this.#closing;
   }
 
-  // ---- the operator
-
-  /** Saves the state right behind the last slot; waits until there is one. */
+  /** If no slot has been executed yet, waits for the first. */
   saveNow(): Promise<SavedSnapshot> {
-    return this.#begun.saver.saveNow();
+    return this.#started.saver.saveNow();
   }
 
   pauseSaving(): void {
     this.#policy.setPaused(true);
-    this.#parts?.saver.abortScheduledSave();
+    this.#components?.saver.abortScheduledSave();
   }
 
   resumeSaving(): void {
     this.#policy.setPaused(false);
-    this.#parts?.saver.saveIfDue();
+    this.#components?.saver.saveIfDue();
   }
 
-  /** It has begun, and was not closed. */
   get isRunning(): boolean {
-    return this.#parts !== undefined && this.#closing === undefined;
+    return this.#components !== undefined && this.#closing === undefined;
   }
 
   get snapshots(): readonly SnapshotMeta[] {
-    return this.#parts?.kept.snapshots ?? [];
+    return this.#components?.catalog.snapshots ?? [];
   }
 
   open(meta: SnapshotMeta): Promise<SnapshotReader> {
     return this.#store.open(meta);
   }
 
-  // ---- inside
-
-  get #begun(): Parts {
-    if (this.#parts === undefined) throw new Error('a keeper was used before it had begun');
-    return this.#parts;
+  get #started(): Components {
+    if (this.#components === undefined) throw new Error('the snapshot service is not started');
+    return this.#components;
   }
 
-  #partsFor(host: ApplicationLayerContext): Parts {
+  #createComponents(replica: ApplicationLayerContext): Components {
     const { clock, logger } = this.#context;
     const { keep, onProgress, readersMax, saveRetryMs, saveBytesPerSecondMax } = this.#options;
+    const { state } = replica;
     const reporter = new ProgressReporter(onProgress, logger);
-    const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) =>
-      this.#tellOf(snapshots),
-    );
-    const { state } = host;
-    const fail = (error: Error): void => host.fail(error);
-    const policy = this.#policy;
-    const appliedMembership = this.#governing;
-    return {
-      host,
-      kept: catalog,
-      saver: new SnapshotSaver({
-        appliedMembership,
-        catalog,
-        policy,
-        state,
-        saveRetryMs,
-        saveBytesPerSecondMax,
-        clock,
-        logger,
-        reporter,
-        onComparisonSnapshot: ({ digest, layout, slot }) =>
-          this.#answer({ kind: 'state-digest', slot, layout, digest }),
-        fail,
-      }),
-      loading: new SnapshotLoader({ catalog, state, logger, reporter }),
-      readers: new ReaderPool(catalog, readersMax),
-      copying: new CopyWriter(catalog, reporter),
-      teller: reporter,
-    };
+    const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
+      // Not during startup: the engine would truncate the log for snapshots that may be corrupt.
+      if (this.#hasLoaded) this.#respond({ kind: 'snapshots', snapshots });
+    });
+    const saver = new SnapshotSaver({
+      appliedMembership: this.#appliedMembership,
+      catalog,
+      policy: this.#policy,
+      state,
+      saveRetryMs,
+      saveBytesPerSecondMax,
+      clock,
+      logger,
+      reporter,
+      onComparisonSnapshot: ({ digest, layout, slot }) =>
+        this.#respond({ kind: 'state-digest', slot, layout, digest }),
+      fail: (error) => replica.fail(error),
+    });
+    const loader = new SnapshotLoader({ catalog, state, logger, reporter });
+    const readers = new ReaderPool(catalog, readersMax);
+    const copyWriter = new CopyWriter(catalog, reporter);
+    return { replica, catalog, saver, loader, readers, copyWriter, reporter };
   }
 
-  /** Not before one is loaded: of those that are found bad one after the other the log would go. */
-  #tellOf(snapshots: readonly SnapshotMeta[]): void {
-    if (this.#hasLoaded) this.#answer({ kind: 'snapshots', snapshots });
+  #respond(response: SnapshotResponse | undefined): void {
+    if (response === undefined || this.#closing !== undefined) return;
+    this.#started.replica.respond(response);
   }
 
-  #answer(answer: SnapshotResponse): void {
-    if (this.#closing === undefined) this.#begun.host.respond(answer);
-  }
-
-  #onGoverns(word: SnapshotRequest & { kind: 'membership-changed' }): void {
-    this.#governing.onMembershipChanged(word);
-    this.#stagger(word.membership);
-    this.#begun.saver.saveIfDue();
-  }
-
-  #onLeads(leads: boolean): void {
-    this.#policy.setLeader(leads);
-    this.#begun.saver.saveIfDue();
-  }
-
-  #note(what: Noted): void {
-    switch (what.kind) {
+  #handleImmediate(request: ImmediateRequest): void {
+    const { catalog, reporter, saver } = this.#started;
+    switch (request.kind) {
       case 'membership-changed':
-        return this.#onGoverns(what);
+        this.#appliedMembership.onMembershipChanged(request);
+        this.#stagger(request.membership);
+        return saver.saveIfDue();
       case 'leadership-changed':
-        return this.#onLeads(what.isLeader);
+        this.#policy.setLeader(request.isLeader);
+        return saver.saveIfDue();
       case 'save-needed':
-        return this.#onWanted(what.neededSlot);
-      case 'no-source':
-        return this.#onUnserved(what.neededSlot);
+        if (catalog.loadable.some(({ slot }) => slot >= request.neededSlot)) return;
+        this.#policy.markNeededByPeer();
+        return saver.saveIfDue();
+      case 'no-source': {
+        const { neededSlot } = request;
+        const message = 'no peer is serving the needed snapshot; check the other replicas';
+        this.#context.logger.warn({ neededSlot }, message);
+        return reporter.report({ kind: 'no-source', neededSlot });
+      }
     }
-  }
-
-  #onWanted(need: Slot): void {
-    const { kept, saver } = this.#begun;
-    if (kept.loadable.some(({ slot }) => slot >= need)) return;
-    this.#policy.markNeededByPeer();
-    saver.saveIfDue();
-  }
-
-  #onUnserved(neededSlot: Slot): void {
-    const what = 'no peer gives a snapshot with this slot; asking goes on: look after the others';
-    this.#context.logger.warn({ need: neededSlot }, what);
-    this.#begun.teller.report({ kind: 'no-source', neededSlot });
   }
 
   #stagger({ members }: Membership): void {
@@ -262,141 +230,133 @@ export class SnapshotService implements ApplicationLayer {
     this.#policy.stagger(Math.max(0, ids.indexOf(this.#context.self)), Math.max(1, ids.length));
   }
 
-  /** The state is the one of this snapshot. */
-  #isAt({ digest, membership, slot }: SnapshotMeta, host: ApplicationLayerContext): void {
-    const isFounding = membership.number === emptyMembership.number;
-    this.#governing.onLoaded(slot, isFounding ? undefined : membership);
-    this.#policy.onSaved(slot, host.state.timeMs);
-    if (!isFounding) return this.#stagger(membership);
+  #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
+    const isBackup = membership.number === emptyMembership.number;
+    this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
+    this.#policy.onSaved(slot, replica.state.timeMs);
+    if (!isBackup) return this.#stagger(membership);
     const { group: from } = membership;
-    host.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
-    // It says of no group that it is its state, so that nobody else can be given it.
+    replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
+    // A restored backup has no membership and cannot be served, so save a regular snapshot.
     this.#policy.markMissing();
   }
 
-  async #obey(order: Exclude<SnapshotRequest, Noted>): Promise<void> {
-    const { copying, readers } = this.#begun;
-    switch (order.kind) {
+  async #handleQueued(request: Exclude<SnapshotRequest, ImmediateRequest>): Promise<void> {
+    const { copyWriter, readers } = this.#started;
+    switch (request.kind) {
       case 'read':
-        return this.#read(order);
+        return this.#read(request);
       case 'release':
-        return readers.release(order.digest);
+        return readers.release(request.digest);
       case 'copy':
-        return this.#answer(await copying.begin(order.meta, order.requestId));
+        return this.#respond(await copyWriter.begin(request.meta, request.requestId));
       case 'write':
-        return this.#answerIf(await copying.write(order.bytes));
+        return this.#respond(await copyWriter.write(request.bytes));
       case 'commit':
         return this.#commit();
       case 'suspend-copy':
-        return copying.suspend();
+        return copyWriter.suspend();
       case 'diverged':
-        return this.#onDiverged(order);
+        return this.#onDiverged(request);
       case 'install':
-        return this.#install(order.meta);
+        return this.#install(request.meta);
     }
   }
 
   #countReplayed(slot: Slot, bytes: number): void {
-    if (this.#replayed === undefined) return;
-    this.#replayed += bytes;
-    if (this.#replayed < replayedBytes) return;
-    this.#answer({ kind: 'replayed', slot, bytes: this.#replayed });
-    this.#replayed = 0;
+    if (this.#replayedBytes === undefined) return;
+    this.#replayedBytes += bytes;
+    if (this.#replayedBytes < replayReportBytes) return;
+    this.#respond({ kind: 'replayed', slot, bytes: this.#replayedBytes });
+    this.#replayedBytes = 0;
   }
 
-  /** What it has saved leads every start back to where it is: another state has to come (P7). */
-  async #onDiverged({
-    others,
-    slot,
-    verdict,
-  }: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
-    const { host, kept, saver, teller } = this.#begun;
+  /** Quarantines every local snapshot, or a restart would reproduce the diverged state. */
+  async #onDiverged(request: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
+    const { others, slot, verdict } = request;
+    const { replica, catalog, saver, reporter } = this.#started;
     const { logger } = this.#context;
     const error = new DivergedError(slot, verdict, others);
-    const stops = verdict === 'here' && this.#options.onDiverged === 'stop';
+    const shouldStop = verdict === 'here' && this.#options.onDiverged === 'stop';
     const level = this.#options.onDiverged === 'stop' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
-    teller.report({ kind: 'diverged', slot, verdict, others, error });
-    if (!stops) return;
+    reporter.report({ kind: 'diverged', slot, verdict, others, error });
+    if (!shouldStop) return;
     await saver.suspend();
-    // There is room for one: the newest tells most.
-    for (const meta of kept.snapshots.toReversed()) await kept.quarantine(meta, error);
-    host.fail(error);
+    // Only the last quarantined file is retained, and the newest is best for diagnosis.
+    for (const meta of catalog.snapshots.toReversed()) await catalog.quarantine(meta, error);
+    replica.fail(error);
   }
 
-  #answerIf(answer: SnapshotResponse | undefined): void {
-    if (answer !== undefined) this.#answer(answer);
-  }
-
-  async #read(order: SnapshotRequest & { kind: 'read' }): Promise<void> {
-    const { digest, requestId } = order;
-    const { readers } = this.#begun;
+  async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
+    const { digest, requestId } = request;
+    const { readers } = this.#started;
     try {
-      this.#answer({ kind: 'read', requestId, bytes: await readers.read(order) });
+      this.#respond({ kind: 'read', requestId, bytes: await readers.read(request) });
     } catch (error) {
-      this.#answer({ kind: 'read-failed', requestId, code: errorCodeOf(error) });
+      this.#respond({ kind: 'read-failed', requestId, code: errorCodeOf(error) });
       const meta = readers.metaOf(digest);
       const isGone = errorCodeOf(error) === 'RSL_SNAPSHOT_GONE';
       if (meta === undefined || !(isGone || isCorrupt(error))) return;
       await readers.release(digest);
-      await this.#lose(meta, isGone ? undefined : toError(error));
+      await this.#onSnapshotLost(meta, isGone ? undefined : toError(error));
     }
   }
 
-  /** One that is no good is soon replaced: the state itself is. */
-  async #lose(meta: SnapshotMeta, error: Error | undefined): Promise<void> {
-    const { kept } = this.#begun;
-    const isNewest = kept.snapshots[0]?.digest === meta.digest;
-    if (error !== undefined) await kept.quarantine(meta, error);
-    // An older one may just have been discarded; nobody does that with the newest.
-    else if (isNewest) await kept.onLost(meta);
+  /** Handles a missing or corrupt snapshot. If it was the newest, saves a replacement. */
+  async #onSnapshotLost(meta: SnapshotMeta, error: Error | undefined): Promise<void> {
+    const { catalog } = this.#started;
+    const isNewest = catalog.snapshots[0]?.digest === meta.digest;
+    if (error !== undefined) await catalog.quarantine(meta, error);
+    // An older snapshot may just have been discarded, but the newest never is.
+    else if (isNewest) await catalog.onLost(meta);
     if (!isNewest) return;
     this.#policy.markMissing();
-    this.#begun.saver.saveIfDue();
+    this.#started.saver.saveIfDue();
   }
 
   async #commit(): Promise<void> {
-    const { copying, kept } = this.#begun;
-    const answer = await copying.commit();
-    this.#answerIf(answer);
-    if (answer?.kind === 'copied') await kept.onAdded();
+    const { copyWriter, catalog } = this.#started;
+    const response = await copyWriter.commit();
+    this.#respond(response);
+    if (response?.kind === 'copied') await catalog.onAdded();
   }
 
   async #install({ digest }: SnapshotMeta): Promise<void> {
-    const { host, kept, loading, saver } = this.#begun;
-    const meta = kept.findByDigest(digest);
+    const { replica, catalog, loader, saver } = this.#started;
+    const meta = catalog.findByDigest(digest);
     if (meta === undefined) {
-      return this.#answer({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
+      return this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
     }
     await saver.suspend();
     try {
-      // What was there before this start may be what could not be loaded at it.
-      await loading.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
+      // While awaiting a snapshot, this may be the local file that failed to load at startup.
+      await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
     } catch (cause) {
       const error = toError(cause);
-      // Half of it may be in the state machine: nothing may be executed on that any more.
-      if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return host.fail(error);
-      // A medium may read again what it does not now; this may be the last one that is here.
-      if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await kept.quarantine(meta, error);
-      this.#answer({ kind: 'install-failed', code: errorCodeOf(error) });
+      // The state machine may be partially loaded, so nothing more may be executed on it.
+      if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);
+      // An I/O error may be transient, and this may be the only local snapshot.
+      if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
+      this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
       return saver.resume();
     }
     this.#isAwaitingSnapshot = false;
-    this.#isAt(meta, host);
-    this.#answer({ kind: 'installed', slot: meta.slot, membership: meta.membership });
+    this.#onLoaded(meta, replica);
+    this.#respond({ kind: 'installed', slot: meta.slot, membership: meta.membership });
     saver.resume();
   }
 
   async #close(): Promise<void> {
     const { logger } = this.#context;
-    const parts = this.#parts;
+    const components = this.#components;
     try {
-      await parts?.saver.close();
-      await this.#orders;
-      await parts?.copying.suspend();
-      await parts?.readers.close();
+      await components?.saver.close();
+      await this.#queue;
+      await components?.copyWriter.suspend();
+      await components?.readers.close();
     } catch (err) {
-      logger.warn({ err }, 'snapshots did not close well');
+      logger.warn({ err }, 'failed to close the snapshot service cleanly');
     } finally {
       await this.#store.close();
     }

@@ -1,22 +1,23 @@
-/** Who was held up for so long catches up, and no more: that would be a burst. */
-const lateMsMax = 20;
+/** Limits the write rate of a save. */
 
-/** So many bytes per second; pure. */
+/** A delayed writer may catch up on this much lost time. More would allow a burst. */
+const creditMsMax = 20;
+
 export class WriteThrottle {
-  readonly #perMs: number;
-  /** Until then, what was taken counts. */
+  readonly #bytesPerMs: number;
+  /** When the bytes written so far will be within the rate. */
   #untilMs = -Infinity;
 
-  /** 0: as fast as it goes. */
+  /** 0 means unlimited. */
   constructor(bytesPerSecondMax: number) {
-    this.#perMs = bytesPerSecondMax === 0 ? Infinity : bytesPerSecondMax / 1_000;
+    this.#bytesPerMs = bytesPerSecondMax === 0 ? Infinity : bytesPerSecondMax / 1_000;
   }
 
   recordWrite(bytes: number, nowMs: number): void {
-    this.#untilMs = Math.max(this.#untilMs, nowMs - lateMsMax) + bytes / this.#perMs;
+    this.#untilMs = Math.max(this.#untilMs, nowMs - creditMsMax) + bytes / this.#bytesPerMs;
   }
 
-  /** How long the next one waits. */
+  /** How long the next write must wait. */
   waitMs(nowMs: number): number {
     return Math.max(0, this.#untilMs - nowMs);
   }

@@ -1,4 +1,4 @@
-/** Chunks with their content: as it is, or deflated. */
+/** Reads and writes the chunks of a snapshot file, with optional compression. */
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRaw } from 'node:zlib';
 import type { OpenFile } from './file-system.ts';
@@ -9,68 +9,68 @@ import {
   type ChunkOffsets,
 } from './file-format.ts';
 
-/** The fastest: a save has others beside it. */
+/** The fastest deflate level, because a save competes with commands for CPU time. */
 const level = 1;
 
 /**
- * Writes chunks that lie one behind the other, `first` and those that follow, prefixes in front.
- * What a deflated one does not need of its place is a hole, which takes no room on the medium.
+ * Writes consecutive prefixed chunks, starting with chunk number `first`. A deflated chunk occupies
+ * only the start of its range; the rest is a hole, which takes no disk space.
  */
 export async function writeChunks(
   file: OpenFile,
-  places: ChunkOffsets,
+  offsets: ChunkOffsets,
   first: number,
   chunks: Uint8Array,
 ): Promise<void> {
-  const place = places.chunkOffset(first);
-  if (places.compression === 'none') return file.write([chunks], place);
-  const room = chunkPrefixBytes + places.chunkBytes;
+  const position = offsets.chunkOffset(first);
+  if (offsets.compression === 'none') return file.write([chunks], position);
+  const strideBytes = chunkPrefixBytes + offsets.chunkBytes;
   const contents: Uint8Array[] = [];
-  for (let at = 0; at < chunks.length; at += room) {
-    contents.push(chunks.subarray(at + chunkPrefixBytes, at + room));
+  for (let offset = 0; offset < chunks.length; offset += strideBytes) {
+    contents.push(chunks.subarray(offset + chunkPrefixBytes, offset + strideBytes));
   }
-  for (const [i, stored] of (await Promise.all(contents.map(deflated))).entries()) {
-    await file.write([encodeChunkPrefix(first + i, stored), stored], place + i * room);
+  for (const [i, stored] of (await Promise.all(contents.map(compress))).entries()) {
+    await file.write([encodeChunkPrefix(first + i, stored), stored], position + i * strideBytes);
   }
 }
 
-/** As it is if that is no longer. */
-async function deflated(content: Uint8Array): Promise<Uint8Array> {
+/** Returns the content unchanged if deflating does not shrink it. */
+async function compress(content: Uint8Array): Promise<Uint8Array> {
   const stored = await promisify(deflateRaw)(content, { level });
   return stored.length < content.length ? stored : content;
 }
 
 /**
- * Verified content of chunk `number`, of so many bytes in all; undefined if what is there is no
- * such chunk. It may lie in `memory`, if that has the content's length; else it is nobody else's.
+ * Reads and verifies chunk `number` of a snapshot with `bytes` of content. Returns undefined if the
+ * chunk is corrupt. Reuses `memory` if it has the right length; otherwise allocates a new buffer.
  */
 export async function readChunk(
   file: OpenFile,
-  places: ChunkOffsets,
+  offsets: ChunkOffsets,
   { bytes, number }: { readonly number: number; readonly bytes: number },
   memory?: Uint8Array,
 ): Promise<Uint8Array | undefined> {
-  const contentBytes = places.chunkLength(number, bytes) - chunkPrefixBytes;
+  const contentBytes = offsets.chunkLength(number, bytes) - chunkPrefixBytes;
   const prefix = new Uint8Array(chunkPrefixBytes);
-  const room = memory?.length === contentBytes ? memory : unwritten(contentBytes);
+  const buffer = memory?.length === contentBytes ? memory : allocateUninitialized(contentBytes);
   const restBytes =
-    (await file.read([prefix, room], places.chunkOffset(number))) - chunkPrefixBytes;
-  const stored = decodeChunk(number, prefix, room.subarray(0, Math.max(0, restBytes)));
+    (await file.read([prefix, buffer], offsets.chunkOffset(number))) - chunkPrefixBytes;
+  const stored = decodeChunk(number, prefix, buffer.subarray(0, Math.max(0, restBytes)));
   if (stored === undefined || stored.length === contentBytes) return stored;
-  return places.compression === 'deflate' ? inflated(stored, contentBytes) : undefined;
+  return offsets.compression === 'deflate' ? decompress(stored, contentBytes) : undefined;
 }
 
-/** Not zeros: nobody gets it unless all is written over. No Buffer: its `slice` makes no copy. */
-const unwritten = (bytes: number): Uint8Array =>
+/** Safe, since it is returned only when fully overwritten. `Buffer.slice` would not copy. */
+const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 
-async function inflated(stored: Uint8Array, bytes: number): Promise<Uint8Array | undefined> {
+async function decompress(stored: Uint8Array, bytes: number): Promise<Uint8Array | undefined> {
   try {
     const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
-    // No Buffer, whose `slice` makes no copy; and no part of zlib's larger one.
-    const isAlone = content.buffer.byteLength === bytes;
-    return isAlone ? new Uint8Array(content.buffer) : new Uint8Array(content);
+    // Return a plain Uint8Array (`Buffer.slice` would not copy) that is not part of a zlib pool.
+    const ownsBuffer = content.buffer.byteLength === bytes;
+    return ownsBuffer ? new Uint8Array(content.buffer) : new Uint8Array(content);
   } catch {
     return undefined;
   }

@@ -1,40 +1,40 @@
+/** Copies a snapshot into a backup directory. */
 import { FrameError, silentLogger, StorageError } from '@rsl/core';
 import { emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';
 
-/** What is copied, from where and to where. */
+/** Options for `copySnapshot`. */
 export interface CopySnapshotOptions {
-  /** Where it goes: a directory of snapshots, made if it is not there; no running replica's. */
+  /** The destination, created if needed. It must not be in use by a running replica. */
   readonly directory: string;
-  /** The group's name, as the replica has it. */
+  /** The group name that the replica was started with. */
   readonly group: string;
   readonly meta: SnapshotMeta;
-  /** At least one byte of its content from `offset` on: from `Snapshots.open`, for example. */
+  /** Returns at least one byte of content from `offset` on, for example via `Snapshots.open`. */
   readonly read: (offset: number) => Promise<Uint8Array>;
-  /** So many bytes are there by now, of `meta.bytes`. */
+  /** Called with the number of bytes copied so far, out of `meta.bytes`. */
   readonly onBytes?: (bytes: number) => void;
 }
 
 /**
- * Copies a snapshot out of a running replica, from wherever its bytes can be read, and resolves
- * with the path of the file once it is durable and its digest is the one of `meta`. What an earlier
- * try has left is gone on with. Memory holds one piece at a time.
+ * Copies a snapshot from any byte source, and resolves with the file's path once it is durable and
+ * matches `meta.digest`. Resumes an interrupted copy. Streams the content one read at a time.
  *
- * RSL_SNAPSHOT_CORRUPT: what was read is not that snapshot. RSL_STORAGE_LOCKED: a replica uses the
- * directory. RSL_WRONG_STORE: another group's snapshots are in it. RSL_STORAGE_FULL,
- * RSL_STORAGE_FAILED: the medium.
+ * Rejects with RSL_SNAPSHOT_CORRUPT if the bytes do not match `meta`, RSL_STORAGE_LOCKED if a
+ * replica is using the directory, RSL_WRONG_STORE if the directory has another group's snapshots,
+ * and RSL_STORAGE_FULL or RSL_STORAGE_FAILED on disk errors.
  */
-export async function copySnapshot(copy: CopySnapshotOptions): Promise<string> {
-  const { directory, group, meta } = copy;
-  const options = resolveStoreOptions(directory, {});
+export async function copySnapshot(options: CopySnapshotOptions): Promise<string> {
+  const { directory, group, meta } = options;
+  const storeOptions = resolveStoreOptions(directory, {});
   const context = { group, logger: silentLogger };
-  const store = await FileSnapshotStore.open(directory, options, context, nodeFileSystem);
+  const store = await FileSnapshotStore.open(directory, storeOptions, context, nodeFileSystem);
   try {
-    const there = await store.list();
-    for (const other of there) mustGoTogether(directory, other, meta);
-    if (!there.some(({ digest }) => digest === meta.digest)) await fill(store, copy);
+    const existing = await store.list();
+    for (const other of existing) checkSameGroup(directory, other, meta);
+    if (!existing.some(({ digest }) => digest === meta.digest)) await copyContent(store, options);
     return store.locationOf(meta);
   } finally {
     await store.close();
@@ -42,32 +42,28 @@ export async function copySnapshot(copy: CopySnapshotOptions): Promise<string> {
 }
 
 /**
- * A group that was formed anew, after a disaster for example, may have the name of the old one, and
- * fewer slots: whoever restores the newest of both would restore the old one.
+ * A group that was bootstrapped again, for example after a disaster, may have the same name and
+ * lower slots. Restoring the newest snapshot of a mixed directory would then restore the old group.
  */
-function mustGoTogether(
-  directory: string,
-  there: SnapshotMeta,
-  { membership }: SnapshotMeta,
-): void {
-  const [before, now] = [there.membership, membership];
-  // What a group was formed on is of no group itself.
-  const isNamed = Math.min(before.number, now.number) > emptyMembership.number;
-  if (!isNamed || before.group === now.group) return;
-  const what = `${directory} has snapshots of group ${before.group}, and this is of ${now.group}`;
-  throw new StorageError('RSL_WRONG_STORE', `${what}; give each group its own directory`);
+function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
+  const [a, b] = [existing.membership, incoming.membership];
+  // A restored backup has no membership, so it is compatible with any group.
+  if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
+  const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
+  throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
 }
 
-async function fill(store: FileSnapshotStore, copy: CopySnapshotOptions): Promise<void> {
-  const { meta, onBytes, read } = copy;
+async function copyContent(store: FileSnapshotStore, options: CopySnapshotOptions): Promise<void> {
+  const { meta, onBytes, read } = options;
   const writer = await store.copy(meta);
   try {
     while (writer.bytes < meta.bytes) {
-      const piece = await read(writer.bytes);
-      if (piece.length === 0 || writer.bytes + piece.length > meta.bytes) {
-        throw new FrameError(`${piece.length} bytes at ${writer.bytes} of ${meta.bytes} are wrong`);
+      const chunk = await read(writer.bytes);
+      if (chunk.length === 0 || writer.bytes + chunk.length > meta.bytes) {
+        const range = `${chunk.length} bytes at offset ${writer.bytes} of ${meta.bytes}`;
+        throw new FrameError(`invalid read result: ${range}`);
       }
-      await writer.write(piece);
+      await writer.write(chunk);
       onBytes?.(writer.bytes);
     }
     await writer.commit();

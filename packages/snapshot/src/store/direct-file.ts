@@ -1,51 +1,56 @@
 /**
- * Writes the whole blocks of what it is given past the page cache, and the ends through it. Nobody
- * is likely to read a save soon, and a large one would push out what others do read.
+ * Writes aligned blocks with direct I/O, and unaligned ends through the page cache. A new snapshot
+ * is unlikely to be read soon, and a large one would evict more useful pages.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
 
-/** Of one write: a log on the same medium waits behind no more. */
+/** Bounds how long one write can delay a log on the same disk. */
 export const directBytesMax = 256 * 1024;
-/** Fewer are not worth two more calls. */
+/** Smaller writes are not worth the two extra system calls for their unaligned ends. */
 const directBytesMin = 64 * 1024;
 
 export type WritableHandle = Pick<FileHandle, 'close'> & {
-  write(bytes: Uint8Array, at: number, length: number, position: number): Promise<Written>;
+  write(bytes: Uint8Array, offset: number, length: number, position: number): Promise<WriteResult>;
 };
 
-interface Written {
+interface WriteResult {
   readonly bytesWritten: number;
 }
 
-/** One file, opened twice. One write at a time, which may be short. */
+/** One file with two handles. Allows one write at a time, and writes may be short. */
 export class DirectFile implements WritableHandle {
   readonly #cached: WritableHandle;
   readonly #direct: WritableHandle;
-  #memory: Uint8Array | undefined;
-  #isRefused = false;
+  #alignedBuffer: Uint8Array | undefined;
+  #isDirectUnsupported = false;
 
   constructor(cached: WritableHandle, direct: WritableHandle) {
     this.#cached = cached;
     this.#direct = direct;
   }
 
-  async write(bytes: Uint8Array, at: number, length: number, position: number): Promise<Written> {
-    if (this.#isRefused || length < directBytesMin) {
-      return this.#cached.write(bytes, at, length, position);
+  async write(
+    bytes: Uint8Array,
+    offset: number,
+    length: number,
+    position: number,
+  ): Promise<WriteResult> {
+    if (this.#isDirectUnsupported || length < directBytesMin) {
+      return this.#cached.write(bytes, offset, length, position);
     }
-    const into = position % directBlockBytes;
-    if (into > 0) return this.#cached.write(bytes, at, directBlockBytes - into, position);
-    const whole = Math.min(directBytesMax, length - (length % directBlockBytes));
-    this.#memory ??= allocateAlignedBytes(directBytesMax);
-    this.#memory.set(bytes.subarray(at, at + whole));
+    const skew = position % directBlockBytes;
+    if (skew > 0) return this.#cached.write(bytes, offset, directBlockBytes - skew, position);
+    const alignedBytes = Math.min(directBytesMax, length - (length % directBlockBytes));
+    this.#alignedBuffer ??= allocateAlignedBytes(directBytesMax);
+    this.#alignedBuffer.set(bytes.subarray(offset, offset + alignedBytes));
     try {
-      return await this.#direct.write(this.#memory, 0, whole, position);
+      return await this.#direct.write(this.#alignedBuffer, 0, alignedBytes, position);
     } catch (error) {
-      // A medium with larger blocks.
+      // EINVAL means that the disk needs a larger alignment, so fall back to buffered writes.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
-      this.#isRefused = true;
-      return this.#cached.write(bytes, at, length, position);
+      this.#isDirectUnsupported = true;
+      return this.#cached.write(bytes, offset, length, position);
     }
   }
 

@@ -1,24 +1,24 @@
 /**
- * The bytes of a snapshot's file. Little-endian.
+ * The snapshot file format. Integers are little-endian.
  *
  *   offset  bytes
  *        0      8  'RSLSNAP1'
- *        8      4  length of the header's text, at most 1 MiB
- *       12      4  CRC-32 of that text
+ *        8      4  length of the header JSON, at most 1 MiB
+ *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  then zeros up to a multiple of 4,096. Version 2 has { compression } as well
- *        …      …  chunks: length (4), CRC-32 of the chunk's number (4 bytes) and its bytes (4),
- *                  the bytes; all but the last one have `chunkBytes`, none is empty. In version 2
- *                  a chunk that is shorter than its content is deflated, and a hole follows: where
- *                  things are does not depend on what is in them
+ *                  zero-padded to a multiple of 4,096. Version 2 adds { compression }
+ *        …      …  chunks: length (4), CRC-32 of the chunk number (4 bytes) and data (4), data.
+ *                  All but the last hold `chunkBytes` of content, and none is empty. In version 2,
+ *                  a chunk shorter than its content is deflated and followed by a hole, so that
+ *                  offsets do not depend on the content
  *    end−56      8  'RSLSNEND'
- *    end−48      8  bytes of content
+ *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
- *     end−8      4  CRC-32 of the whole header, zeros included
- *     end−4      4  CRC-32 of the 52 bytes before
+ *     end−8      4  CRC-32 of the whole header, including padding
+ *     end−4      4  CRC-32 of the preceding 52 bytes
  *
- * The end is written last. So whatever has one that fits its header was written whole; whether the
- * medium has kept it is for the checksums of the chunks to say.
+ * The footer is written last, so a footer that matches the header shows that the file was written
+ * completely. The chunk checksums detect later corruption.
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
@@ -29,7 +29,7 @@ import {
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 
-/** How chunks are stored. Others than `none` are of version 2, which older software refuses. */
+/** How chunks are stored. `deflate` needs format version 2, which older software rejects. */
 export type Compression = 'none' | 'deflate';
 export const headerPrefixBytes = 16;
 export const footerBytes = 56;
@@ -39,10 +39,9 @@ export const headerTextBytesMax = 1024 * 1024;
 export const chunkBytesMin = 512;
 export const chunkBytesMax = 16 * 1024 * 1024;
 
-const startMagic = Buffer.from('RSLSNAP1', 'latin1');
-const endMagic = Buffer.from('RSLSNEND', 'latin1');
+const headerMagic = Buffer.from('RSLSNAP1', 'latin1');
+const footerMagic = Buffer.from('RSLSNEND', 'latin1');
 
-/** What a file says of itself at its start. */
 export interface SnapshotHeader {
   readonly group: string;
   readonly chunkBytes: number;
@@ -50,26 +49,21 @@ export interface SnapshotHeader {
   readonly descriptor: SnapshotDescriptor;
 }
 
-/** What a file says of itself at its end. */
 export interface SnapshotFooter {
   readonly bytes: number;
   readonly digest: string;
 }
 
-export function encodeHeader({
-  descriptor,
-  chunkBytes,
-  compression,
-  group,
-}: SnapshotHeader): Uint8Array {
+export function encodeHeader(header: SnapshotHeader): Uint8Array {
+  const { chunkBytes, compression, descriptor, group } = header;
   const { layout, membership, slot } = descriptor;
-  const all = { group, slot, layout, chunkBytes, membership: membershipToJsonObject(membership) };
-  const told =
-    compression === 'none' ? { version: 1, ...all } : { version: 2, ...all, compression };
-  const text = Buffer.from(JSON.stringify(told), 'utf8');
-  requires(() => text.length <= headerTextBytesMax, 'snapshot-file-1 a header is read as written');
+  const base = { group, slot, layout, chunkBytes, membership: membershipToJsonObject(membership) };
+  const json =
+    compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
+  const text = Buffer.from(JSON.stringify(json), 'utf8');
+  requires(() => text.length <= headerTextBytesMax, 'snapshot-file-1 a header fits the size limit');
   const bytes = Buffer.alloc(dataStart(text.length));
-  startMagic.copy(bytes, 0);
+  headerMagic.copy(bytes, 0);
   bytes.writeUInt32LE(text.length, 8);
   bytes.writeUInt32LE(crc32(text), 12);
   text.copy(bytes, headerPrefixBytes);
@@ -79,27 +73,27 @@ export function encodeHeader({
 const dataStart = (textBytes: number): number =>
   Math.ceil((headerPrefixBytes + textBytes) / alignment) * alignment;
 
-/** How long the header is that begins with these 16 bytes; undefined if none does. */
+/** The padded header length, from its first 16 bytes. Undefined if they are invalid. */
 export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   const bytes = Buffer.from(prefix.buffer, prefix.byteOffset, prefix.byteLength);
-  if (bytes.length < headerPrefixBytes || !bytes.subarray(0, 8).equals(startMagic))
-    return undefined;
+  if (bytes.length < headerPrefixBytes) return undefined;
+  if (!bytes.subarray(0, 8).equals(headerMagic)) return undefined;
   const textBytes = bytes.readUInt32LE(8);
   return textBytes <= headerTextBytesMax ? dataStart(textBytes) : undefined;
 }
 
-/** Undefined for anything that is not a whole header, and of another version. */
+/** Undefined if the header is corrupt, incomplete or of an unknown version. */
 export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
-  const parsed = fieldsOf(header);
+  const parsed = parseFields(header);
   return parsed && parseHeader(parsed);
 }
 
-/** Written by software that is later than this: it is whole, and not to be read here. */
+/** The header is intact, but was written by newer software. */
 export const isNewerFormatVersion = (header: Uint8Array): boolean =>
-  Number(fieldsOf(header)?.['version']) > 2;
+  Number(parseFields(header)?.['version']) > 2;
 
-/** What a whole header says, whatever that is. */
-function fieldsOf(header: Uint8Array): Record<string, unknown> | undefined {
+/** The JSON of an intact header, without validating its fields. */
+function parseFields(header: Uint8Array): Record<string, unknown> | undefined {
   if (decodeHeaderLength(header) !== header.length) return undefined;
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength);
   const textEnd = headerPrefixBytes + bytes.readUInt32LE(8);
@@ -119,8 +113,9 @@ function parseHeader(parsed: Record<string, unknown>): SnapshotHeader | undefine
   const { chunkBytes, group, layout, slot } = parsed;
   const membership = parseMembership(parsed['membership']);
   if (membership === undefined || typeof group !== 'string' || group === '') return undefined;
-  if (!isIn(slot, 0, Number.MAX_SAFE_INTEGER) || !isIn(layout, 1, 65_535)) return undefined;
-  if (!isIn(chunkBytes, chunkBytesMin, chunkBytesMax)) return undefined;
+  if (!isInRange(slot, 0, Number.MAX_SAFE_INTEGER)) return undefined;
+  if (!isInRange(layout, 1, 65_535)) return undefined;
+  if (!isInRange(chunkBytes, chunkBytesMin, chunkBytesMax)) return undefined;
   return { group, chunkBytes, compression, descriptor: { slot, membership, layout } };
 }
 
@@ -129,10 +124,10 @@ function compressionOf({ compression, version }: Record<string, unknown>): Compr
   return version === 2 && compression === 'deflate' ? compression : undefined;
 }
 
-const isIn = (value: unknown, min: number, max: number): value is number =>
+const isInRange = (value: unknown, min: number, max: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max;
 
-/** `stored`: its content, or that deflated. */
+/** `stored` is the chunk's data as written to disk, possibly deflated. */
 export function encodeChunkPrefix(number: number, stored: Uint8Array): Uint8Array {
   const prefix = Buffer.alloc(chunkPrefixBytes);
   prefix.writeUInt32LE(stored.length, 0);
@@ -140,7 +135,7 @@ export function encodeChunkPrefix(number: number, stored: Uint8Array): Uint8Arra
   return prefix;
 }
 
-/** What is stored of chunk `number`, if whole and of this place. `rest` follows the prefix. */
+/** Returns the stored data, or undefined if it is corrupt. `rest` follows the prefix on disk. */
 export function decodeChunk(
   number: number,
   prefix: Uint8Array,
@@ -153,34 +148,34 @@ export function decodeChunk(
   return bytes.readUInt32LE(4) === chunkChecksum(number, stored) ? stored : undefined;
 }
 
-/** Its number is in it: a chunk that lies in another one's place is no chunk of that place. */
+/** Includes the chunk number, so that a chunk at the wrong offset fails the check. */
 function chunkChecksum(number: number, stored: Uint8Array): number {
-  const place = Buffer.alloc(4);
-  place.writeUInt32LE(number);
-  return crc32(stored, crc32(place));
+  const numberBytes = Buffer.alloc(4);
+  numberBytes.writeUInt32LE(number);
+  return crc32(stored, crc32(numberBytes));
 }
 
 export function encodeFooter(header: Uint8Array, { bytes, digest }: SnapshotFooter): Uint8Array {
-  const end = Buffer.alloc(footerBytes);
-  endMagic.copy(end, 0);
-  end.writeBigUInt64LE(BigInt(bytes), 8);
-  end.write(digest, 16, 'hex');
-  end.writeUInt32LE(crc32(header), 48);
-  end.writeUInt32LE(crc32(end.subarray(0, 52)), 52);
-  return end;
+  const footer = Buffer.alloc(footerBytes);
+  footerMagic.copy(footer, 0);
+  footer.writeBigUInt64LE(BigInt(bytes), 8);
+  footer.write(digest, 16, 'hex');
+  footer.writeUInt32LE(crc32(header), 48);
+  footer.writeUInt32LE(crc32(footer.subarray(0, 52)), 52);
+  return footer;
 }
 
-/** Undefined unless it is the end of the file that begins with this header. */
-export function decodeFooter(header: Uint8Array, given: Uint8Array): SnapshotFooter | undefined {
-  const end = Buffer.from(given.buffer, given.byteOffset, given.byteLength);
-  if (end.length !== footerBytes || !end.subarray(0, 8).equals(endMagic)) return undefined;
-  if (end.readUInt32LE(52) !== crc32(end.subarray(0, 52))) return undefined;
-  if (end.readUInt32LE(48) !== crc32(header)) return undefined;
-  const bytes = Number(end.readBigUInt64LE(8));
-  return { bytes, digest: end.toString('hex', 16, 48) };
+/** Undefined if the footer is corrupt or belongs to a different header. */
+export function decodeFooter(header: Uint8Array, encoded: Uint8Array): SnapshotFooter | undefined {
+  const footer = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.byteLength);
+  if (footer.length !== footerBytes || !footer.subarray(0, 8).equals(footerMagic)) return undefined;
+  if (footer.readUInt32LE(52) !== crc32(footer.subarray(0, 52))) return undefined;
+  if (footer.readUInt32LE(48) !== crc32(header)) return undefined;
+  const bytes = Number(footer.readBigUInt64LE(8));
+  return { bytes, digest: footer.toString('hex', 16, 48) };
 }
 
-/** Where things are in a file with this header, for content of so many bytes. */
+/** Computes the file offsets of the chunks and the footer. */
 export class ChunkOffsets {
   readonly #start: number;
   readonly chunkBytes: number;
@@ -192,22 +187,21 @@ export class ChunkOffsets {
     this.compression = compression;
   }
 
-  /** Which chunk has this byte of the content. */
+  /** The number of the chunk that contains this content offset. */
   chunkIndexOf(offset: number): number {
     return Math.floor(offset / this.chunkBytes);
   }
 
-  /** Where chunk `number` begins, its prefix first. */
+  /** The file offset of the chunk's prefix. */
   chunkOffset(number: number): number {
     return this.#start + number * (chunkPrefixBytes + this.chunkBytes);
   }
 
-  /** The room of chunk `number`, its prefix included, in content of so many bytes. */
+  /** The space that the chunk occupies, including its prefix. `bytes` is the content length. */
   chunkLength(number: number, bytes: number): number {
     return chunkPrefixBytes + Math.min(this.chunkBytes, bytes - number * this.chunkBytes);
   }
 
-  /** Where the end begins. */
   footerOffset(bytes: number): number {
     const full = this.chunkIndexOf(bytes);
     const rest = bytes - full * this.chunkBytes;
@@ -215,11 +209,9 @@ export class ChunkOffsets {
   }
 }
 
-export const toSnapshotMeta = (
-  about: SnapshotDescriptor,
-  { bytes, digest }: SnapshotFooter,
-): SnapshotMeta => ({
-  ...about,
-  bytes,
-  digest,
-});
+export function toSnapshotMeta(
+  descriptor: SnapshotDescriptor,
+  footer: SnapshotFooter,
+): SnapshotMeta {
+  return { ...descriptor, bytes: footer.bytes, digest: footer.digest };
+}

@@ -1,3 +1,4 @@
+/** A `SnapshotStore` that stores each snapshot as a file in one directory. */
 import path from 'node:path';
 import {
   InvalidOptionError,
@@ -6,6 +7,7 @@ import {
   StorageError,
 } from '@rsl/core';
 import type {
+  Port,
   PortContext,
   Slot,
   SnapshotDescriptor,
@@ -17,7 +19,7 @@ import type {
 } from '@rsl/core/protocol';
 import type { DirectoryLock } from '@rsl/storage/directory-lock';
 import { withStorageErrors } from '../errors.ts';
-import type { FileSystem, OpenFile } from './file-system.ts';
+import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts';
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import { type SnapshotFileInfo, isReadable, readMetadata } from './read-metadata.ts';
 import { committedPath, quarantinePath, copyPath, draftPath } from './file-names.ts';
@@ -27,34 +29,48 @@ import {
   isDraftFileName,
   parseCopyFileName,
 } from './file-names.ts';
-import type { ResolvedStoreOptions } from './store-options.ts';
+import { type FileSnapshotsOptions, resolveStoreOptions } from './store-options.ts';
 import type { SnapshotHeader } from './file-format.ts';
 import { FileSnapshotReader } from './snapshot-reader.ts';
 import { type SnapshotWriterOptions, FileSnapshotWriter } from './snapshot-writer.ts';
 
-/** Whose snapshots they are. */
 export type StoreContext = Pick<PortContext, 'group' | 'logger'>;
 
-/** Snapshots in files of one directory. */
+type StoreOptions = Required<FileSnapshotsOptions>;
+
+/**
+ * Stores snapshots as files in `directory`, which is created if needed and locked while the store
+ * is open. It must not be the log's directory. Throws RSL_INVALID_OPTION for an invalid option.
+ */
+export function fileSnapshots(
+  directory: string,
+  options: FileSnapshotsOptions = {},
+): Port<SnapshotStore> {
+  const resolved = resolveStoreOptions(directory, options);
+  return {
+    open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
+  };
+}
+
 export class FileSnapshotStore implements SnapshotStore {
   readonly #directory: string;
-  readonly #options: ResolvedStoreOptions;
+  readonly #options: StoreOptions;
   readonly #context: StoreContext;
   readonly #files: FileSystem;
-  readonly #kept = new Map<Slot, SnapshotMeta>();
+  readonly #committed = new Map<Slot, SnapshotMeta>();
   readonly #readers = new Set<SnapshotReader>();
-  readonly #freeing: ThrottledDeleter;
-  /** Readers that are not yet among the others. */
-  #opening = 0;
-  #creating: SnapshotWriter | 'soon' | undefined;
-  #copying: SnapshotWriter | 'soon' | undefined;
-  #drafts = 0;
+  readonly #deleter: ThrottledDeleter;
+  /** Readers that are being opened, and so are not in `#readers` yet. */
+  #pendingOpens = 0;
+  #creating: SnapshotWriter | 'opening' | undefined;
+  #copying: SnapshotWriter | 'opening' | undefined;
+  #draftCount = 0;
   #lock: DirectoryLock | undefined;
-  #closed = false;
+  #isClosed = false;
 
   private constructor(
     directory: string,
-    options: ResolvedStoreOptions,
+    options: StoreOptions,
     context: StoreContext,
     files: FileSystem,
   ) {
@@ -62,18 +78,18 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#options = options;
     this.#context = context;
     this.#files = files;
-    this.#freeing = new ThrottledDeleter(options.freeBytesPerSecondMax, (err) =>
-      context.logger.warn({ err }, 'a snapshot was not freed in steps; look after the medium'),
+    this.#deleter = new ThrottledDeleter(options.freeBytesPerSecondMax, (err) =>
+      context.logger.warn({ err }, 'throttled snapshot deletion failed; check the disk'),
     );
   }
 
   /**
-   * RSL_STORAGE_UNUSABLE; RSL_STORAGE_LOCKED while another store is open on it (S7);
-   * RSL_WRONG_STORE if another group's snapshots are in it.
+   * Rejects with RSL_STORAGE_UNUSABLE, with RSL_STORAGE_LOCKED if another store has the directory
+   * open, or with RSL_WRONG_STORE if it holds another group's snapshots.
    */
   static async open(
     directory: string,
-    options: ResolvedStoreOptions,
+    options: StoreOptions,
     context: StoreContext,
     files: FileSystem,
   ): Promise<FileSnapshotStore> {
@@ -83,98 +99,99 @@ export class FileSnapshotStore implements SnapshotStore {
     } catch (cause) {
       await store.#lock?.release();
       if ((cause as { code?: string }).code?.startsWith('RSL_')) throw cause;
-      const what = `${directory}: it cannot be used; check the path, its owner and its mode`;
-      throw new StorageError('RSL_STORAGE_UNUSABLE', what, { cause });
+      const problem = `${directory} cannot be used; check the path, its owner and its mode`;
+      throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
     }
     return store;
   }
 
   async list(): Promise<readonly SnapshotMeta[]> {
-    return [...this.#kept.values()].sort((a, b) => b.slot - a.slot);
+    return [...this.#committed.values()].sort((a, b) => b.slot - a.slot);
   }
 
   locationOf({ slot }: SnapshotMeta): string {
     return committedPath(this.#directory, slot);
   }
 
-  async create(about: SnapshotDescriptor): Promise<SnapshotWriter> {
-    this.#mustBeOpen();
-    if (this.#creating !== undefined) throw busy('create');
-    this.#creating = 'soon';
-    this.#drafts += 1;
-    const file = draftPath(this.#directory, this.#drafts);
-    const ended = (): void => void (this.#creating = undefined);
-    const draft = {
-      ...this.#draftOf(about, file),
+  async create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter> {
+    this.#assertOpen();
+    if (this.#creating !== undefined) throw busyError('create');
+    this.#creating = 'opening';
+    this.#draftCount += 1;
+    const file = draftPath(this.#directory, this.#draftCount);
+    const onClosed = (): void => void (this.#creating = undefined);
+    const options = {
+      ...this.#writerOptions(descriptor, file),
       isDirect: this.#options.direct,
-      onClosed: ended,
+      onClosed,
     };
-    const writer = await this.#write(draft, async () => false);
+    const writer = await this.#openWriter(options, async () => false);
     this.#creating = writer;
     return writer;
   }
 
   async copy(meta: SnapshotMeta): Promise<SnapshotWriter> {
-    this.#mustBeOpen();
-    if (this.#copying !== undefined) throw busy('copy');
-    this.#copying = 'soon';
+    this.#assertOpen();
+    if (this.#copying !== undefined) throw busyError('copy');
+    this.#copying = 'opening';
     const file = copyPath(this.#directory, meta);
-    const ended = (): void => void (this.#copying = undefined);
+    const onClosed = (): void => void (this.#copying = undefined);
     const { layout, membership, slot } = meta;
-    const draft = {
-      ...this.#draftOf({ slot, membership, layout }, file),
+    const options: SnapshotWriterOptions = {
+      ...this.#writerOptions({ slot, membership, layout }, file),
       expected: meta,
-      onClosed: ended,
+      onClosed,
     };
-    const writer = await this.#write(draft, () => this.#hasCopy(file));
+    const writer = await this.#openWriter(options, () => this.#prepareCopy(file));
     this.#copying = writer;
     return writer;
   }
 
   async findPartialCopy(): Promise<SnapshotKey | undefined> {
-    this.#mustBeOpen();
+    this.#assertOpen();
     const names = await withStorageErrors(this.#directory, () => this.#files.list(this.#directory));
     const name = names.find(isCopyFileName);
     return name === undefined ? undefined : parseCopyFileName(name);
   }
 
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
-    this.#mustBeOpen();
-    if (this.#kept.get(meta.slot)?.digest !== meta.digest) throw new SnapshotGoneError(meta.slot);
-    const name = committedPath(this.#directory, meta.slot);
-    this.#opening += 1;
+    this.#assertOpen();
+    const { digest, slot } = meta;
+    if (this.#committed.get(slot)?.digest !== digest) throw new SnapshotGoneError(slot);
+    const name = committedPath(this.#directory, slot);
+    this.#pendingOpens += 1;
     return withStorageErrors(name, async () => {
       const file = await this.#files.open(name, 'read');
       try {
-        return this.#readerOf(name, file, await this.#look(name, file), meta);
+        return this.#createReader(name, file, await this.#readInfo(name, file), meta);
       } catch (error) {
         await file.close();
         throw error;
       }
-    }).finally(() => (this.#opening -= 1));
+    }).finally(() => (this.#pendingOpens -= 1));
   }
 
-  /** The medium is looked at again: what was there at the start may not be any more. */
-  #readerOf(
+  /** Checks the digest again, because the file may have changed since the store was opened. */
+  #createReader(
     name: string,
     file: OpenFile,
-    found: SnapshotFileInfo | undefined,
+    info: SnapshotFileInfo | undefined,
     { digest }: SnapshotMeta,
   ): SnapshotReader {
-    if (found?.meta.digest !== digest) {
-      throw new SnapshotCorruptError(name, 0, 'not the snapshot that was committed');
+    if (info?.meta.digest !== digest) {
+      throw new SnapshotCorruptError(name, 0, 'the file is not the snapshot that was committed');
     }
-    const ended = (): void => void this.#readers.delete(reader);
-    const reader = new FileSnapshotReader(name, found.meta, file, found.offsets, ended);
+    const onClosed = (): void => void this.#readers.delete(reader);
+    const reader = new FileSnapshotReader(name, info.meta, file, info.offsets, onClosed);
     this.#readers.add(reader);
     return reader;
   }
 
-  /** A file that is open stays readable when its name goes: nothing else has to be done for it. */
+  /** Open readers are unaffected, because an open file stays readable after it is unlinked. */
   async discard(before: Slot): Promise<void> {
-    this.#mustBeOpen();
-    const slots = [...this.#kept.keys()].filter((slot) => slot < before);
-    for (const slot of slots) this.#kept.delete(slot);
+    this.#assertOpen();
+    const slots = [...this.#committed.keys()].filter((slot) => slot < before);
+    for (const slot of slots) this.#committed.delete(slot);
     const last = slots.pop();
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {
@@ -183,36 +200,37 @@ export class FileSnapshotStore implements SnapshotStore {
     });
   }
 
-  /** Durably, with all that were removed before it; only one is freed in steps. */
+  /** Deletes a file, throttled if configured. The fsync also makes earlier deletions durable. */
   async #remove(slot: Slot): Promise<void> {
     const name = committedPath(this.#directory, slot);
-    const isRead = this.#opening > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
-    const isAtOnce = isRead || this.#options.freeBytesPerSecondMax === 0;
-    // One that cannot be opened goes at once as well.
-    let held = isAtOnce ? undefined : await this.#files.open(name, 'write').catch(() => undefined);
+    const isBeingRead =
+      this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
+    const isInstant = isBeingRead || this.#options.freeBytesPerSecondMax === 0;
+    // If the file cannot be opened, it is deleted without throttling.
+    let file = isInstant ? undefined : await this.#files.open(name, 'write').catch(() => undefined);
     try {
       await this.#files.remove(name);
       await this.#files.syncDirectory(this.#directory);
-      if (held === undefined || this.#closed) return;
-      this.#freeing.enqueue(held);
-      held = undefined;
+      if (file === undefined || this.#isClosed) return;
+      this.#deleter.enqueue(file);
+      file = undefined;
     } finally {
-      await held?.close();
+      await file?.close();
     }
   }
 
   async quarantine({ digest, slot }: SnapshotMeta): Promise<void> {
-    this.#mustBeOpen();
-    if (this.#kept.get(slot)?.digest !== digest) return;
-    this.#kept.delete(slot);
-    await this.#setAside(committedPath(this.#directory, slot));
+    this.#assertOpen();
+    if (this.#committed.get(slot)?.digest !== digest) return;
+    this.#committed.delete(slot);
+    await this.#moveToQuarantine(committedPath(this.#directory, slot));
   }
 
   async close(): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     try {
-      await this.#freeing.flush();
+      await this.#deleter.flush();
       for (const reader of this.#readers) await reader.close();
       for (const writer of [this.#creating, this.#copying]) {
         if (typeof writer === 'object') await writer.suspend();
@@ -222,83 +240,77 @@ export class FileSnapshotStore implements SnapshotStore {
     }
   }
 
-  // ---- opening
-
   async #open(): Promise<void> {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
     this.#lock = await files.lock(this.#directory);
-    // Whoever renamed one may have ended before its name was durable, and the log is cut for it.
+    // A crash may have come between a rename and its fsync, and the log is truncated on that basis.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));
-    for (const name of names.filter(isCommittedFileName)) await this.#takeIn(this.#pathOf(name));
+    for (const name of names.filter(isCommittedFileName)) await this.#register(this.#pathOf(name));
   }
 
   #pathOf(name: string): string {
     return path.join(this.#directory, name);
   }
 
-  async #takeIn(file: string): Promise<void> {
-    const opened = await this.#files.open(file, 'read');
-    let found: SnapshotFileInfo | undefined;
+  async #register(file: string): Promise<void> {
+    const handle = await this.#files.open(file, 'read');
+    let info: SnapshotFileInfo | undefined;
     try {
-      found = await this.#look(file, opened);
+      info = await this.#readInfo(file, handle);
     } finally {
-      await opened.close();
+      await handle.close();
     }
-    if (found !== undefined) this.#kept.set(found.meta.slot, found.meta);
-    else await this.#setAside(file);
+    if (info !== undefined) this.#committed.set(info.meta.slot, info.meta);
+    else await this.#moveToQuarantine(file);
   }
 
-  /** What a file says of itself; undefined if that is not to be believed. */
-  async #look(name: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
-    const looked = await readMetadata(file);
-    if (looked.header !== undefined) this.#mustBeOurs(looked.header);
-    if (!isReadable(looked)) {
-      // To set it aside would lose the state to whoever goes back to the version that wrote it.
-      if (looked.isNewerVersion === true) throw ofLaterVersion(name);
+  /** Returns undefined if the header or footer is corrupt, or the file has the wrong name. */
+  async #readInfo(name: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
+    const info = await readMetadata(file);
+    if (info.header !== undefined) this.#checkGroup(info.header);
+    if (!isReadable(info)) {
+      // Quarantining it would lose the state for an operator who returns to the newer version.
+      if (info.isNewerVersion === true) throw newerVersionError(name);
       return undefined;
     }
-    return committedPath(this.#directory, looked.meta.slot) === name ? looked : undefined;
+    return committedPath(this.#directory, info.meta.slot) === name ? info : undefined;
   }
 
-  #mustBeOurs({ group }: SnapshotHeader): void {
+  #checkGroup({ group }: SnapshotHeader): void {
     if (group === this.#context.group) return;
-    throw new StorageError(
-      'RSL_WRONG_STORE',
-      `${this.#directory} has snapshots of group ${JSON.stringify(group)}, not ` +
-        `${JSON.stringify(this.#context.group)}; give each group its own directory`,
-    );
+    const [actual, expected] = [JSON.stringify(group), JSON.stringify(this.#context.group)];
+    const problem = `${this.#directory} has snapshots of group ${actual}, not ${expected}`;
+    throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
   }
 
-  // ---- writing
-
-  #draftOf(
-    about: SnapshotDescriptor,
+  #writerOptions(
+    descriptor: SnapshotDescriptor,
     file: string,
   ): Omit<SnapshotWriterOptions, 'onClosed' | 'expected'> {
-    const header = { group: this.#context.group, ...this.#options, descriptor: about };
+    const header = { group: this.#context.group, ...this.#options, descriptor };
     const directory = this.#directory;
-    const target = committedPath(directory, about.slot);
-    const onCommitted = (meta: SnapshotMeta): void => void this.#kept.set(meta.slot, meta);
+    const target = committedPath(directory, descriptor.slot);
+    const onCommitted = (meta: SnapshotMeta): void => void this.#committed.set(meta.slot, meta);
     return { files: this.#files, file, target, directory, header, onCommitted };
   }
 
-  async #write(
-    draft: SnapshotWriterOptions,
-    isLeftBehind: () => Promise<boolean>,
+  async #openWriter(
+    options: SnapshotWriterOptions,
+    shouldResume: () => Promise<boolean>,
   ): Promise<SnapshotWriter> {
     try {
-      return await FileSnapshotWriter.open(draft, await isLeftBehind());
+      return await FileSnapshotWriter.open(options, await shouldResume());
     } catch (error) {
-      draft.onClosed();
+      options.onClosed();
       throw error;
     }
   }
 
-  /** Room for one: what another copy has left is of no use any more. */
-  async #hasCopy(file: string): Promise<boolean> {
+  /** Deletes all other partial copies, and returns whether `file` exists. */
+  async #prepareCopy(file: string): Promise<boolean> {
     return withStorageErrors(this.#directory, async () => {
       const names = (await this.#files.list(this.#directory)).filter(isCopyFileName);
       const others = names.filter((name) => this.#pathOf(name) !== file);
@@ -307,24 +319,24 @@ export class FileSnapshotStore implements SnapshotStore {
     });
   }
 
-  async #setAside(file: string): Promise<void> {
-    const aside = quarantinePath(this.#directory);
-    this.#context.logger.warn({ file, aside }, 'a snapshot that cannot be verified is set aside');
+  async #moveToQuarantine(file: string): Promise<void> {
+    const target = quarantinePath(this.#directory);
+    this.#context.logger.warn({ file, movedTo: target }, 'snapshot file quarantined');
     await withStorageErrors(file, async () => {
-      await this.#files.rename(file, aside);
+      await this.#files.rename(file, target);
       await this.#files.syncDirectory(this.#directory);
     });
   }
 
-  #mustBeOpen(): void {
-    if (this.#closed) throw new InvalidOptionError('store', 'this store was closed');
+  #assertOpen(): void {
+    if (this.#isClosed) throw new InvalidOptionError('store', 'the snapshot store is closed');
   }
 }
 
-const ofLaterVersion = (name: string): StorageError => {
-  const what = `${name} was written by a later version; open it with the one that wrote it`;
-  return new StorageError('RSL_WRONG_STORE', what);
+const newerVersionError = (name: string): StorageError => {
+  const problem = `${name} was written by a newer version; open it with that version`;
+  return new StorageError('RSL_WRONG_STORE', problem);
 };
 
-const busy = (what: string): InvalidOptionError =>
-  new InvalidOptionError(what, 'another one is being written; commit, abort or leave it first');
+const busyError = (method: string): InvalidOptionError =>
+  new InvalidOptionError(method, 'another writer is open; commit, abort or suspend it first');

@@ -1,6 +1,6 @@
 /**
- * The few system calls that a store makes. Everything goes through here, so that a test can play
- * the medium: fail, get full, and lose at a crash whatever was not made durable.
+ * The system calls that the store makes, behind an interface so that tests can simulate I/O errors,
+ * a full disk, and the loss of unsynced data in a crash.
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';
@@ -9,39 +9,38 @@ import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import { DirectFile, type WritableHandle } from './direct-file.ts';
 
 export interface OpenFile {
-  /** All of the parts, one after the other, from `position` on. */
+  /** Writes all parts consecutively, starting at `position`. */
   write(parts: readonly Uint8Array[], position: number): Promise<void>;
-  /** Fills the parts from `position` on, and says how many bytes: fewer only at the file's end. */
+  /** Fills the parts from `position` on. Returns the bytes read, which are fewer only at EOF. */
   read(parts: readonly Uint8Array[], position: number): Promise<number>;
   length(): Promise<number>;
-  /** How many names it has. */
   linkCount(): Promise<number>;
   truncate(length: number): Promise<void>;
-  /** Makes what was written durable, its length too. */
+  /** Makes the data and the file length durable. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
 export interface FileSystem {
   /**
-   * `create` fails if it is there; `write` and `read` if it is not. With `isDirect` it is written
-   * past the page cache where that can be done, by one `write` at a time.
+   * `create` fails if the file exists; `write` and `read` fail if it does not. `isDirect` bypasses
+   * the page cache where possible, and allows only one `write` at a time.
    */
-  open(file: string, how: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
-  /** In place of what had the name before. */
+  open(file: string, mode: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
+  /** Replaces `to` if it exists. */
   rename(from: string, to: string): Promise<void>;
-  /** Nothing happens if it is not there. */
+  /** Succeeds if the file does not exist. */
   remove(file: string): Promise<void>;
   list(directory: string): Promise<readonly string[]>;
-  /** Makes creations, renames and removals in it durable. */
+  /** Makes the creations, renames and deletions in the directory durable. */
   syncDirectory(directory: string): Promise<void>;
-  /** Makes it, durably, with those above it, if it is not there. */
+  /** Durably creates the directory and any missing parents. */
   makeDirectory(directory: string): Promise<void>;
-  /** Until it is released nobody else gets it, in no process: RSL_STORAGE_LOCKED (S7). */
+  /** Takes an exclusive lock across processes, or rejects with RSL_STORAGE_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>;
 }
 
-/** At most `bytesMax` bytes, fewer only at the end of the file. */
+/** Returns fewer than `bytesMax` bytes only at the end of the file. */
 export async function readBytesAt(
   file: OpenFile,
   position: number,
@@ -54,10 +53,10 @@ export async function readBytesAt(
 const flags = { create: 'wx+', write: 'r+', read: 'r' } as const;
 
 export const nodeFileSystem: FileSystem = {
-  async open(file, how, isDirect = false) {
-    const handle = await fs.open(file, flags[how], 0o600);
+  async open(file, mode, isDirect = false) {
+    const handle = await fs.open(file, flags[mode], 0o600);
     const direct = isDirect ? await openDirect(file) : undefined;
-    return new SystemFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
+    return new NodeFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
   },
   rename: (from, to) => fs.rename(from, to),
   remove: (file) => fs.rm(file, { force: true }),
@@ -73,23 +72,23 @@ export const nodeFileSystem: FileSystem = {
   },
   async makeDirectory(directory) {
     const missing: string[] = [];
-    for (let at = path.resolve(directory); !(await isThere(at)); at = path.dirname(at)) {
-      missing.unshift(at);
+    for (let dir = path.resolve(directory); !(await exists(dir)); dir = path.dirname(dir)) {
+      missing.unshift(dir);
     }
-    for (const one of missing) {
-      await fs.mkdir(one, { mode: 0o700, recursive: true });
-      await nodeFileSystem.syncDirectory(path.dirname(one));
+    for (const dir of missing) {
+      await fs.mkdir(dir, { mode: 0o700, recursive: true });
+      await nodeFileSystem.syncDirectory(path.dirname(dir));
     }
   },
 };
 
-/** Undefined if it cannot be, for whatever reason: it is written all the same. */
+/** Returns undefined on any failure, in which case writes use the page cache. */
 async function openDirect(file: string): Promise<fs.FileHandle | undefined> {
   if (directFlag === 0) return undefined;
   return fs.open(file, fs.constants.O_WRONLY | directFlag).catch(() => undefined);
 }
 
-async function isThere(directory: string): Promise<boolean> {
+async function exists(directory: string): Promise<boolean> {
   try {
     await fs.stat(directory);
     return true;
@@ -99,33 +98,33 @@ async function isThere(directory: string): Promise<boolean> {
   }
 }
 
-class SystemFile implements OpenFile {
+class NodeFile implements OpenFile {
   readonly #handle: fs.FileHandle;
-  readonly #written: WritableHandle;
+  readonly #writable: WritableHandle;
 
-  constructor(handle: fs.FileHandle, written: WritableHandle) {
-    this.#written = written;
+  constructor(handle: fs.FileHandle, writable: WritableHandle) {
+    this.#writable = writable;
     this.#handle = handle;
   }
 
   async write(parts: readonly Uint8Array[], position: number): Promise<void> {
-    let at = position;
+    let offset = position;
     for (const part of parts) {
-      // A short write is no failure: the rest follows, and shows why if there is a reason.
+      // A short write is not an error. If there is an underlying cause, the next write reports it.
       for (let done = 0; done < part.length; ) {
-        const left = part.length - done;
-        const { bytesWritten } = await this.#written.write(part, done, left, at);
+        const remaining = part.length - done;
+        const { bytesWritten } = await this.#writable.write(part, done, remaining, offset);
         if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), eio);
         done += bytesWritten;
-        at += bytesWritten;
+        offset += bytesWritten;
       }
     }
   }
 
   async read(parts: readonly Uint8Array[], position: number): Promise<number> {
     let done = 0;
-    for (let left = skipBytes(parts, 0); left.length > 0; left = skipBytes(parts, done)) {
-      const { bytesRead } = await this.#handle.readv(left, position + done);
+    for (let rest = skipBytes(parts, 0); rest.length > 0; rest = skipBytes(parts, done)) {
+      const { bytesRead } = await this.#handle.readv(rest, position + done);
       if (bytesRead === 0) break;
       done += bytesRead;
     }
@@ -149,19 +148,19 @@ class SystemFile implements OpenFile {
   }
 
   close(): Promise<void> {
-    return this.#written.close();
+    return this.#writable.close();
   }
 }
 
-/** What is left of the parts behind their first so many bytes. */
+/** Returns the parts without their first `bytes` bytes. */
 export function skipBytes(parts: readonly Uint8Array[], bytes: number): Uint8Array[] {
-  const left: Uint8Array[] = [];
-  let skipped = bytes;
+  const remaining: Uint8Array[] = [];
+  let toSkip = bytes;
   for (const part of parts) {
-    if (skipped < part.length) left.push(skipped === 0 ? part : part.subarray(skipped));
-    skipped = Math.max(0, skipped - part.length);
+    if (toSkip < part.length) remaining.push(toSkip === 0 ? part : part.subarray(toSkip));
+    toSkip = Math.max(0, toSkip - part.length);
   }
-  return left;
+  return remaining;
 }
 
 const eio = { code: 'EIO' };

@@ -1,3 +1,4 @@
+/** Writes a snapshot file: chunks, then the footer, an fsync, and a rename to its final name. */
 import { createHash, type Hash } from 'node:crypto';
 import { SnapshotCorruptError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
@@ -16,74 +17,69 @@ import {
 } from './file-format.ts';
 
 const MiB = 1024 * 1024;
-/** Chunks that are written at a time, while the next are filled; one if that is larger. */
-const runChunksMax = 4;
-const runBytesMax = MiB;
+/** Chunks are written in batches of this size (at least one chunk) while the next is filled. */
+const batchChunksMax = 4;
+const batchBytesMax = MiB;
 /**
- * So much is made durable while as much is written: a log beside it never waits for more than both.
- * Nobody waits for a save, but a group that is short of a replica waits for a copy.
+ * The bytes between fsyncs. One step is synced while the next is written, so a log on the same disk
+ * waits for at most two. Copies use larger steps, because the group is a replica short meanwhile.
  */
 const stepBytes = { save: 2 * MiB, copy: 8 * MiB };
 
 export interface SnapshotWriterOptions {
   readonly files: FileSystem;
-  /** Where it is written. */
+  /** The temporary path. */
   readonly file: string;
-  /** Its name once it is committed. */
+  /** The path after the commit. */
   readonly target: string;
   readonly directory: string;
   readonly header: SnapshotHeader;
-  /** Of a copy: what it has to become. */
+  /** For a copy, the snapshot that the result must match. */
   readonly expected?: SnapshotMeta;
-  /** Past the page cache. */
+  /** Bypasses the page cache. */
   readonly isDirect?: boolean;
-  /** It is written no more. */
   readonly onClosed: () => void;
   readonly onCommitted: (meta: SnapshotMeta) => void;
 }
 
-/** Writes one snapshot: chunks, then the end, then the name, each durable before the next. */
 export class FileSnapshotWriter implements SnapshotWriter {
-  readonly #draft: SnapshotWriterOptions;
-  readonly #places: ChunkOffsets;
+  readonly #options: SnapshotWriterOptions;
+  readonly #offsets: ChunkOffsets;
   readonly #hash: Hash = createHash('sha256');
   readonly #headerBytes: Uint8Array;
   #file: OpenFile | undefined;
-  /** Chunks as they will lie in the file; two that take turns, or they would be garbage. */
-  #run: Buffer;
-  #otherRun: Buffer | undefined;
-  /** Its first chunk. */
-  #runFirst = 0;
-  /** Of the run: whole chunks, prefixes included. */
-  #runBytes = 0;
-  /** Of the chunk that is being filled behind them. */
-  #partBytes = 0;
-  #chunks = 0;
-  /** The other run, on its way to the medium. */
+  /** Chunks in their on-disk form. Two buffers alternate, to avoid garbage. */
+  #batch: Buffer;
+  #spareBatch: Buffer | undefined;
+  /** The number of the batch's first chunk. */
+  #batchFirst = 0;
+  /** The size of the batch's complete chunks, including their prefixes. */
+  #batchBytes = 0;
+  /** The content bytes in the incomplete chunk that follows them. */
+  #tailBytes = 0;
+  #chunkCount = 0;
+  /** The write of the previous batch. */
   #writing: Promise<void> = Promise.resolve();
-  /** Of the step before. A medium tells of a failure once: the next sync waits for this one. */
+  /** The previous step's fsync. The kernel reports a failure only once, so fsyncs never overlap. */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
-  /** Written since that began. */
+  /** Bytes written since that fsync started. */
   #unsyncedBytes = 0;
-  /** A sync has not succeeded: what is read as it was written may never be on the medium (S4). */
+  /** An fsync is pending or has failed, so data that reads back correctly may not be on disk. */
   #isInDoubt = false;
 
-  private constructor(draft: SnapshotWriterOptions) {
-    this.#draft = draft;
-    this.#headerBytes = encodeHeader(draft.header);
-    this.#places = new ChunkOffsets(this.#headerBytes.length, draft.header);
-    this.#run = this.#newRun();
+  private constructor(options: SnapshotWriterOptions) {
+    this.#options = options;
+    this.#headerBytes = encodeHeader(options.header);
+    this.#offsets = new ChunkOffsets(this.#headerBytes.length, options.header);
+    this.#batch = this.#newBatch();
   }
 
-  /** Goes on after what an earlier one has left, if that is the beginning of the same file. */
-  static async open(
-    draft: SnapshotWriterOptions,
-    leftBehind: boolean,
-  ): Promise<FileSnapshotWriter> {
-    const writer = new FileSnapshotWriter(draft);
+  /** With `resume`, continues an existing partial file if its header matches. */
+  static async open(options: SnapshotWriterOptions, resume: boolean): Promise<FileSnapshotWriter> {
+    const writer = new FileSnapshotWriter(options);
     try {
-      await withStorageErrors(draft.file, () => writer.#open(leftBehind));
+      await withStorageErrors(options.file, () => writer.#open(resume));
     } catch (error) {
       await writer.suspend().catch(() => {});
       throw error;
@@ -92,53 +88,53 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   get bytes(): number {
-    return this.#chunks * this.#places.chunkBytes + this.#partBytes;
+    return this.#chunkCount * this.#offsets.chunkBytes + this.#tailBytes;
   }
 
-  /** What the medium says of these bytes may be thrown by a later call. */
+  /** A disk error for these bytes may be thrown by a later call. */
   async write(bytes: Uint8Array): Promise<void> {
-    const { chunkBytes } = this.#places;
-    for (let at = 0; at < bytes.length; ) {
-      const end = Math.min(bytes.length, at + chunkBytes - this.#partBytes);
-      this.#run.set(bytes.subarray(at, end), this.#runBytes + chunkPrefixBytes + this.#partBytes);
-      this.#partBytes += end - at;
-      at = end;
-      if (this.#partBytes === chunkBytes) this.#endChunk();
-      if (this.#runBytes === this.#run.length) await this.#writeRun();
+    const { chunkBytes } = this.#offsets;
+    for (let offset = 0; offset < bytes.length; ) {
+      const end = Math.min(bytes.length, offset + chunkBytes - this.#tailBytes);
+      const batchOffset = this.#batchBytes + chunkPrefixBytes + this.#tailBytes;
+      this.#batch.set(bytes.subarray(offset, end), batchOffset);
+      this.#tailBytes += end - offset;
+      offset = end;
+      if (this.#tailBytes === chunkBytes) this.#sealChunk();
+      if (this.#batchBytes === this.#batch.length) await this.#flushBatch();
     }
   }
 
   async commit(): Promise<SnapshotMeta> {
-    const { directory, files, header, target, expected } = this.#draft;
-    const { file: name } = this.#draft;
+    const { directory, file: name, files, header, target, expected } = this.#options;
     const { bytes } = this;
-    if (this.#partBytes > 0) this.#endChunk();
-    await this.#writeRun();
+    if (this.#tailBytes > 0) this.#sealChunk();
+    await this.#flushBatch();
     await this.#writing;
     await this.#syncing;
     const digest = this.#hash.digest('hex');
     if (expected !== undefined && (expected.bytes !== bytes || expected.digest !== digest)) {
       await this.abort();
-      const what = 'a copy that is not what it was to be; it is removed, take it from elsewhere';
-      throw new SnapshotCorruptError(name, 0, what);
+      const problem = 'the copy does not match its digest and was deleted; use another source';
+      throw new SnapshotCorruptError(name, 0, problem);
     }
     const end = encodeFooter(this.#headerBytes, { bytes, digest });
     await withStorageErrors(name, async () => {
-      await this.#opened.write([end], this.#places.footerOffset(bytes));
+      await this.#openFile.write([end], this.#offsets.footerOffset(bytes));
       this.#isInDoubt = true;
-      await this.#opened.sync();
+      await this.#openFile.sync();
       await this.#close();
       await files.rename(name, target);
       await files.syncDirectory(directory);
     });
     const meta = toSnapshotMeta(header.descriptor, { bytes, digest });
-    this.#draft.onCommitted(meta);
+    this.#options.onCommitted(meta);
     return meta;
   }
 
   async abort(): Promise<void> {
     if (this.#file === undefined) return;
-    const { file, files } = this.#draft;
+    const { file, files } = this.#options;
     await withStorageErrors(file, async () => {
       await this.#close();
       await files.remove(file);
@@ -146,128 +142,124 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async suspend(): Promise<void> {
-    if (this.#draft.expected === undefined) return this.abort();
+    if (this.#options.expected === undefined) return this.abort();
     if (this.#file === undefined) return;
-    // Whoever goes on verifies what is there, also when not all of it has got there.
-    await this.#writeRun().catch(() => {});
-    await this.#rested();
+    // A failed write is harmless here, because resuming verifies the file.
+    await this.#flushBatch().catch(() => {});
+    await this.#settle();
     if (this.#isInDoubt) return this.abort();
-    await withStorageErrors(this.#draft.file, () => this.#close());
+    await withStorageErrors(this.#options.file, () => this.#close());
   }
 
-  get #opened(): OpenFile {
+  get #openFile(): OpenFile {
     const file = this.#file;
-    if (file === undefined) throw new Error('a writer was used after its end');
+    if (file === undefined) throw new Error('the snapshot writer is closed');
     return file;
   }
 
-  /** Nothing is on its way to the medium any more, whatever became of it. */
-  async #rested(): Promise<void> {
+  /** Waits for the pending write and fsync, ignoring their errors. */
+  async #settle(): Promise<void> {
     await this.#writing.catch(() => {});
     await this.#syncing.catch(() => {});
   }
 
   async #close(): Promise<void> {
-    await this.#rested();
+    await this.#settle();
     const file = this.#file;
     this.#file = undefined;
-    this.#draft.onClosed();
+    this.#options.onClosed();
     await file?.close();
   }
 
-  async #open(leftBehind: boolean): Promise<void> {
-    const { file, files, isDirect } = this.#draft;
-    this.#file = await files.open(file, leftBehind ? 'write' : 'create', isDirect);
-    if (leftBehind) await this.#goOn(this.#file);
+  async #open(resume: boolean): Promise<void> {
+    const { file, files, isDirect } = this.#options;
+    this.#file = await files.open(file, resume ? 'write' : 'create', isDirect);
+    if (resume) await this.#resume(this.#file);
     await this.#file.write([this.#headerBytes], 0);
-    if (this.#chunks > 0) await this.#sync();
+    if (this.#chunkCount > 0) await this.#sync();
   }
 
   /**
-   * Takes in every whole chunk that is there; what comes behind the last one is cut off. The last
-   * two steps are written again: whoever was killed may not have heard that their sync had failed.
-   * They are read as they were written then, and no later sync brings them to the medium (S4).
+   * Accepts the valid full chunks at the start of the file, and truncates the rest. The last two
+   * steps are rewritten, because the previous process may have died before seeing their fsync fail.
+   * Such data reads back correctly from the page cache, but no later fsync would write it to disk.
    */
-  async #goOn(file: OpenFile): Promise<void> {
-    const { expected } = this.#draft;
+  async #resume(file: OpenFile): Promise<void> {
+    const { expected } = this.#options;
     const header = await readBytesAt(file, 0, this.#headerBytes.length);
     if (Buffer.compare(header, this.#headerBytes) !== 0) return file.truncate(0);
-    const durableBytes = (await file.length()) - 2 * (stepBytes.copy + this.#run.length);
-    const full = this.#places.chunkIndexOf(expected?.bytes ?? 0);
-    while (this.#chunks < full) {
-      const which = { number: this.#chunks, bytes: Infinity };
-      const content = await readChunk(file, this.#places, which);
+    const durableBytes = (await file.length()) - 2 * (stepBytes.copy + this.#batch.length);
+    const fullChunks = this.#offsets.chunkIndexOf(expected?.bytes ?? 0);
+    while (this.#chunkCount < fullChunks) {
+      const chunk = { number: this.#chunkCount, bytes: Infinity };
+      const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;
-      if (this.#places.chunkOffset(this.#chunks + 1) > durableBytes)
-        await this.#writeAgain(content);
+      const chunkEnd = this.#offsets.chunkOffset(this.#chunkCount + 1);
+      if (chunkEnd > durableBytes) await this.#rewriteChunk(content);
       this.#hash.update(content);
-      this.#chunks += 1;
+      this.#chunkCount += 1;
     }
-    this.#runFirst = this.#chunks;
-    await file.truncate(this.#places.chunkOffset(this.#chunks));
+    this.#batchFirst = this.#chunkCount;
+    await file.truncate(this.#offsets.chunkOffset(this.#chunkCount));
   }
 
-  #writeAgain(content: Uint8Array): Promise<void> {
-    const chunk = Buffer.concat([encodeChunkPrefix(this.#chunks, content), content]);
-    return writeChunks(this.#opened, this.#places, this.#chunks, chunk);
+  #rewriteChunk(content: Uint8Array): Promise<void> {
+    const chunk = Buffer.concat([encodeChunkPrefix(this.#chunkCount, content), content]);
+    return writeChunks(this.#openFile, this.#offsets, this.#chunkCount, chunk);
   }
 
-  #newRun(): Buffer {
-    const { chunkBytes } = this.#places;
-    const chunks = Math.max(1, Math.min(runChunksMax, Math.floor(runBytesMax / chunkBytes)));
+  #newBatch(): Buffer {
+    const { chunkBytes } = this.#offsets;
+    const chunks = Math.max(1, Math.min(batchChunksMax, Math.floor(batchBytesMax / chunkBytes)));
     return Buffer.allocUnsafeSlow(chunks * (chunkPrefixBytes + chunkBytes));
   }
 
-  /** All but the last one are full. */
-  #endChunk(): void {
+  #sealChunk(): void {
+    const strideBytes = chunkPrefixBytes + this.#offsets.chunkBytes;
     requires(
-      () =>
-        this.#partBytes > 0 && this.#runBytes % (chunkPrefixBytes + this.#places.chunkBytes) === 0,
+      () => this.#tailBytes > 0 && this.#batchBytes % strideBytes === 0,
       'snapshot-writer-1 every chunk but the last is full, and none is empty',
     );
-    const start = this.#runBytes + chunkPrefixBytes;
-    const content = this.#run.subarray(start, start + this.#partBytes);
-    this.#run.set(encodeChunkPrefix(this.#chunks, content), this.#runBytes);
+    const start = this.#batchBytes + chunkPrefixBytes;
+    const content = this.#batch.subarray(start, start + this.#tailBytes);
+    this.#batch.set(encodeChunkPrefix(this.#chunkCount, content), this.#batchBytes);
     this.#hash.update(content);
-    this.#runBytes = start + this.#partBytes;
-    this.#partBytes = 0;
-    this.#chunks += 1;
+    this.#batchBytes = start + this.#tailBytes;
+    this.#tailBytes = 0;
+    this.#chunkCount += 1;
   }
 
-  /** Hands the run to the medium, once that has the one before; the other one is filled then. */
-  async #writeRun(): Promise<void> {
+  /** Waits for the previous batch, starts writing this one, and swaps the buffers. */
+  async #flushBatch(): Promise<void> {
     await this.#writing;
-    // Not a step later: whoever goes on after a crash would not know of it (S4).
+    // Stop at once after a failed fsync, because resuming rewrites only the last two steps.
     if (this.#hasSyncFailed) await this.#syncing;
-    if (this.#runBytes === 0) return;
-    const run = this.#run.subarray(0, this.#runBytes);
-    this.#writing = this.#store(run, this.#runFirst);
+    if (this.#batchBytes === 0) return;
+    const batch = this.#batch.subarray(0, this.#batchBytes);
+    this.#writing = this.#writeBatch(batch, this.#batchFirst);
     this.#writing.catch(() => {});
-    [this.#run, this.#otherRun] = [this.#otherRun ?? this.#newRun(), this.#run];
-    this.#runFirst = this.#chunks;
-    this.#runBytes = 0;
+    [this.#batch, this.#spareBatch] = [this.#spareBatch ?? this.#newBatch(), this.#batch];
+    this.#batchFirst = this.#chunkCount;
+    this.#batchBytes = 0;
   }
 
-  async #store(run: Uint8Array, first: number): Promise<void> {
-    const { file, expected } = this.#draft;
+  async #writeBatch(batch: Uint8Array, first: number): Promise<void> {
+    const { file, expected } = this.#options;
     const bytesMax = expected === undefined ? stepBytes.save : stepBytes.copy;
-    await withStorageErrors(file, () => writeChunks(this.#opened, this.#places, first, run));
-    this.#unsyncedBytes += run.length;
+    await withStorageErrors(file, () => writeChunks(this.#openFile, this.#offsets, first, batch));
+    this.#unsyncedBytes += batch.length;
     if (this.#unsyncedBytes >= bytesMax) {
       await this.#syncing;
       this.#unsyncedBytes = 0;
       this.#syncing = withStorageErrors(file, () => this.#sync());
       this.#syncing.catch(() => (this.#hasSyncFailed = true));
     }
-    ensures(
-      () => this.#unsyncedBytes < bytesMax,
-      'snapshot-writer-2 a bounded part is not durable',
-    );
+    ensures(() => this.#unsyncedBytes < bytesMax, 'snapshot-writer-2 unsynced bytes are bounded');
   }
 
   async #sync(): Promise<void> {
     this.#isInDoubt = true;
-    await this.#opened.sync();
+    await this.#openFile.sync();
     this.#isInDoubt = false;
   }
 }

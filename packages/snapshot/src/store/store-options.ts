@@ -1,79 +1,66 @@
+/** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
+import { checkInteger } from '../integer-options.ts';
 import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts';
 
-/** Of `fileSnapshots`. */
+/** Options for `fileSnapshots`. */
 export interface FileSnapshotsOptions {
   /**
-   * Content with one checksum, and what is read or verified at a time: 512 bytes … 16 MiB, 1 MiB
-   * unless given. Snapshots with other sizes stay readable. Up to four smaller ones, 1 MiB in all,
-   * are deflated at the same time.
+   * The unit of checksumming and reading: 512 bytes to 16 MiB, defaults to 1 MiB. Snapshots with
+   * other sizes stay readable. Up to four chunks, totaling 1 MiB, are compressed in parallel.
    */
   readonly chunkBytes?: number;
   /**
-   * `deflate`: chunks are compressed on the way to the disk, and take less room there; `none`
-   * unless given. Digests are those of the content in either case. Snapshots that are stored
-   * otherwise stay readable.
+   * `deflate` compresses chunks on disk. Defaults to `none`. Digests always cover the uncompressed
+   * content, and snapshots written with the other setting stay readable.
    */
   readonly compression?: Compression;
   /**
-   * True: saves go past the page cache (`O_DIRECT`) where the medium can, and are synced all the
-   * same; so a large one pushes nothing out of it. Copies do not: they are most often loaded at
-   * once. False unless given.
+   * Saves with `O_DIRECT` where supported, so a large save does not evict the page cache. It is
+   * still fsynced. Copies stay buffered, as they are usually loaded next. Defaults to false.
    */
   readonly direct?: boolean;
   /**
-   * How fast the room of a discarded snapshot is given back: 0 … 2^53 − 1; 0, at once, unless
-   * given. For large states on a file system that is mounted with `discard`. Another process that
-   * still reads that snapshot finds it cut short, unless it has made a hard link to it.
+   * Limits how fast a deleted snapshot's disk space is freed, for large states on a file system
+   * mounted with `discard`. Defaults to 0, which is unlimited. Another process still reading
+   * the file sees it truncated, unless that process has made a hard link to it.
    */
   readonly freeBytesPerSecondMax?: number;
 }
 
-export type ResolvedStoreOptions = Required<FileSnapshotsOptions>;
-
-export const defaultStoreOptions: ResolvedStoreOptions = {
+export const defaultStoreOptions: Required<FileSnapshotsOptions> = {
   chunkBytes: 1024 * 1024,
   compression: 'none',
   direct: false,
   freeBytesPerSecondMax: 0,
 };
 
-/** RSL_INVALID_OPTION for anything that cannot be meant. */
+/** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid directory or option. */
 export function resolveStoreOptions(
   directory: string,
-  given: FileSnapshotsOptions,
-): ResolvedStoreOptions {
+  options: FileSnapshotsOptions,
+): Required<FileSnapshotsOptions> {
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
-    throw new InvalidOptionError('directory', `a path is needed, not ${JSON.stringify(directory)}`);
+    throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  for (const name of Object.keys(given)) {
+  for (const name of Object.keys(options)) {
     if (!Object.hasOwn(defaultStoreOptions, name)) {
       const known = Object.keys(defaultStoreOptions).join(', ');
-      throw new InvalidOptionError(name, `there is no such option; there are ${known}`);
+      throw new InvalidOptionError(name, `unknown option; expected one of ${known}`);
     }
   }
-  const chunkBytes = integerOf(given, 'chunkBytes', chunkBytesMin, chunkBytesMax);
-  const compression = given.compression ?? defaultStoreOptions.compression;
+  const integer = (name: 'chunkBytes' | 'freeBytesPerSecondMax', min: number, max: number) =>
+    checkInteger(name, options[name] ?? defaultStoreOptions[name], [min, max]);
+  const chunkBytes = integer('chunkBytes', chunkBytesMin, chunkBytesMax);
+  const compression = options.compression ?? defaultStoreOptions.compression;
   if (compression !== 'none' && compression !== 'deflate') {
-    const wanted = "'none' or 'deflate' is needed";
-    throw new InvalidOptionError('compression', `${wanted}, not ${JSON.stringify(compression)}`);
+    const reason = `expected 'none' or 'deflate', got ${JSON.stringify(compression)}`;
+    throw new InvalidOptionError('compression', reason);
   }
-  const direct = given.direct ?? defaultStoreOptions.direct;
+  const direct = options.direct ?? defaultStoreOptions.direct;
   if (typeof direct !== 'boolean') {
-    throw new InvalidOptionError('direct', `true or false, not ${JSON.stringify(direct)}`);
+    throw new InvalidOptionError('direct', `expected true or false, got ${JSON.stringify(direct)}`);
   }
-  const freeBytesPerSecondMax = integerOf(given, 'freeBytesPerSecondMax', 0, 2 ** 53 - 1);
+  const freeBytesPerSecondMax = integer('freeBytesPerSecondMax', 0, 2 ** 53 - 1);
   return { chunkBytes, compression, direct, freeBytesPerSecondMax };
-}
-
-function integerOf(
-  given: FileSnapshotsOptions,
-  name: 'chunkBytes' | 'freeBytesPerSecondMax',
-  min: number,
-  max: number,
-): number {
-  const value = given[name] ?? defaultStoreOptions[name];
-  if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
-  const wanted = `an integer from ${min} to ${max} is needed`;
-  throw new InvalidOptionError(name, `${wanted}, not ${String(value)}`);
 }

@@ -1,7 +1,6 @@
 /**
- * Gives the room of a removed snapshot back in steps. A file system that tells its disk of every
- * block that is freed (`discard`) holds up the log beside it for as long as that takes.
- * The idea is that of RocksDB's DeleteScheduler.
+ * Frees a deleted snapshot's disk space gradually. A file system mounted with `discard` trims each
+ * freed block, which stalls a log on the same disk. Based on RocksDB's DeleteScheduler.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OpenFile } from './file-system.ts';
@@ -10,23 +9,23 @@ const stepMs = 25;
 
 export class ThrottledDeleter {
   readonly #stepBytes: number;
-  readonly #failed: (error: unknown) => void;
-  /** The one that is freed in steps; any other one goes at once. */
+  readonly #onError: (error: unknown) => void;
+  /** The file being freed gradually. Any earlier file is freed at once. */
   #file: OpenFile | undefined;
   #done: Promise<unknown> = Promise.resolve();
 
-  constructor(bytesPerSecondMax: number, failed: (error: unknown) => void) {
+  constructor(bytesPerSecondMax: number, onError: (error: unknown) => void) {
     this.#stepBytes = Math.ceil((bytesPerSecondMax * stepMs) / 1_000);
-    this.#failed = failed;
+    this.#onError = onError;
   }
 
-  /** Takes over a file that nobody reads, and whose name is durably gone. */
+  /** Takes ownership of a file that has no readers and is durably unlinked. */
   enqueue(file: OpenFile): void {
     this.#file = file;
-    this.#done = this.#done.then(() => this.#free(file)).catch(this.#failed);
+    this.#done = this.#done.then(() => this.#free(file)).catch(this.#onError);
   }
 
-  /** Frees what is left at once. */
+  /** Frees the remaining space at once. */
   async flush(): Promise<void> {
     this.#file = undefined;
     await this.#done;
@@ -34,11 +33,11 @@ export class ThrottledDeleter {
 
   async #free(file: OpenFile): Promise<void> {
     try {
-      // Under another name it is somebody's backup.
+      // Do not truncate a file that has another hard link, such as a backup.
       if ((await file.linkCount()) > 0) return;
-      for (let left = await file.length(); left > this.#stepBytes && this.#file === file; ) {
-        left -= this.#stepBytes;
-        await file.truncate(left);
+      for (let length = await file.length(); length > this.#stepBytes && this.#file === file; ) {
+        length -= this.#stepBytes;
+        await file.truncate(length);
         await sleep(stepMs);
       }
     } finally {

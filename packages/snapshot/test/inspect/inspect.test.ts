@@ -1,3 +1,4 @@
+/** Tests that `inspectSnapshots` reports contents and corruption, and modifies nothing. */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,34 +10,37 @@ import { openStore, createTempDirectory } from '../store-fixture.ts';
 
 const options = { chunkBytes: 512 };
 
-/** Everything about a directory that a program may change, but for when it was read last. */
+/** Captures the content and metadata of a directory and its files, except for access times. */
 function fingerprint(directory: string): string[] {
-  const told = (file: string): string => {
+  const describeFile = (file: string): string => {
     const { ctimeNs, ino, mode, mtimeNs, nlink, size } = fs.lstatSync(file, { bigint: true });
     const isFile = fs.lstatSync(file).isFile();
     const content = isFile ? createHash('sha256').update(fs.readFileSync(file)).digest('hex') : '';
     return `${file} ${ino} ${mode} ${nlink} ${size} ${mtimeNs} ${ctimeNs} ${content}`;
   };
   const names = fs.readdirSync(directory).sort();
-  return [told(directory), ...names.map((name) => told(path.join(directory, name)))];
+  return [
+    describeFile(directory),
+    ...names.map((name) => describeFile(path.join(directory, name))),
+  ];
 }
 
-const looked: { readonly directory: string; readonly before: string[] }[] = [];
+const watched: { readonly directory: string; readonly before: string[] }[] = [];
 
-/** Not one of these has changed when a test is over. */
-function untouched(directory: string): string {
-  looked.push({ directory, before: fingerprint(directory) });
+/** Registers a directory that must be unchanged when the test ends. */
+function expectUnchanged(directory: string): string {
+  watched.push({ directory, before: fingerprint(directory) });
   return directory;
 }
 
 afterEach(() => {
-  for (const { directory, before } of looked.splice(0)) {
+  for (const { directory, before } of watched.splice(0)) {
     expect(fingerprint(directory)).toEqual(before);
   }
 });
 
-/** Two snapshots and what was left of a copy. */
-async function someSnapshots(): Promise<string> {
+/** Creates a directory with two snapshots and a partial copy. */
+async function createSampleDirectory(): Promise<string> {
   const directory = createTempDirectory();
   const store = await openStore(nodeFileSystem, directory, options);
   for (const [slot, length] of [
@@ -57,15 +61,15 @@ async function someSnapshots(): Promise<string> {
 const fileOf = (directory: string, slot: number): string =>
   path.join(directory, `${String(slot).padStart(16, '0')}.snapshot`);
 
-function flip(file: string, at: number): void {
+function flipBit(file: string, offset: number): void {
   const bytes = fs.readFileSync(file);
-  bytes[at] = (bytes.at(at) as number) ^ 1;
+  bytes[offset] = (bytes.at(offset) as number) ^ 1;
   fs.writeFileSync(file, bytes);
 }
 
-describe('what is sound', () => {
-  test('is told with slot, membership, layout, bytes and digest, the newest first', async () => {
-    const directory = untouched(await someSnapshots());
+describe('an intact directory', () => {
+  test('lists the metadata of each snapshot, newest first', async () => {
+    const directory = expectUnchanged(await createSampleDirectory());
     const report = await inspectSnapshots(directory);
     expect(report).toMatchObject({ directory, damage: [], damageCount: 0, quarantined: undefined });
     expect(report.snapshots.map(({ meta }) => meta)).toEqual([
@@ -78,81 +82,87 @@ describe('what is sound', () => {
     expect(report.copies).toMatchObject([{ slot: 12, digest, bytes: undefined }]);
   });
 
-  test('is verified if that is asked for, and what a copy can go on from', async () => {
-    const report = await inspectSnapshots(untouched(await someSnapshots()), { verify: true });
+  test('is verified on request, including the resume offset of a partial copy', async () => {
+    const report = await inspectSnapshots(expectUnchanged(await createSampleDirectory()), {
+      verify: true,
+    });
     expect(report.snapshots.map(({ verified }) => verified)).toEqual([true, true]);
     expect(report.copies).toMatchObject([{ bytes: 4 * 512 }]);
   });
 
-  test('may be nothing at all', async () => {
-    const report = await inspectSnapshots(untouched(createTempDirectory()));
+  test('may be empty', async () => {
+    const report = await inspectSnapshots(expectUnchanged(createTempDirectory()));
     expect(report).toMatchObject({ snapshots: [], copies: [], drafts: [], damage: [] });
   });
 
-  test('may be a store that is open and has nothing yet', async () => {
+  test('may belong to an open store that has no snapshots yet', async () => {
     const directory = createTempDirectory();
     const store = await openStore(nodeFileSystem, directory, options);
     const usedBy = `process ${process.pid}`;
     expect(await inspectSnapshots(directory)).toMatchObject({ usedBy, snapshots: [], damage: [] });
     await store.close();
-    expect(await inspectSnapshots(untouched(directory))).toMatchObject({ usedBy: undefined });
+    expect(await inspectSnapshots(expectUnchanged(directory))).toMatchObject({ usedBy: undefined });
   });
 
-  test('is told while a replica writes another', async () => {
-    const directory = await someSnapshots();
+  test('can be inspected during a save', async () => {
+    const directory = await createSampleDirectory();
     const store = await openStore(nodeFileSystem, directory, options);
     const writer = await store.create(descriptorOf(20));
     await writer.write(sampleBytes(3_000));
-    // Four whole chunks are written together, while the writer takes more.
+    // The writer flushes a batch of four full chunks in the background, and buffers the rest.
     const draft = path.join(directory, 'draft-1');
     await expect.poll(() => fs.statSync(draft).size).toBe(4_096 + 4 * 520);
-    const report = await inspectSnapshots(untouched(directory), { verify: true });
+    const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });
     expect(report).toMatchObject({ drafts: [{}], damage: [] });
     expect(report.snapshots).toHaveLength(2);
-    expect(fingerprint(directory)).toEqual(looked.pop()?.before);
+    expect(fingerprint(directory)).toEqual(watched.pop()?.before);
     await store.close();
   });
 
-  test('in a directory that can only be read is told as well', async () => {
-    const directory = await someSnapshots();
+  test('can be inspected with read-only permissions', async () => {
+    const directory = await createSampleDirectory();
     for (const name of fs.readdirSync(directory)) fs.chmodSync(path.join(directory, name), 0o400);
     fs.chmodSync(directory, 0o500);
-    const report = await inspectSnapshots(untouched(directory), { verify: true });
+    const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });
     expect(report.snapshots).toHaveLength(2);
   });
 });
 
-describe('damage', () => {
-  test('of content is found by verifying, each chunk with its offset', async () => {
-    const directory = await someSnapshots();
+describe('corruption', () => {
+  test('in the content is found by verify, with the offset of each chunk', async () => {
+    const directory = await createSampleDirectory();
     const file = fileOf(directory, 8);
-    const places = [1, 4].map((chunk) => 4_096 + chunk * 520);
-    for (const place of places) flip(file, place + 100);
-    untouched(directory);
+    const chunkOffsets = [1, 4].map((chunk) => 4_096 + chunk * 520);
+    for (const chunkOffset of chunkOffsets) flipBit(file, chunkOffset + 100);
+    expectUnchanged(directory);
     expect((await inspectSnapshots(directory)).damage).toEqual([]);
     const report = await inspectSnapshots(directory, { verify: true });
     expect(report.damage).toEqual([
-      { file, offset: places[0], problem: 'chunk 1 fails its checksum' },
-      { file, offset: places[1], problem: 'chunk 4 fails its checksum' },
+      { file, offset: chunkOffsets[0], problem: 'chunk 1 fails its checksum' },
+      { file, offset: chunkOffsets[1], problem: 'chunk 4 fails its checksum' },
     ]);
     expect(report.snapshots.map(({ verified }) => verified)).toEqual([false, true]);
   });
 
-  test('of any byte is found', async () => {
-    const directory = await someSnapshots();
+  test('of any byte is detected', async () => {
+    const directory = await createSampleDirectory();
     const file = fileOf(directory, 3);
     const before = fs.readFileSync(file);
-    for (let at = 0; at < before.length; at += at < 600 || at > 4_000 ? 1 : 97) {
-      flip(file, at);
-      const report = await inspectSnapshots(untouched(directory), { verify: true });
-      expect(report.damageCount, `byte ${at}`).toBeGreaterThan(0);
-      expect(fingerprint(directory)).toEqual(looked.pop()?.before);
+    for (
+      let offset = 0;
+      offset < before.length;
+      offset += offset < 600 || offset > 4_000 ? 1 : 97
+    ) {
+      flipBit(file, offset);
+      const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });
+      expect(report.damageCount, `byte ${offset}`).toBeGreaterThan(0);
+      expect(fingerprint(directory)).toEqual(watched.pop()?.before);
       fs.writeFileSync(file, before);
     }
   });
 
-  test('is a file that is cut off, of another group or under another name', async () => {
-    const directory = await someSnapshots();
+  test('includes a file that is truncated, misnamed or from another group', async () => {
+    const directory = await createSampleDirectory();
     fs.copyFileSync(fileOf(directory, 8), fileOf(directory, 9));
     fs.truncateSync(fileOf(directory, 8), 5_000);
     const other = createTempDirectory();
@@ -160,23 +170,23 @@ describe('damage', () => {
     await (await store.create(descriptorOf(2))).commit();
     await store.close();
     fs.copyFileSync(fileOf(other, 2), fileOf(directory, 2));
-    const { damage } = await inspectSnapshots(untouched(directory));
+    const { damage } = await inspectSnapshots(expectUnchanged(directory));
     expect(
       damage.map(({ file, problem }) => `${Number.parseInt(path.basename(file))} ${problem}`),
     ).toEqual([
-      '9 this is the snapshot of slot 8, under another name',
-      '8 this is no end that fits the header',
-      '2 this is of group "another", not "kit"',
+      '9 the snapshot of slot 8 has the wrong file name',
+      '8 invalid snapshot footer',
+      '2 belongs to group "another", not "kit"',
     ]);
   });
 
-  test('that was set aside is told, and is no news', async () => {
-    const directory = await someSnapshots();
-    flip(fileOf(directory, 8), 4_200);
+  test('in a quarantined file is shown, but not counted as damage', async () => {
+    const directory = await createSampleDirectory();
+    flipBit(fileOf(directory, 8), 4_200);
     const store = await openStore(nodeFileSystem, directory, options);
     await store.quarantine(sampleMeta(8, 5_000));
     await store.close();
-    const report = await inspectSnapshots(untouched(directory), { verify: true });
+    const report = await inspectSnapshots(expectUnchanged(directory), { verify: true });
     expect(report).toMatchObject({
       damage: [],
       quarantined: { verified: false, meta: { slot: 8 } },
@@ -185,11 +195,13 @@ describe('damage', () => {
   });
 });
 
-describe('what has no snapshots', () => {
-  test.each(['', 'nowhere', 'a file'])('is refused: %s', async (name) => {
+describe('a path that is not a snapshot directory', () => {
+  test.each(['', 'nowhere', 'a file'])('is rejected: %s', async (name) => {
     const directory = createTempDirectory();
     fs.writeFileSync(path.join(directory, 'a file'), '');
-    await expect(inspectSnapshots(path.join(untouched(directory), name))).rejects.toMatchObject({
+    await expect(
+      inspectSnapshots(path.join(expectUnchanged(directory), name)),
+    ).rejects.toMatchObject({
       code: 'RSL_INVALID_OPTION',
     });
   });

@@ -1,3 +1,4 @@
+/** Adapts a `StandaloneLog` for the offline tools. */
 import type { DecidedLog, GroupId, Membership } from '@rsl/core/protocol';
 import type { StandaloneLog } from '@rsl/core/testing';
 
@@ -9,7 +10,7 @@ export const membershipOf = (group: GroupId): Membership => ({
   previous: [],
 });
 
-/** What a lone machine's log would say on a medium. */
+/** Presents the log as if it had been read from disk, with every slot decided. */
 export function toDecidedLog(log: StandaloneLog, group = 'feedfacefeedface'): DecidedLog {
   const membership = membershipOf(group);
   const { firstSlot, lastSlot: decidedThrough } = log;
@@ -21,8 +22,8 @@ export function toDecidedLog(log: StandaloneLog, group = 'feedfacefeedface'): De
     group,
     firstSlot,
     decidedThrough,
-    read: async (from, to, take) => {
-      for (const { slot, value } of await log.read(from, to)) await take(slot, value);
+    read: async (from, to, onValue) => {
+      for (const { slot, value } of await log.read(from, to)) await onValue(slot, value);
     },
   };
 }

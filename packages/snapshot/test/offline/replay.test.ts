@@ -1,3 +1,4 @@
+/** Tests `replay`, which rebuilds a state from a stopped replica's snapshots and log. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { StandaloneLog, StandaloneMachine } from '@rsl/core/testing';
@@ -12,31 +13,31 @@ import { toDecidedLog, membershipOf } from './decided-log.ts';
 
 const commands = ['a=1', 'b=2', 'a=3', 'c=4', 'b=5', 'a=6', 'd=7', 'a=8'];
 
-let lone: StandaloneMachine;
+let standalone: StandaloneMachine;
 let machine: KeyValueMachine;
 
 beforeEach(async () => {
   machine = new KeyValueMachine();
-  lone = new StandaloneMachine(machine);
-  await lone.start();
+  standalone = new StandaloneMachine(machine);
+  await standalone.start();
 });
 
-/** What they had come to, after each slot. */
-function execute(some = commands): string[][] {
-  return some.map((command) => {
-    lone.execute(command);
+/** Executes each command in a separate slot, and returns the entries after each. */
+function execute(commandList = commands): string[][] {
+  return commandList.map((command) => {
+    standalone.execute(command);
     return machine.entries;
   });
 }
 
-/** A snapshot of what the lone machine has executed, in a directory of its own or in this one. */
-async function saved(directory = createTempDirectory(), group = 'feedfacefeedface') {
-  const slot = lone.state.executedThrough;
+/** Saves the current state of `standalone` into `directory`, which need not be empty. */
+async function saveSnapshot(directory = createTempDirectory(), group = 'feedfacefeedface') {
+  const slot = standalone.state.executedThrough;
   const descriptor = { slot, membership: membershipOf(group), layout: imageLayout };
-  const own = createTempDirectory();
-  const image = () => lone.state.save();
+  const scratch = createTempDirectory();
+  const image = () => standalone.state.save();
   const { meta, location } = await writeSnapshot({
-    directory: own,
+    directory: scratch,
     group: 'tested',
     self: 1,
     descriptor,
@@ -46,158 +47,166 @@ async function saved(directory = createTempDirectory(), group = 'feedfacefeedfac
   return { directory, meta, file: path.join(directory, path.basename(location)) };
 }
 
-const spoil = (file: string): void => {
+const corruptFile = (file: string): void => {
   const bytes = fs.readFileSync(file);
-  const at = bytes.length - 100;
-  bytes[at] = (bytes[at] as number) ^ 1;
+  const offset = bytes.length - 100;
+  bytes[offset] = (bytes[offset] as number) ^ 1;
   fs.writeFileSync(file, bytes);
 };
 
-async function replayed(given: Partial<Parameters<typeof replay>[0]> = {}) {
+async function runReplay(options: Partial<Parameters<typeof replay>[0]> = {}) {
   const stateMachine = new KeyValueMachine();
-  const log = toDecidedLog(lone.log);
-  const came = await replay({ log, stateMachine, ...given });
-  return { ...came, entries: stateMachine.entries, executed: stateMachine.executed };
+  const log = toDecidedLog(standalone.log);
+  const result = await replay({ log, stateMachine, ...options });
+  return { ...result, entries: stateMachine.entries, executed: stateMachine.executed };
 }
 
-describe('a replay', () => {
-  test('brings a state machine to what it was after any slot', async () => {
+describe('replay', () => {
+  test('rebuilds the state after any slot', async () => {
     const states = execute();
     for (const [i, entries] of states.entries()) {
-      expect(await replayed({ through: i + 1 })).toMatchObject({ slot: i + 1, entries });
+      expect(await runReplay({ through: i + 1 })).toMatchObject({ slot: i + 1, entries });
     }
-    const { slot, timeMs } = await replayed();
-    expect({ slot, timeMs }).toEqual({ slot: 8, timeMs: lone.state.timeMs });
+    const { slot, timeMs } = await runReplay();
+    expect({ slot, timeMs }).toEqual({ slot: 8, timeMs: standalone.state.timeMs });
   });
 
-  test('begins with the newest snapshot that is not behind the slot', async () => {
+  test('starts from the newest snapshot at or before the target slot', async () => {
     const states = execute(commands.slice(0, 3));
-    const { directory } = await saved();
+    const { directory } = await saveSnapshot();
     states.push(...execute(commands.slice(3, 5)));
-    await saved(directory);
+    await saveSnapshot(directory);
     states.push(...execute(commands.slice(5)));
-    const at = (through: number) => replayed({ snapshots: directory, through });
-    expect(await at(8)).toMatchObject({
+    const replayThrough = (through: number) => runReplay({ snapshots: directory, through });
+    expect(await replayThrough(8)).toMatchObject({
       entries: states[7],
       executed: [6, 7, 8],
       baseSnapshot: { slot: 5 },
     });
-    expect(await at(5)).toMatchObject({
+    expect(await replayThrough(5)).toMatchObject({
       entries: states[4],
       executed: [],
       baseSnapshot: { slot: 5 },
     });
-    expect(await at(4)).toMatchObject({
+    expect(await replayThrough(4)).toMatchObject({
       entries: states[3],
       executed: [4],
       baseSnapshot: { slot: 3 },
     });
-    expect(await at(2)).toMatchObject({
+    expect(await replayThrough(2)).toMatchObject({
       entries: states[1],
       executed: [1, 2],
       baseSnapshot: undefined,
     });
   });
 
-  test('passes over a snapshot that cannot be verified', async () => {
+  test('skips a snapshot that fails verification', async () => {
     execute(commands.slice(0, 3));
-    const { directory } = await saved();
+    const { directory } = await saveSnapshot();
     execute(commands.slice(3, 5));
-    spoil((await saved(directory)).file);
+    corruptFile((await saveSnapshot(directory)).file);
     const states = execute(commands.slice(5));
-    const came = await replayed({ snapshots: directory });
-    expect(came).toMatchObject({
+    const result = await runReplay({ snapshots: directory });
+    expect(result).toMatchObject({
       entries: states[2],
       executed: [4, 5, 6, 7, 8],
       baseSnapshot: { slot: 3 },
     });
   });
 
-  test('never begins empty behind a log that was cut', async () => {
+  test('fails if the log is truncated and no valid snapshot reaches it', async () => {
     execute(commands.slice(0, 5));
-    const { directory, file } = await saved();
+    const { directory, file } = await saveSnapshot();
     execute(commands.slice(5));
-    lone.log.truncate(6);
-    expect(await replayed({ snapshots: directory })).toMatchObject({
+    standalone.log.truncate(6);
+    expect(await runReplay({ snapshots: directory })).toMatchObject({
       slot: 8,
       executed: [6, 7, 8],
     });
-    await expect(replayed()).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
-    spoil(file);
-    const all = replayed({ snapshots: directory });
-    await expect(all).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
+    await expect(runReplay()).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
+    corruptFile(file);
+    const failing = runReplay({ snapshots: directory });
+    await expect(failing).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
-  test('goes no further than what is known to be decided', async () => {
+  test('does not go past the last slot known to be decided', async () => {
     execute();
-    await expect(replayed({ through: 9 })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
-    const { directory } = await saved();
-    const known = toDecidedLog(new StandaloneLog());
-    const came = await replayed({ log: known, snapshots: directory });
-    expect(came).toMatchObject({ slot: 8, executed: [], entries: machine.entries });
+    await expect(runReplay({ through: 9 })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+    const { directory } = await saveSnapshot();
+    const emptyLog = toDecidedLog(new StandaloneLog());
+    const result = await runReplay({ log: emptyLog, snapshots: directory });
+    expect(result).toMatchObject({ slot: 8, executed: [], entries: machine.entries });
   });
 
-  test('takes no snapshot of another group', async () => {
+  test('rejects a snapshot of another group', async () => {
     execute();
-    const { directory } = await saved(undefined, '0000111122223333');
-    const other = replayed({ snapshots: directory });
+    const { directory } = await saveSnapshot(undefined, '0000111122223333');
+    const other = runReplay({ snapshots: directory });
     await expect(other).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
   });
 
-  test('executes no slot that its group skips', async () => {
+  test('does not execute the slots listed in skip', async () => {
     execute();
-    expect(await replayed({ skip: [8] })).toMatchObject({
+    expect(await runReplay({ skip: [8] })).toMatchObject({
       slot: 8,
       executed: [1, 2, 3, 4, 5, 6, 7],
     });
   });
 
-  test('writes what it came to elsewhere, as the replica would have saved it', async () => {
+  test('saves the same snapshot as the replica would have', async () => {
     execute(commands.slice(0, 5));
-    const { meta } = await saved();
+    const { meta } = await saveSnapshot();
     execute(commands.slice(5));
     const to = path.join(createTempDirectory(), 'elsewhere');
-    const came = await replayed({ through: 5, to });
-    expect(came.saved?.meta).toEqual(meta);
+    const result = await runReplay({ through: 5, to });
+    expect(result.saved?.meta).toEqual(meta);
     const { damage, snapshots } = await inspectSnapshots(to, { verify: true });
-    expect({ damage, found: snapshots.map((one) => one.meta) }).toEqual({
+    expect({ damage, metas: snapshots.map((snapshot) => snapshot.meta) }).toEqual({
       damage: [],
-      found: [meta],
+      metas: [meta],
     });
-    const again = await replayed({ snapshots: to });
-    expect(again).toMatchObject({ entries: machine.entries, executed: [6, 7, 8] });
+    const fromSaved = await runReplay({ snapshots: to });
+    expect(fromSaved).toMatchObject({ entries: machine.entries, executed: [6, 7, 8] });
   });
 
-  test('founds a group on what it came to, just as a backup of that would', async () => {
+  test('writes the same initial state for a new group as restoring a backup does', async () => {
     execute();
-    const { directory } = await saved();
-    const member = () => ({ to: createTempDirectory(), group: 'new', self: 2 });
-    const { writeInitialState } = await replayed();
-    const { initialState, location } = await writeInitialState(member());
+    const { directory } = await saveSnapshot();
+    const createTarget = () => ({ to: createTempDirectory(), group: 'new', self: 2 });
+    const { writeInitialState } = await runReplay();
+    const { initialState, location } = await writeInitialState(createTarget());
     expect(initialState).toMatchObject({ slot: 8, from: 'feedfacefeedface' });
-    expect(await restoreBackup({ backup: directory, ...member() })).toMatchObject({ initialState });
+    expect(await restoreBackup({ backup: directory, ...createTarget() })).toMatchObject({
+      initialState,
+    });
 
-    // The group that was formed on it is replayed from there.
+    // The new group's log can be replayed from that initial state.
     const log = toDecidedLog(new StandaloneLog());
     const membership = {
       ...membershipOf('0000111122223333'),
       firstSlot: 9,
       initialState,
     };
-    const own = { ...log, name: 'new', group: membership.group, firstSlot: 9, decidedThrough: 8 };
+    const newLog = {
+      ...log,
+      name: 'new',
+      group: membership.group,
+      firstSlot: 9,
+      decidedThrough: 8,
+    };
     const snapshots = path.dirname(location);
-    const came = await replayed({ log: { ...own, membership }, snapshots });
-    expect(came).toMatchObject({ slot: 8, entries: machine.entries });
+    const result = await runReplay({ log: { ...newLog, membership }, snapshots });
+    expect(result).toMatchObject({ slot: 8, entries: machine.entries });
     const other = { ...membership, initialState: { ...initialState, slot: 7 } };
-    const wrong = replayed({ log: { ...own, membership: other }, snapshots });
-    await expect(wrong).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+    const mismatched = runReplay({ log: { ...newLog, membership: other }, snapshots });
+    await expect(mismatched).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
   });
 
-  test('overwrites nothing', async () => {
+  test('refuses to save into a directory that is not empty', async () => {
     execute();
     const to = createTempDirectory();
     fs.writeFileSync(path.join(to, 'mine'), 'mine');
-    await expect(replayed({ to })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+    await expect(runReplay({ to })).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
     expect(fs.readdirSync(to)).toEqual(['mine']);
   });
 });

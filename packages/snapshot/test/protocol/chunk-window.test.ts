@@ -1,3 +1,4 @@
+/** Tests the sliding window that orders, limits and retries chunk requests. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkWindow } from '../../src/protocol/chunk-window.ts';
@@ -5,10 +6,10 @@ import { propertyRuns } from './property-runs.ts';
 
 const sizes = { chunkBytes: 100, windowChunks: 4 };
 const bytes = (length: number): Uint8Array => new Uint8Array(length);
-const offsets = (pieces: readonly { offset: number }[]): number[] =>
-  pieces.map(({ offset }) => offset);
+const offsets = (ranges: readonly { offset: number }[]): number[] =>
+  ranges.map(({ offset }) => offset);
 
-test('a window of chunks is asked for, from where the copy is; the last may be shorter', () => {
+test('requests one window of chunks from the resume offset; the last may be shorter', () => {
   const window = new ChunkWindow(750, 30, sizes);
   expect(window.requestNext(0)).toEqual([
     { offset: 30, bytes: 100 },
@@ -29,7 +30,7 @@ test('a window of chunks is asked for, from where the copy is; the last may be s
   ]);
 });
 
-test('whatever the order in which chunks come, they are handed on in theirs', () => {
+test('drains chunks in order, regardless of their order of arrival', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   const parts = [1, 2, 3, 4].map((n) => bytes(100).fill(n));
@@ -40,7 +41,7 @@ test('whatever the order in which chunks come, they are handed on in theirs', ()
   expect(window.drainInOrder()).toEqual(parts.slice(0, 3));
 });
 
-test('what was not asked for, comes twice or does not fit is not taken', () => {
+test('rejects a chunk that is unrequested, too large, empty or a duplicate', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   expect(window.accept(50, bytes(50))).toBe(false);
@@ -50,7 +51,7 @@ test('what was not asked for, comes twice or does not fit is not taken', () => {
   expect(window.accept(0, bytes(100))).toBe(false);
 });
 
-test('of a piece that came in part the rest is asked for', () => {
+test('requests the remainder of a short chunk', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   window.accept(0, bytes(30));
@@ -59,7 +60,7 @@ test('of a piece that came in part the rest is asked for', () => {
   expect(window.drainInOrder().map(({ length }) => length)).toEqual([30, 70]);
 });
 
-test('only what was overtaken is asked for again, and not at once: the rest is on its way', () => {
+test('retries a request only if it was overtaken and has timed out', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   expect(window.retryOverdue(1_000, 60_000)).toEqual([]);
@@ -69,14 +70,14 @@ test('only what was overtaken is asked for again, and not at once: the rest is o
   expect(window.retryOverdue(1_000, 60_000)).toEqual([]);
 });
 
-test('somebody else is asked for all that has not come', () => {
+test('retryAll returns every pending request', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   window.accept(100, bytes(100));
   expect(offsets(window.retryAll(1))).toEqual([0, 200, 300]);
 });
 
-test.runIf(CONTRACTS)('what the store says out of turn breaks a contract', () => {
+test.runIf(CONTRACTS)('an impossible offset from the store violates a contract', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   window.accept(0, bytes(100));
@@ -87,32 +88,37 @@ test.runIf(CONTRACTS)('what the store says out of turn breaks a contract', () =>
   expect(() => new ChunkWindow(10, 11, sizes)).toThrow('fetch-1');
 });
 
-test('whatever comes when, every byte is handed on once and the window is kept', () => {
-  const come = fc.array(fc.tuple(fc.nat(), fc.nat(120), fc.boolean()), { maxLength: 200 });
-  const property = fc.property(fc.nat(2_000), fc.nat(100), come, (total, begun, chunks) => {
-    const content = Uint8Array.from({ length: total }, (_, i) => i & 255);
-    const window = new ChunkWindow(total, Math.min(begun, total), sizes);
-    const handed = [...content.subarray(0, Math.min(begun, total))];
-    const open: { offset: number; bytes: number }[] = [];
-    const takeIn = (offset: number, length: number): void => {
-      window.accept(offset, content.slice(offset, offset + length));
-      for (const part of window.drainInOrder()) handed.push(...part);
-    };
-    for (const [nowMs, [at, length, writes]] of chunks.entries()) {
-      open.push(...window.requestNext(nowMs), ...window.retryOverdue(5, nowMs));
-      const piece = open[at % Math.max(1, open.length)];
-      if (piece !== undefined) takeIn(piece.offset, Math.min(length, piece.bytes));
-      if (writes) window.onWritten(handed.length);
-      expect(window.inFlightBytes).toBeLessThanOrEqual(400);
-    }
-    // Whatever is still missing comes in the end.
-    for (let turns = 0; !window.isComplete && turns < 50; turns += 1) {
-      window.requestNext(turns);
-      for (const piece of window.retryAll(turns)) takeIn(piece.offset, piece.bytes);
-      window.onWritten(handed.length);
-    }
-    expect(window.isComplete).toBe(true);
-    expect(handed).toEqual([...content]);
-  });
+test('drains every byte exactly once and stays within the window, for any arrivals', () => {
+  const arrivals = fc.array(fc.tuple(fc.nat(), fc.nat(120), fc.boolean()), { maxLength: 200 });
+  const property = fc.property(
+    fc.nat(2_000),
+    fc.nat(100),
+    arrivals,
+    (total, resumeOffset, chunks) => {
+      const content = Uint8Array.from({ length: total }, (_, i) => i & 255);
+      const window = new ChunkWindow(total, Math.min(resumeOffset, total), sizes);
+      const drained = [...content.subarray(0, Math.min(resumeOffset, total))];
+      const requested: { offset: number; bytes: number }[] = [];
+      const receive = (offset: number, length: number): void => {
+        window.accept(offset, content.slice(offset, offset + length));
+        for (const part of window.drainInOrder()) drained.push(...part);
+      };
+      for (const [nowMs, [index, length, shouldWrite]] of chunks.entries()) {
+        requested.push(...window.requestNext(nowMs), ...window.retryOverdue(5, nowMs));
+        const range = requested[index % Math.max(1, requested.length)];
+        if (range !== undefined) receive(range.offset, Math.min(length, range.bytes));
+        if (shouldWrite) window.onWritten(drained.length);
+        expect(window.inFlightBytes).toBeLessThanOrEqual(400);
+      }
+      // Deliver the chunks that are still missing.
+      for (let turns = 0; !window.isComplete && turns < 50; turns += 1) {
+        window.requestNext(turns);
+        for (const range of window.retryAll(turns)) receive(range.offset, range.bytes);
+        window.onWritten(drained.length);
+      }
+      expect(window.isComplete).toBe(true);
+      expect(drained).toEqual([...content]);
+    },
+  );
   fc.assert(property, propertyRuns(20266, 200));
 });

@@ -1,3 +1,4 @@
+/** A minimal protocol for the snapshot layer to wrap in tests. */
 import type {
   Effect,
   Input,
@@ -8,19 +9,19 @@ import type {
   Slot,
 } from '@rsl/core/protocol';
 
-/** What a learner sees of the others' logs. */
+/** The logs of the reachable peers. */
 export interface PeerLogs {
-  /** Decided, as far as anybody reachable knows. */
+  /** The highest slot that any reachable peer knows to be decided. */
   readonly decidedThrough: Slot;
-  /** The last slot that can be learned from `need` on; undefined if nobody keeps `need`. */
-  through(need: Slot): Slot | undefined;
+  /** The last slot that can be learned from `neededSlot` on. Undefined if no peer retains it. */
+  through(neededSlot: Slot): Slot | undefined;
 }
 
-const behindMs = 200;
+const behindIntervalMs = 200;
 const slotsPerTick = 50;
 const ballot = { configuration: 1, round: 1, proposer: 1 };
 
-/** A protocol that only learns: what a snapshot layer sees of one, and what it was given. */
+/** Only learns decided slots from its peers' logs, and records every input. */
 export class FakeProtocol implements Protocol {
   readonly inputs: Input[] = [];
   role: Role = 'follower';
@@ -30,12 +31,12 @@ export class FakeProtocol implements Protocol {
   valueBytes = 100;
   #membership: Membership;
   readonly #logs: () => PeerLogs;
-  #behindMs = -Infinity;
+  #lastBehindMs = -Infinity;
 
-  constructor(membership: Membership, released: Slot, logs: () => PeerLogs) {
+  constructor(membership: Membership, dispatchedThrough: Slot, logs: () => PeerLogs) {
     this.#membership = membership;
-    this.dispatchedThrough = released;
-    this.firstSlot = released + 1;
+    this.dispatchedThrough = dispatchedThrough;
+    this.firstSlot = dispatchedThrough + 1;
     this.#logs = logs;
   }
 
@@ -75,7 +76,7 @@ export class FakeProtocol implements Protocol {
     }
   }
 
-  /** The slots after what was released are decided: so many of them. */
+  /** Decides and dispatches the next `count` slots. */
   decide(count: number): Effect[] {
     const effects: Effect[] = [];
     const membership = this.#membership;
@@ -94,8 +95,8 @@ export class FakeProtocol implements Protocol {
     const through = logs.through(neededSlot);
     if (through !== undefined)
       return this.decide(Math.min(slotsPerTick, through - this.dispatchedThrough));
-    if (nowMs - this.#behindMs < behindMs) return [];
-    this.#behindMs = nowMs;
+    if (nowMs - this.#lastBehindMs < behindIntervalMs) return [];
+    this.#lastBehindMs = nowMs;
     return [{ kind: 'behind', neededSlot, peer: 1 }];
   }
 }

@@ -1,3 +1,4 @@
+/** An in-memory fake of the snapshot layer's application side, for protocol tests. */
 import { createHash } from 'node:crypto';
 import type { Membership, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotResponse, SnapshotRequest } from '../../src/messages.ts';
@@ -7,7 +8,7 @@ export interface FakeSnapshot {
   readonly bytes: Uint8Array;
 }
 
-/** The state after a slot, the same bytes wherever it is saved. */
+/** The content is deterministic, so every replica saves the same bytes for a slot. */
 export function createFakeSnapshot(
   slot: Slot,
   size: number,
@@ -22,7 +23,7 @@ export function createFakeSnapshot(
 export const digestOf = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex');
 
-/** What outlives a process. */
+/** The state that survives a restart. */
 export class FakeSnapshotDisk {
   readonly snapshots = new Map<string, FakeSnapshot>();
   partialCopy: FakeSnapshot | undefined;
@@ -33,28 +34,28 @@ export class FakeSnapshotDisk {
   }
 }
 
-/** The other half, played: a store with the semantics of the real ones, one order at a time. */
+/** Handles each request synchronously, with the same semantics as the real stores. */
 export class FakeSnapshotService {
   readonly snapshotDisk: FakeSnapshotDisk;
-  readonly #answer: (answer: SnapshotResponse) => void;
+  readonly #respond: (response: SnapshotResponse) => void;
   readonly #open = new Map<string, FakeSnapshot>();
   #isWriting = false;
   #requestId = 0;
-  /** What is read of these has one byte that is another, as if read from a bad machine. */
+  /** Digests of snapshots whose reads return one corrupt byte, as on faulty hardware. */
   readonly corruptOnRead = new Set<string>();
-  /** These cannot be loaded. */
+  /** Digests of snapshots whose next install fails. */
   readonly unloadable = new Set<string>();
-  /** Whatever was ordered, oldest first. */
+  /** Every request received, oldest first. */
   readonly requests: SnapshotRequest[] = [];
   readonly committed: FakeSnapshot[] = [];
 
-  constructor(shelf: FakeSnapshotDisk, answer: (answer: SnapshotResponse) => void) {
-    this.snapshotDisk = shelf;
-    this.#answer = answer;
+  constructor(snapshotDisk: FakeSnapshotDisk, respond: (response: SnapshotResponse) => void) {
+    this.snapshotDisk = snapshotDisk;
+    this.#respond = respond;
   }
 
-  begin(): void {
-    this.#answer({
+  start(): void {
+    this.#respond({
       kind: 'snapshots',
       snapshots: this.snapshotDisk.metas,
       partialCopy: this.snapshotDisk.partialCopy?.meta,
@@ -66,8 +67,8 @@ export class FakeSnapshotService {
     return this.#open.size;
   }
 
-  save(whole: FakeSnapshot): void {
-    this.snapshotDisk.snapshots.set(whole.meta.digest, whole);
+  save(snapshot: FakeSnapshot): void {
+    this.snapshotDisk.snapshots.set(snapshot.meta.digest, snapshot);
     this.reportSnapshots();
   }
 
@@ -79,12 +80,12 @@ export class FakeSnapshotService {
   }
 
   reportSnapshots(): void {
-    this.#answer({ kind: 'snapshots', snapshots: this.snapshotDisk.metas });
+    this.#respond({ kind: 'snapshots', snapshots: this.snapshotDisk.metas });
   }
 
-  handleRequest(order: SnapshotRequest): void {
-    this.requests.push(order);
-    switch (order.kind) {
+  handleRequest(request: SnapshotRequest): void {
+    this.requests.push(request);
+    switch (request.kind) {
       case 'membership-changed':
       case 'leadership-changed':
       case 'no-source':
@@ -92,33 +93,33 @@ export class FakeSnapshotService {
       case 'save-needed':
         return;
       case 'read':
-        return this.#read(order);
+        return this.#read(request);
       case 'release':
-        this.#open.delete(order.digest);
+        this.#open.delete(request.digest);
         return;
       case 'copy':
-        return this.#copy(order);
+        return this.#copy(request);
       case 'write':
-        return this.#write(order.bytes);
+        return this.#write(request.bytes);
       case 'commit':
         return this.#commit();
       case 'suspend-copy':
         this.#isWriting = false;
         return;
       case 'install':
-        return this.#install(order.meta);
+        return this.#install(request.meta);
     }
   }
 
   #read({ bytesMax, digest, offset, requestId }: SnapshotRequest & { kind: 'read' }): void {
-    const whole = this.#open.get(digest) ?? this.snapshotDisk.snapshots.get(digest);
-    if (whole === undefined) {
-      return this.#answer({ kind: 'read-failed', requestId, code: 'RSL_SNAPSHOT_GONE' });
+    const snapshot = this.#open.get(digest) ?? this.snapshotDisk.snapshots.get(digest);
+    if (snapshot === undefined) {
+      return this.#respond({ kind: 'read-failed', requestId, code: 'RSL_SNAPSHOT_GONE' });
     }
-    this.#open.set(digest, whole);
-    const bytes = whole.bytes.slice(offset, offset + bytesMax);
+    this.#open.set(digest, snapshot);
+    const bytes = snapshot.bytes.slice(offset, offset + bytesMax);
     if (this.corruptOnRead.has(digest)) bytes[0] = (bytes[0] as number) ^ 1;
-    this.#answer({ kind: 'read', requestId, bytes });
+    this.#respond({ kind: 'read', requestId, bytes });
   }
 
   #copy({ meta, requestId }: SnapshotRequest & { kind: 'copy' }): void {
@@ -127,7 +128,7 @@ export class FakeSnapshotService {
       snapshotDisk.partialCopy = { meta, bytes: new Uint8Array() };
     this.#isWriting = true;
     this.#requestId = requestId;
-    this.#answer({
+    this.#respond({
       kind: 'copying',
       bytes: snapshotDisk.partialCopy?.bytes.length ?? 0,
       requestId,
@@ -137,12 +138,12 @@ export class FakeSnapshotService {
   #write(bytes: Uint8Array): void {
     const { partialCopy } = this.snapshotDisk;
     if (!this.#isWriting || partialCopy === undefined) return;
-    if (bytes.length > this.snapshotDisk.bytesFree) return this.#failed('RSL_STORAGE_FULL');
-    const all = new Uint8Array(partialCopy.bytes.length + bytes.length);
-    all.set(partialCopy.bytes);
-    all.set(bytes, partialCopy.bytes.length);
-    this.snapshotDisk.partialCopy = { meta: partialCopy.meta, bytes: all };
-    this.#answer({ kind: 'written', bytes: all.length, requestId: this.#requestId });
+    if (bytes.length > this.snapshotDisk.bytesFree) return this.#failCopy('RSL_STORAGE_FULL');
+    const combined = new Uint8Array(partialCopy.bytes.length + bytes.length);
+    combined.set(partialCopy.bytes);
+    combined.set(bytes, partialCopy.bytes.length);
+    this.snapshotDisk.partialCopy = { meta: partialCopy.meta, bytes: combined };
+    this.#respond({ kind: 'written', bytes: combined.length, requestId: this.#requestId });
   }
 
   #commit(): void {
@@ -150,27 +151,27 @@ export class FakeSnapshotService {
     if (!this.#isWriting || partialCopy === undefined) return;
     this.snapshotDisk.partialCopy = undefined;
     if (digestOf(partialCopy.bytes) !== partialCopy.meta.digest)
-      return this.#failed('RSL_SNAPSHOT_CORRUPT');
+      return this.#failCopy('RSL_SNAPSHOT_CORRUPT');
     this.#isWriting = false;
     this.committed.push(partialCopy);
     this.snapshotDisk.snapshots.set(partialCopy.meta.digest, partialCopy);
     this.reportSnapshots();
-    this.#answer({ kind: 'copied', meta: partialCopy.meta, requestId: this.#requestId });
+    this.#respond({ kind: 'copied', meta: partialCopy.meta, requestId: this.#requestId });
   }
 
   #install(meta: SnapshotMeta): void {
-    const whole = this.snapshotDisk.snapshots.get(meta.digest);
-    if (whole !== undefined && !this.unloadable.delete(meta.digest)) {
+    const snapshot = this.snapshotDisk.snapshots.get(meta.digest);
+    if (snapshot !== undefined && !this.unloadable.delete(meta.digest)) {
       const { membership, slot } = meta;
-      return this.#answer({ kind: 'installed', slot, membership });
+      return this.#respond({ kind: 'installed', slot, membership });
     }
     this.snapshotDisk.snapshots.delete(meta.digest);
     this.reportSnapshots();
-    this.#answer({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
+    this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
   }
 
-  #failed(code: string): void {
+  #failCopy(code: string): void {
     this.#isWriting = false;
-    this.#answer({ kind: 'copy-failed', code, requestId: this.#requestId });
+    this.#respond({ kind: 'copy-failed', code, requestId: this.#requestId });
   }
 }

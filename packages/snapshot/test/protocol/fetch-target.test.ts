@@ -1,3 +1,4 @@
+/** Tests how `FetchTarget` chooses a snapshot and `SourceSelector` chooses a peer. */
 import { expect, test } from 'vitest';
 import { SourceSelector } from '../../src/protocol/source-selector.ts';
 import { FetchTarget } from '../../src/protocol/fetch-target.ts';
@@ -6,64 +7,64 @@ import { membershipOf } from './test-cluster.ts';
 
 const metaAt = (slot: number) => createFakeSnapshot(slot, 100, membershipOf([1, 2])).meta;
 
-function stage(dispatchedThrough = 0) {
+function setUp(dispatchedThrough = 0) {
   const sources = new SourceSelector(() => 0);
-  const wish = new FetchTarget({ giveUpMs: 1_000, dispatchedThrough: () => dispatchedThrough });
-  return { sources, wish };
+  const target = new FetchTarget({ giveUpMs: 1_000, dispatchedThrough: () => dispatchedThrough });
+  return { sources, target };
 }
 
-test('what does not cover the slot that is needed, or goes back, does not serve', () => {
-  const { wish } = stage(90);
-  expect(wish.isSatisfiedBy(metaAt(100))).toBe(false);
-  wish.goal = { neededSlot: 95, purpose: 'state' };
-  expect(wish.isSatisfiedBy(metaAt(94))).toBe(false);
-  expect(wish.isSatisfiedBy(metaAt(95))).toBe(true);
-  wish.goal = { neededSlot: 80, purpose: 'state' };
-  expect(wish.isSatisfiedBy(metaAt(90))).toBe(false);
-  wish.goal = { neededSlot: 80, purpose: 'store' };
-  expect(wish.isSatisfiedBy(metaAt(90))).toBe(true);
+test('a snapshot must cover the needed slot, and be ahead of the state to be installed', () => {
+  const { target } = setUp(90);
+  expect(target.isSatisfiedBy(metaAt(100))).toBe(false);
+  target.goal = { neededSlot: 95, purpose: 'state' };
+  expect(target.isSatisfiedBy(metaAt(94))).toBe(false);
+  expect(target.isSatisfiedBy(metaAt(95))).toBe(true);
+  target.goal = { neededSlot: 80, purpose: 'state' };
+  expect(target.isSatisfiedBy(metaAt(90))).toBe(false);
+  target.goal = { neededSlot: 80, purpose: 'store' };
+  expect(target.isSatisfiedBy(metaAt(90))).toBe(true);
 });
 
-test('the newest that serves is chosen of those that the best source has', () => {
-  const { sources, wish } = stage();
-  wish.goal = { neededSlot: 10, purpose: 'state' };
-  expect(wish.chooseOffer(sources, 0)).toBeUndefined();
+test('chooses the newest suitable snapshot of the best source', () => {
+  const { sources, target } = setUp();
+  target.goal = { neededSlot: 10, purpose: 'state' };
+  expect(target.chooseOffer(sources, 0)).toBeUndefined();
   sources.onOffer(1, [metaAt(300)], true);
   sources.onOffer(2, [metaAt(200), metaAt(100), metaAt(5)], false);
-  expect(wish.chooseOffer(sources, 0)).toEqual({ from: 2, meta: metaAt(200) });
+  expect(target.chooseOffer(sources, 0)).toEqual({ from: 2, meta: metaAt(200) });
 });
 
-test('what was begun is chosen before all others, and waited for until giveUpMs', () => {
-  const { sources, wish } = stage();
-  wish.goal = { neededSlot: 10, purpose: 'state' };
+test('prefers a partially copied snapshot, and waits up to giveUpMs for an offer of it', () => {
+  const { sources, target } = setUp();
+  target.goal = { neededSlot: 10, purpose: 'state' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
-  wish.onCopyStarted(metaAt(100), 0);
-  expect(wish.chooseOffer(sources, 0)?.meta.slot).toBe(100);
+  target.onCopyStarted(metaAt(100), 0);
+  expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(100);
   sources.removeOffer(2, metaAt(100).digest);
-  expect(wish.chooseOffer(sources, 999)).toBeUndefined();
-  expect(wish.chooseOffer(sources, 1_000)?.meta.slot).toBe(200);
+  expect(target.chooseOffer(sources, 999)).toBeUndefined();
+  expect(target.chooseOffer(sources, 1_000)?.meta.slot).toBe(200);
 });
 
-test('what is wanted anew is waited for anew', () => {
-  const { sources, wish } = stage();
-  wish.goal = { neededSlot: 10, purpose: 'state' };
+test('resetTimeout restarts the wait for a partially copied snapshot', () => {
+  const { sources, target } = setUp();
+  target.goal = { neededSlot: 10, purpose: 'state' };
   sources.onOffer(2, [metaAt(200)], false);
-  wish.onCopyStarted(metaAt(100), 0);
-  wish.resetTimeout();
-  expect(wish.chooseOffer(sources, 5_000)).toBeUndefined();
-  expect(wish.chooseOffer(sources, 5_999)).toBeUndefined();
-  expect(wish.chooseOffer(sources, 6_000)?.meta.slot).toBe(200);
+  target.onCopyStarted(metaAt(100), 0);
+  target.resetTimeout();
+  expect(target.chooseOffer(sources, 5_000)).toBeUndefined();
+  expect(target.chooseOffer(sources, 5_999)).toBeUndefined();
+  expect(target.chooseOffer(sources, 6_000)?.meta.slot).toBe(200);
 });
 
-test('what was begun and does not serve any more is waited for no longer', () => {
-  const { sources, wish } = stage(150);
-  wish.goal = { neededSlot: 151, purpose: 'state' };
+test('does not wait for a partially copied snapshot that the state has passed', () => {
+  const { sources, target } = setUp(150);
+  target.goal = { neededSlot: 151, purpose: 'state' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
-  wish.onCopyStarted(metaAt(100), 0);
-  expect(wish.chooseOffer(sources, 0)?.meta.slot).toBe(200);
+  target.onCopyStarted(metaAt(100), 0);
+  expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(200);
 });
 
-test('a leader is asked when the others have failed three times more, and not before', () => {
+test('prefers a follower to the leader until the follower has failed more than three times', () => {
   const sources = new SourceSelector(() => 0);
   sources.onOffer(1, [metaAt(100)], true);
   sources.onOffer(2, [metaAt(100)], false);
@@ -78,17 +79,17 @@ test('a leader is asked when the others have failed three times more, and not be
   expect(sources.selectSource(digest)).toBe(2);
 });
 
-test('of equal sources any may be drawn', () => {
-  const drawn = [0, 1].map((n) => {
+test('breaks ties between sources at random', () => {
+  const chosen = [0, 1].map((n) => {
     const sources = new SourceSelector(() => n);
     sources.onOffer(1, [metaAt(100)], false);
     sources.onOffer(2, [metaAt(100)], false);
     return sources.selectSource(metaAt(100).digest);
   });
-  expect(drawn).toEqual([1, 2]);
+  expect(chosen).toEqual([1, 2]);
 });
 
-test('no more sources are remembered than any group has', () => {
+test('tracks at most 256 sources', () => {
   const sources = new SourceSelector(() => 0);
   for (let id = 1; id <= 300; id += 1) sources.onOffer(id, [metaAt(id)], false);
   expect(sources.bestOffer(() => true)?.meta.slot).toBe(256);

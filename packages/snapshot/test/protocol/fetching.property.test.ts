@@ -1,3 +1,4 @@
+/** Property test of fetching a snapshot under partitions, crashes, packet loss and a full disk. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -18,28 +19,33 @@ const options = {
   readsMax: 3,
 };
 
-type Happening =
+type Action =
   | { readonly kind: 'run'; readonly ms: number }
-  | { readonly kind: 'cut' | 'heal'; readonly a: number; readonly b: number }
+  | { readonly kind: 'partition' | 'heal'; readonly a: number; readonly b: number }
   | { readonly kind: 'kill' | 'restart'; readonly a: number }
-  | { readonly kind: 'noise'; readonly lost: number; readonly doubled: number; readonly ms: number }
-  | { readonly kind: 'room'; readonly bytes: number }
+  | {
+      readonly kind: 'network';
+      readonly lossPercent: number;
+      readonly duplicatePercent: number;
+      readonly ms: number;
+    }
+  | { readonly kind: 'free-space'; readonly bytes: number }
   | { readonly kind: 'busy'; readonly ms: number }
   | { readonly kind: 'save'; readonly a: number; readonly slots: number; readonly keep: number };
 
 const id = fc.integer({ min: 1, max: 4 });
 const saver = fc.integer({ min: 1, max: 3 });
-const happening: fc.Arbitrary<Happening> = fc.oneof(
+const actionArbitrary: fc.Arbitrary<Action> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant('run'), ms: fc.nat(700) }) },
-  fc.record({ kind: fc.constantFrom('cut', 'heal'), a: saver, b: fc.constant(4) }),
+  fc.record({ kind: fc.constantFrom('partition', 'heal'), a: saver, b: fc.constant(4) }),
   fc.record({ kind: fc.constantFrom('kill', 'restart'), a: id }),
   fc.record({
-    kind: fc.constant('noise'),
-    lost: fc.nat(30),
-    doubled: fc.nat(30),
+    kind: fc.constant('network'),
+    lossPercent: fc.nat(30),
+    duplicatePercent: fc.nat(30),
     ms: fc.nat(60),
   }),
-  fc.record({ kind: fc.constant('room'), bytes: fc.nat(size) }),
+  fc.record({ kind: fc.constant('free-space'), bytes: fc.nat(size) }),
   fc.record({ kind: fc.constant('busy'), ms: fc.nat(2_000) }),
   fc.record({
     kind: fc.constant('save'),
@@ -47,169 +53,172 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
     slots: fc.integer({ min: 1, max: 300 }),
     keep: fc.integer({ min: 1, max: 2 }),
   }),
-) as fc.Arbitrary<Happening>;
+) as fc.Arbitrary<Action>;
 
-/** What has to be true at every moment, of the replica that fetches and of the others. */
-class Watch {
-  readonly #world: TestCluster;
+/** Checks invariants on every replica after each step. Replica 4 is the one that fetches. */
+class InvariantChecker {
+  readonly #cluster: TestCluster;
   readonly #windowBytes: number;
-  readonly #standing = new Map<TestNode['layer'], number>();
-  /** Since when a replica that has what is being copied has been reachable. */
-  readonly #sinceMs = new Map<number, { digest: string; ms: number }>();
-  #ordersSeen = 0;
-  #keeper: TestNode['service'];
+  /** For each layer that is installing, the number of inputs that its protocol had received. */
+  readonly #inputsAtInstall = new Map<TestNode['layer'], number>();
+  /** For each peer that has the snapshot being copied, when it became reachable. */
+  readonly #reachableSince = new Map<number, { digest: string; ms: number }>();
+  #requestsSeen = 0;
+  #service: TestNode['service'];
 
-  constructor(world: TestCluster) {
-    this.#world = world;
-    this.#windowBytes = world.options.chunkBytes * world.options.windowChunks;
-    this.#keeper = world.node(4).service;
-    world.afterStep = (node) => this.#look(node);
+  constructor(cluster: TestCluster) {
+    this.#cluster = cluster;
+    this.#windowBytes = cluster.options.chunkBytes * cluster.options.windowChunks;
+    this.#service = cluster.node(4).service;
+    cluster.afterStep = (node) => this.#checkNode(node);
   }
 
-  #look(node: TestNode): void {
+  #checkNode(node: TestNode): void {
     const { inner, service, layer, pendingRequests } = node;
-    // (c) Memory: what is asked for and not written, and what peers wait for.
+    // Memory is bounded: for chunks that are not yet written, and for reads on behalf of peers.
     expect(layer.inFlightBytes).toBeLessThanOrEqual(this.#windowBytes);
     const unwritten = pendingRequests.reduce(
-      (sum, { what }) => sum + (what.kind === 'write' ? what.bytes.length : 0),
+      (sum, { item }) => sum + (item.kind === 'write' ? item.bytes.length : 0),
       0,
     );
     expect(unwritten).toBeLessThanOrEqual(this.#windowBytes);
-    const reads = pendingRequests.filter(({ what }) => what.kind === 'read');
+    const reads = pendingRequests.filter(({ item }) => item.kind === 'read');
     expect(reads.length).toBeLessThanOrEqual(options.readsMax);
-    expect(service.openReaders).toBeLessThanOrEqual(this.#world.options.pinsMax);
-    // (d) While it installs the protocol hears nothing, and then of the install first.
-    const heard = this.#standing.get(layer);
-    if (heard !== undefined && heard < inner.inputs.length) {
-      assert.equal(inner.inputs[heard]?.kind, 'snapshot-installed');
-      this.#standing.delete(layer);
+    expect(service.openReaders).toBeLessThanOrEqual(this.#cluster.options.pinsMax);
+    // The protocol receives no input during an install, and the install is its next input.
+    const inputCount = this.#inputsAtInstall.get(layer);
+    if (inputCount !== undefined && inputCount < inner.inputs.length) {
+      assert.equal(inner.inputs[inputCount]?.kind, 'snapshot-installed');
+      this.#inputsAtInstall.delete(layer);
     }
-    if (layer.fetchState === 'installing') this.#standing.set(layer, inner.inputs.length);
+    if (layer.fetchState === 'installing') this.#inputsAtInstall.set(layer, inner.inputs.length);
   }
 
-  /** (b) Nobody starts over while a replica that has the rest has been there for long enough. */
-  turn(): void {
-    const far = this.#world.node(4);
-    const left = far.snapshotDisk.partialCopy;
-    const before = left !== undefined && left.bytes.length > 0 ? left.meta : undefined;
-    if (this.#keeper !== far.service) {
-      this.#keeper = far.service;
-      this.#ordersSeen = 0;
+  /** Also checks that a partial copy is not abandoned while a source has long been reachable. */
+  tick(): void {
+    const lagging = this.#cluster.node(4);
+    const partialCopy = lagging.snapshotDisk.partialCopy;
+    const partialMeta =
+      partialCopy !== undefined && partialCopy.bytes.length > 0 ? partialCopy.meta : undefined;
+    if (this.#service !== lagging.service) {
+      this.#service = lagging.service;
+      this.#requestsSeen = 0;
     }
-    this.#world.tick();
-    const orders = far.service.requests.slice(this.#ordersSeen);
-    this.#ordersSeen = far.service.requests.length;
-    for (const order of orders) {
-      if (order.kind !== 'copy' || before === undefined) continue;
-      if (order.meta.digest !== before.digest) this.#mayStartOver(before);
+    this.#cluster.tick();
+    const requests = lagging.service.requests.slice(this.#requestsSeen);
+    this.#requestsSeen = lagging.service.requests.length;
+    for (const request of requests) {
+      if (request.kind !== 'copy' || partialMeta === undefined) continue;
+      if (request.meta.digest !== partialMeta.digest) this.#checkCanAbandon(partialMeta);
     }
-    this.#reachable(before);
+    this.#trackSources(partialMeta);
   }
 
-  #mayStartOver(meta: SnapshotMeta): void {
-    const far = this.#world.node(4);
-    if (meta.slot <= far.inner.dispatchedThrough) return;
+  #checkCanAbandon(meta: SnapshotMeta): void {
+    const lagging = this.#cluster.node(4);
+    if (meta.slot <= lagging.inner.dispatchedThrough) return;
     const { queryIntervalMs, chunkRetryMs, stallMs } = options;
-    for (const [peer, { digest, ms }] of this.#sinceMs) {
+    for (const [peer, { digest, ms }] of this.#reachableSince) {
       if (digest !== meta.digest) continue;
-      const there = this.#world.nowMs - ms;
-      expect(there, `replica ${peer} has it`).toBeLessThan(
+      const reachableMs = this.#cluster.nowMs - ms;
+      expect(reachableMs, `replica ${peer} has the snapshot`).toBeLessThan(
         stallMs + queryIntervalMs + chunkRetryMs + 500,
       );
     }
   }
 
-  #reachable(meta: SnapshotMeta | undefined): void {
-    for (const { id: peer, snapshotDisk } of this.#world.nodes.slice(0, 3)) {
-      const has = meta !== undefined && snapshotDisk.snapshots.has(meta.digest);
-      if (!has || !this.#world.canReach(peer, 4)) this.#sinceMs.delete(peer);
-      else if (this.#sinceMs.get(peer)?.digest !== meta.digest) {
-        this.#sinceMs.set(peer, { digest: meta.digest, ms: this.#world.nowMs });
+  #trackSources(meta: SnapshotMeta | undefined): void {
+    for (const { id: peer, snapshotDisk } of this.#cluster.nodes.slice(0, 3)) {
+      const hasSnapshot = meta !== undefined && snapshotDisk.snapshots.has(meta.digest);
+      if (!hasSnapshot || !this.#cluster.canReach(peer, 4)) this.#reachableSince.delete(peer);
+      else if (this.#reachableSince.get(peer)?.digest !== meta.digest) {
+        this.#reachableSince.set(peer, { digest: meta.digest, ms: this.#cluster.nowMs });
       }
     }
   }
 }
 
-function happens(world: TestCluster, watch: Watch, one: Happening): void {
-  switch (one.kind) {
+function applyAction(cluster: TestCluster, checker: InvariantChecker, action: Action): void {
+  switch (action.kind) {
     case 'run':
-      for (const end = world.nowMs + one.ms; world.nowMs < end; ) watch.turn();
+      for (const end = cluster.nowMs + action.ms; cluster.nowMs < end; ) checker.tick();
       return;
-    case 'cut':
-      return world.partition(one.a, one.b);
+    case 'partition':
+      return cluster.partition(action.a, action.b);
     case 'heal':
-      return world.heal(one.a, one.b);
+      return cluster.heal(action.a, action.b);
     case 'kill':
-      return world.kill(one.a);
+      return cluster.kill(action.a);
     case 'restart':
-      return world.restart(one.a);
-    case 'noise':
-      world.lossPercent = one.lost;
-      world.duplicatePercent = one.doubled;
-      world.delayMsMax = one.ms;
+      return cluster.restart(action.a);
+    case 'network':
+      cluster.lossPercent = action.lossPercent;
+      cluster.duplicatePercent = action.duplicatePercent;
+      cluster.delayMsMax = action.ms;
       return;
-    case 'room':
-      world.node(4).snapshotDisk.bytesFree = one.bytes;
+    case 'free-space':
+      cluster.node(4).snapshotDisk.bytesFree = action.bytes;
       return;
     case 'busy':
-      world.node(4).requestDelayMsMax = one.ms;
+      cluster.node(4).requestDelayMsMax = action.ms;
       return;
     case 'save':
-      return saves(world, one.a, one.slots, one.keep);
+      return decideAndSave(cluster, action.a, action.slots, action.keep);
   }
 }
 
-/** The group goes on, one of its members saves, and keeps the newest ones only. */
-function saves(world: TestCluster, saver: number, slots: number, keep: number): void {
-  const node = world.node(saver);
-  const through = Math.max(...[1, 2, 3].map((n) => world.node(n).inner.dispatchedThrough)) + slots;
-  const up = [1, 2, 3].filter((n) => world.node(n).isUp);
+/** The group decides more slots, then one member saves and retains its newest `keep` snapshots. */
+function decideAndSave(cluster: TestCluster, saver: number, slots: number, keep: number): void {
+  const node = cluster.node(saver);
+  const through =
+    Math.max(...[1, 2, 3].map((n) => cluster.node(n).inner.dispatchedThrough)) + slots;
+  const up = [1, 2, 3].filter((n) => cluster.node(n).isUp);
   if (!node.isUp) return;
-  world.decide(up, through);
-  node.service.save(createFakeSnapshot(through, size, world.membership));
+  cluster.decide(up, through);
+  node.service.save(createFakeSnapshot(through, size, cluster.membership));
   const oldest = node.snapshotDisk.metas[keep - 1];
   if (oldest !== undefined) node.service.discard(oldest.slot);
 }
 
-function begun(seed: number): TestCluster {
-  const world = new TestCluster({ replicas: 4, seed, options: { ...options, retainSlots: 50 } });
-  world.node(1).inner.role = 'phase2';
-  world.decide([1, 2, 3], 1_000);
-  for (const n of [1, 2, 3]) world.node(n).inner.firstSlot = 1_001;
+function createCluster(seed: number): TestCluster {
+  const cluster = new TestCluster({ replicas: 4, seed, options: { ...options, retainSlots: 50 } });
+  cluster.node(1).inner.role = 'phase2';
+  cluster.decide([1, 2, 3], 1_000);
+  for (const n of [1, 2, 3]) cluster.node(n).inner.firstSlot = 1_001;
   for (const n of [1, 2])
-    world.node(n).service.save(createFakeSnapshot(1_000, size, world.membership));
-  return world;
+    cluster.node(n).service.save(createFakeSnapshot(1_000, size, cluster.membership));
+  return cluster;
 }
 
 test(
-  'whatever happens, in whatever order: whole snapshots, no byte twice without need, in bounds',
+  'under any faults, a fetch completes intact, in bounded memory, without needless restarts',
   () => {
-    const many = fc.array(happening, { maxLength: 40 });
-    const property = fc.property(fc.nat(), many, (seed, happenings) => {
-      const world = begun(seed);
-      const watch = new Watch(world);
-      for (const one of happenings) happens(world, watch, one);
+    const actionLists = fc.array(actionArbitrary, { maxLength: 40 });
+    const property = fc.property(fc.nat(), actionLists, (seed, actions) => {
+      const cluster = createCluster(seed);
+      const checker = new InvariantChecker(cluster);
+      for (const action of actions) applyAction(cluster, checker, action);
 
-      // In the end all is well again, and it catches up.
+      // Once all faults are healed, the replica must catch up.
       for (const n of [1, 2, 3, 4]) {
-        world.heal(n, 4);
-        if (!world.node(n).isUp) world.restart(n);
+        cluster.heal(n, 4);
+        if (!cluster.node(n).isUp) cluster.restart(n);
       }
-      Object.assign(world, { lossPercent: 0, duplicatePercent: 0, delayMsMax: 5 });
-      const far = world.node(4);
-      far.snapshotDisk.bytesFree = Infinity;
-      far.requestDelayMsMax = 3;
-      const target = Math.max(...[1, 2, 3].map((n) => world.node(n).inner.dispatchedThrough));
-      for (let turns = 0; far.inner.dispatchedThrough < target && turns < 6_000; turns += 1)
-        watch.turn();
-      expect(far.inner.dispatchedThrough).toBeGreaterThanOrEqual(target);
+      Object.assign(cluster, { lossPercent: 0, duplicatePercent: 0, delayMsMax: 5 });
+      const lagging = cluster.node(4);
+      lagging.snapshotDisk.bytesFree = Infinity;
+      lagging.requestDelayMsMax = 3;
+      const target = Math.max(...[1, 2, 3].map((n) => cluster.node(n).inner.dispatchedThrough));
+      for (let ticks = 0; lagging.inner.dispatchedThrough < target && ticks < 6_000; ticks += 1)
+        checker.tick();
+      expect(lagging.inner.dispatchedThrough).toBeGreaterThanOrEqual(target);
 
-      // (a) What was committed has the bytes of its digest, and none was refused.
-      for (const { bytes, meta } of far.service.committed) {
-        assert.deepEqual(bytes, createFakeSnapshot(meta.slot, size, world.membership).bytes);
+      // Every commit succeeded, and every committed copy has the right content.
+      for (const { bytes, meta } of lagging.service.committed) {
+        assert.deepEqual(bytes, createFakeSnapshot(meta.slot, size, cluster.membership).bytes);
       }
-      const commits = far.service.requests.filter(({ kind }) => kind === 'commit');
-      assert.equal(far.service.committed.length, commits.length);
+      const commits = lagging.service.requests.filter(({ kind }) => kind === 'commit');
+      assert.equal(lagging.service.committed.length, commits.length);
     });
     fc.assert(property, propertyRuns(20261, 60));
   },

@@ -1,7 +1,8 @@
+/** Creates a `LayerContext` for protocol tests. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
 import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
 
-/** Of a replica whose choices are these, the first unless given. */
+/** By default, every random choice picks the first candidate. */
 export const createLayerContext = (
   self: ReplicaId,
   randomInt: LayerContext['randomInt'] = () => 0,

@@ -1,7 +1,11 @@
-const times = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
+/** Run counts and timeouts for property tests, multiplied by RSL_PROPERTY_RUNS if it is set. */
 
-/** A property's runs: the same ones every time, and RSL_PROPERTY_RUNS times as many if asked. */
-export const propertyRuns = (seed: number, count: number) => ({ seed, numRuns: count * times });
+const multiplier = Math.max(1, Number(process.env['RSL_PROPERTY_RUNS'] ?? 1));
 
-/** For a test that runs a property: more runs may take longer. */
-export const propertyTimeoutMs = 120_000 * times;
+/** The seed is fixed, so that every run tests the same cases. */
+export const propertyRuns = (seed: number, count: number) => ({
+  seed,
+  numRuns: count * multiplier,
+});
+
+export const propertyTimeoutMs = 120_000 * multiplier;

@@ -1,3 +1,4 @@
+/** Tests the defaults, validation and documentation of the snapshot protocol options. */
 import { readFileSync } from 'node:fs';
 import { defaultLimits, InvalidOptionError } from '@rsl/core';
 import { expect, test } from 'vitest';
@@ -8,7 +9,7 @@ import {
   clampToLimits,
 } from '../../src/protocol/protocol-options.ts';
 
-test('what is not given is as documented', () => {
+test('omitted options take their defaults', () => {
   expect(resolveProtocolOptions()).toEqual(defaultProtocolOptions);
   expect(resolveProtocolOptions({ queryIntervalMs: 5 })).toEqual({
     ...defaultProtocolOptions,
@@ -17,31 +18,31 @@ test('what is not given is as documented', () => {
 });
 
 test.each([
-  ['of a name that is none', { retainSlot: 1 }, 'retainSlot'],
-  ['out of its range', { chunkBytes: 511 }, 'chunkBytes'],
-  ['out of its range', { windowChunks: 1_025 }, 'windowChunks'],
-  ['that is no integer', { queryIntervalMs: 1.5 }, 'queryIntervalMs'],
-  ['that is no number', { pinMs: '5' }, 'pinMs'],
-  ['that contradicts another', { stallMs: 500 }, 'stallMs'],
-  ['that contradicts another', { giveUpMs: 9_999 }, 'giveUpMs'],
-  ['that contradicts another', { pinMs: 59_999 }, 'pinMs'],
-])('an option %s is refused by name', (_, given, name) => {
-  const complete = (): SnapshotProtocolOptions =>
-    resolveProtocolOptions(given as Partial<SnapshotProtocolOptions>);
-  expect(complete).toThrow(InvalidOptionError);
-  expect(complete).toThrow(name);
+  ['with an unknown name', { retainSlot: 1 }, 'retainSlot'],
+  ['below its range', { chunkBytes: 511 }, 'chunkBytes'],
+  ['above its range', { windowChunks: 1_025 }, 'windowChunks'],
+  ['that is not an integer', { queryIntervalMs: 1.5 }, 'queryIntervalMs'],
+  ['that is not a number', { pinMs: '5' }, 'pinMs'],
+  ['that conflicts with chunkRetryMs', { stallMs: 500 }, 'stallMs'],
+  ['that conflicts with stallMs', { giveUpMs: 9_999 }, 'giveUpMs'],
+  ['that conflicts with giveUpMs', { pinMs: 59_999 }, 'pinMs'],
+])('rejects an option %s, and names it in the error', (_, options, name) => {
+  const resolve = (): SnapshotProtocolOptions =>
+    resolveProtocolOptions(options as Partial<SnapshotProtocolOptions>);
+  expect(resolve).toThrow(InvalidOptionError);
+  expect(resolve).toThrow(name);
 });
 
-test('no more is asked for than fits into a frame, and into the queue of a peer', () => {
-  const within = (frameKiB: number, queueKiB: number): number[] => {
+test('clamps the chunk size to the frame limit, and the window to the send queue limit', () => {
+  const clamp = (frameKiB: number, queueKiB: number): number[] => {
     const limits = { frameBytesMax: frameKiB * 1024, sendQueueBytesMax: queueKiB * 1024 };
     const { chunkBytes, windowChunks } = clampToLimits(defaultProtocolOptions, limits);
     return [chunkBytes / 1024, windowChunks];
   };
   expect(clampToLimits(defaultProtocolOptions, defaultLimits)).toEqual(defaultProtocolOptions);
-  expect(within(128, 16_384)).toEqual([64, 12]);
-  expect(within(8_192, 8_192)).toEqual([1_024, 6]);
-  expect(within(128, 128)).toEqual([64, 1]);
+  expect(clamp(128, 16_384)).toEqual([64, 12]);
+  expect(clamp(8_192, 8_192)).toEqual([1_024, 6]);
+  expect(clamp(128, 128)).toEqual([64, 1]);
 });
 
 test('every option is in docs/reference/limits.md with its default', () => {

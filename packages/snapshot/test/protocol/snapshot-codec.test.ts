@@ -1,3 +1,4 @@
+/** Tests that the snapshot codec round-trips messages and rejects invalid frames. */
 import { FrameError } from '@rsl/core';
 import { FrameWriter, readFrame } from '@rsl/core/testing';
 import type { Membership, SnapshotMeta } from '@rsl/core/protocol';
@@ -27,7 +28,7 @@ const meta: fc.Arbitrary<SnapshotMeta> = fc.record({
   bytes: fc.nat(),
   digest,
 });
-const word: fc.Arbitrary<SnapshotMessage> = fc.oneof(
+const messageArbitrary: fc.Arbitrary<SnapshotMessage> = fc.oneof(
   fc.record({
     kind: fc.constant('query' as const),
     neededSlot: slot,
@@ -59,15 +60,15 @@ const word: fc.Arbitrary<SnapshotMessage> = fc.oneof(
   }),
 );
 
-function frameOf(said: SnapshotMessage): Uint8Array {
+function frameOf(message: SnapshotMessage): Uint8Array {
   const out = new FrameWriter();
-  out.begin(snapshotChannel, snapshotCodec.kindOf(said), envelope);
-  snapshotCodec.write(said, out);
+  out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
+  snapshotCodec.write(message, out);
   return new Uint8Array(Buffer.concat(out.end()));
 }
 
-/** A frame of that kind whose head is written by hand. */
-function handmade(kind: number, write: (out: FrameWriter) => void): Uint8Array {
+/** Builds a frame of the given kind whose fields are written by the caller. */
+function buildFrame(kind: number, write: (out: FrameWriter) => void): Uint8Array {
   const out = new FrameWriter();
   out.begin(snapshotChannel, kind, envelope);
   write(out);
@@ -76,32 +77,32 @@ function handmade(kind: number, write: (out: FrameWriter) => void): Uint8Array {
 
 const read = (bytes: Uint8Array): unknown => snapshotCodec.read(readFrame(bytes));
 
-test('every word is read as it was written', () => {
+test('every message survives a round trip', () => {
   fc.assert(
-    fc.property(word, (said) => {
-      expect(roundTrip(said)).toEqual(said);
+    fc.property(messageArbitrary, (message) => {
+      expect(roundTrip(message)).toEqual(message);
     }),
     propertyRuns(20263, 500),
   );
 });
 
-test('whatever bit flips, it is a frame error', () => {
-  const property = fc.property(word, fc.nat(), (said, at) => {
-    const bytes = frameOf(said);
-    const bit = at % (bytes.length * 8);
+test('flipping any bit causes a frame error', () => {
+  const property = fc.property(messageArbitrary, fc.nat(), (message, position) => {
+    const bytes = frameOf(message);
+    const bit = position % (bytes.length * 8);
     bytes[bit >> 3] = (bytes[bit >> 3] as number) ^ (1 << (bit & 7));
     expect(() => read(bytes)).toThrow(FrameError);
   });
   fc.assert(property, propertyRuns(20264, 500));
 });
 
-test('whatever bytes a whole frame carries, it is a frame error or a word', () => {
+test('arbitrary fields in an intact frame decode to a message or cause a frame error', () => {
   const fields = fc.uint8Array({ maxLength: 200 });
   const property = fc.property(fc.integer({ min: 1, max: 7 }), fields, (kind, bytes) => {
-    const frame = handmade(kind, (out) => out.fields.raw(bytes));
+    const frame = buildFrame(kind, (out) => out.fields.raw(bytes));
     try {
-      const said = read(frame) as SnapshotMessage;
-      expect(messageCodes[said.kind]).toBe(kind);
+      const message = read(frame) as SnapshotMessage;
+      expect(messageCodes[message.kind]).toBe(kind);
     } catch (error) {
       expect(error).toBeInstanceOf(FrameError);
     }
@@ -109,11 +110,11 @@ test('whatever bytes a whole frame carries, it is a frame error or a word', () =
   fc.assert(property, propertyRuns(20265, 2_000));
 });
 
-test('a kind that is not known is nobody’s word', () => {
-  expect(read(handmade(8, () => {}))).toBeUndefined();
+test('an unknown message kind decodes to undefined', () => {
+  expect(read(buildFrame(8, () => {}))).toBeUndefined();
 });
 
-const some: SnapshotMeta = {
+const sampleMeta: SnapshotMeta = {
   slot: 10,
   membership: membershipOf([1, 2]),
   layout: 1,
@@ -122,50 +123,57 @@ const some: SnapshotMeta = {
 };
 
 test.each<[string, SnapshotMessage]>([
-  ['a chunk of nothing', chunkOf(0)],
+  ['an empty chunk', chunkOf(0)],
   ['a chunk of more than 1 MiB', chunkOf(1024 * 1024 + 1)],
-  ['a membership that begins after the slot', have({ membership: beginsAt(12) })],
-  ['a layout of 0', have({ layout: 0 })],
-  ['a membership that is none', have({ membership: {} as Membership })],
-])('%s is refused', (_, said) => {
-  expect(() => read(frameOf(said))).toThrow(FrameError);
+  [
+    'a membership that starts too late for its snapshot',
+    offerWith({ membership: membershipFrom(12) }),
+  ],
+  ['a layout of 0', offerWith({ layout: 0 })],
+  ['an invalid membership', offerWith({ membership: {} as Membership })],
+])('rejects %s', (_, message) => {
+  expect(() => read(frameOf(message))).toThrow(FrameError);
 });
 
 function chunkOf(length: number): SnapshotMessage {
-  return { kind: 'chunk', digest: some.digest, offset: 0, bytes: new Uint8Array(length) };
+  return { kind: 'chunk', digest: sampleMeta.digest, offset: 0, bytes: new Uint8Array(length) };
 }
-function have(changed: Partial<SnapshotMeta>): SnapshotMessage {
-  return { kind: 'offer', isLeader: false, snapshots: [{ ...some, ...changed }] };
+function offerWith(overrides: Partial<SnapshotMeta>): SnapshotMessage {
+  return { kind: 'offer', isLeader: false, snapshots: [{ ...sampleMeta, ...overrides }] };
 }
-function beginsAt(firstSlot: number): Membership {
-  return { ...some.membership, firstSlot };
+function membershipFrom(firstSlot: number): Membership {
+  return { ...sampleMeta.membership, firstSlot };
 }
 
-test('more snapshots than can be listed are refused before any is read', () => {
-  const frame = handmade(messageCodes.offer, (out) => {
+test('rejects an offer with too many snapshots before reading any of them', () => {
+  const frame = buildFrame(messageCodes.offer, (out) => {
     out.fields.u8(0);
     out.fields.u8(offeredSnapshotsMax + 1);
   });
   expect(() => read(frame)).toThrow(/at most 16/);
 });
 
-test('the newest are listed, without one whose membership is larger than any can be', () => {
+test('an offer lists only the newest snapshots, and omits any with an oversized membership', () => {
   const address = 'x'.repeat(300_000);
   const member = { id: 1, store: 'a', role: 'voter', addresses: { m: address } } as const;
-  const large = { ...some, membership: { ...some.membership, members: [member] } };
-  const said = { kind: 'offer', isLeader: true, snapshots: [large, some] } as const;
-  expect(roundTrip(said)).toEqual({ ...said, snapshots: [some] });
+  const large = { ...sampleMeta, membership: { ...sampleMeta.membership, members: [member] } };
+  const message = { kind: 'offer', isLeader: true, snapshots: [large, sampleMeta] } as const;
+  expect(roundTrip(message)).toEqual({ ...message, snapshots: [sampleMeta] });
 
-  const many = Array.from({ length: 20 }, (_, i) => ({ ...some, slot: 100 - i }));
-  const listed = roundTrip({ ...said, snapshots: many }) as SnapshotMessage & { kind: 'offer' };
+  const many = Array.from({ length: 20 }, (_, i) => ({ ...sampleMeta, slot: 100 - i }));
+  const listed = roundTrip({ ...message, snapshots: many }) as SnapshotMessage & { kind: 'offer' };
   expect(listed.snapshots).toEqual(many.slice(0, offeredSnapshotsMax));
 });
 
-test('votes never wait behind chunks', () => {
-  const words: SnapshotMessage[] = [
+test('only chunks use the bulk lane, so that they never delay votes', () => {
+  const messages: SnapshotMessage[] = [
     chunkOf(1),
-    have({}),
+    offerWith({}),
     { kind: 'query', neededSlot: 1, purpose: 'state' },
   ];
-  expect(words.map((said) => snapshotCodec.laneOf(said))).toEqual(['bulk', 'votes', 'votes']);
+  expect(messages.map((message) => snapshotCodec.laneOf(message))).toEqual([
+    'bulk',
+    'votes',
+    'votes',
+  ]);
 });

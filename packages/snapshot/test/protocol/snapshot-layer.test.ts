@@ -1,3 +1,4 @@
+/** Tests how `SnapshotLayer` routes inputs, pauses during an install, and truncates the log. */
 import type { Effect, Input, Protocol, ReplicaView } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { createSnapshotEngineLayer } from '../../src/protocol/engine-layer.ts';
@@ -22,8 +23,8 @@ const membership = membershipOf([1, 2, 3]);
 const value = { bytes: Uint8Array.of(1), checksum: 0 };
 const { meta } = createFakeSnapshot(100, 1_000, membership);
 
-/** Effects that the next step of the protocol below gives. */
-class Inner extends FakeProtocol {
+/** Also emits the effects in `next` on its next step. */
+class ScriptedProtocol extends FakeProtocol {
   next: Effect[] = [];
 
   override step(input: Input, nowMs: number): readonly Effect[] {
@@ -33,19 +34,19 @@ class Inner extends FakeProtocol {
   }
 }
 
-class Stage {
-  readonly inner: Inner;
+class Fixture {
+  readonly inner: ScriptedProtocol;
   readonly layer: SnapshotLayer;
   nowMs = 0;
   effects: Effect[] = [];
 
-  constructor(options: Partial<SnapshotProtocolOptions> = {}, released = 10) {
-    this.inner = new Inner(membership, released, () => ({
+  constructor(options: Partial<SnapshotProtocolOptions> = {}, dispatchedThrough = 10) {
+    this.inner = new ScriptedProtocol(membership, dispatchedThrough, () => ({
       decidedThrough: 0,
       through: () => undefined,
     }));
-    const about = createLayerContext(3);
-    this.layer = new SnapshotLayer(this.inner, about, resolveProtocolOptions(options));
+    const context = createLayerContext(3);
+    this.layer = new SnapshotLayer(this.inner, context, resolveProtocolOptions(options));
   }
 
   step(input: Input): readonly Effect[] {
@@ -54,41 +55,41 @@ class Stage {
     return effects;
   }
 
-  answers(response: SnapshotResponse): readonly Effect[] {
+  respond(response: SnapshotResponse): readonly Effect[] {
     return this.step({ kind: 'layer-response', channel: snapshotChannel, response });
   }
 
-  hears(from: number, message: SnapshotMessage): readonly Effect[] {
+  receive(from: number, message: SnapshotMessage): readonly Effect[] {
     return this.step({ kind: 'layer-message', channel: snapshotChannel, from, message });
   }
 
-  /** The protocol says that nobody keeps the slot any more. */
-  isBehind(neededSlot: number): readonly Effect[] {
+  /** Makes the inner protocol report that no peer retains this slot. */
+  reportBehind(neededSlot: number): readonly Effect[] {
     this.inner.next = [{ kind: 'behind', neededSlot, peer: 1 }];
     return this.step({ kind: 'woken' });
   }
 
-  /** A snapshot that is here takes the place of the state. */
-  installs(): readonly Effect[] {
-    this.answers({ kind: 'snapshots', snapshots: [meta] });
-    return this.isBehind(11);
+  /** Starts installing a snapshot that is already in the local store. */
+  startInstall(): readonly Effect[] {
+    this.respond({ kind: 'snapshots', snapshots: [meta] });
+    return this.reportBehind(11);
   }
 
-  get orders(): SnapshotRequest[] {
+  get requests(): SnapshotRequest[] {
     return this.effects.flatMap((effect) =>
       effect.kind === 'layer-request' ? [effect.request as SnapshotRequest] : [],
     );
   }
 
-  heard(from: number): Input[] {
-    return this.inner.inputs.slice(from);
+  inputsSince(start: number): Input[] {
+    return this.inner.inputs.slice(start);
   }
 }
 
 const installed: SnapshotResponse = { kind: 'installed', slot: 100, membership };
 
-test('everything passes through, both ways, as it is', () => {
-  const s = new Stage();
+test('passes unrelated inputs and effects through unchanged', () => {
+  const fixture = new Fixture();
   const inputs: Input[] = [
     { kind: 'propose', value },
     { kind: 'read', read: 1 },
@@ -99,58 +100,63 @@ test('everything passes through, both ways, as it is', () => {
   ];
   for (const input of inputs) {
     const effects: Effect[] = [{ kind: 'read-ready', read: 7 }];
-    s.inner.next = effects;
-    expect(s.step(input)).toEqual(effects);
+    fixture.inner.next = effects;
+    expect(fixture.step(input)).toEqual(effects);
   }
-  expect(s.inner.inputs).toEqual(inputs);
+  expect(fixture.inner.inputs).toEqual(inputs);
 });
 
-test('its own words and answers are not the protocol’s', () => {
-  const s = new Stage();
-  s.hears(1, { kind: 'query', neededSlot: 1, purpose: 'state' });
-  s.answers({ kind: 'snapshots', snapshots: [] });
-  expect(s.inner.inputs).toEqual([]);
+test('does not pass snapshot messages or responses to the protocol', () => {
+  const fixture = new Fixture();
+  fixture.receive(1, { kind: 'query', neededSlot: 1, purpose: 'state' });
+  fixture.respond({ kind: 'snapshots', snapshots: [] });
+  expect(fixture.inner.inputs).toEqual([]);
 });
 
-test('a replica does not ask itself', () => {
-  const s = new Stage();
-  s.step({ kind: 'connection', peer: 9, up: true });
-  const asked = s.isBehind(11).flatMap((effect) => (effect.kind === 'layer-send' ? effect.to : []));
-  expect(asked.toSorted((a, b) => a - b)).toEqual([1, 2, 9]);
-  expect(s.hears(3, { kind: 'query', neededSlot: 1, purpose: 'state' })).toEqual([]);
+test('queries members and connected peers, but never itself', () => {
+  const fixture = new Fixture();
+  fixture.step({ kind: 'connection', peer: 9, up: true });
+  const queried = fixture
+    .reportBehind(11)
+    .flatMap((effect) => (effect.kind === 'layer-send' ? effect.to : []));
+  expect(queried.toSorted((a, b) => a - b)).toEqual([1, 2, 9]);
+  expect(fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'state' })).toEqual([]);
 });
 
-test('a snapshot that is here already is installed, and nobody is asked', () => {
-  const s = new Stage();
-  expect(s.installs()).toEqual([
+test('installs a suitable local snapshot without querying peers', () => {
+  const fixture = new Fixture();
+  expect(fixture.startInstall()).toEqual([
     { kind: 'layer-request', channel: snapshotChannel, request: { kind: 'install', meta } },
   ]);
 });
 
-test('while a snapshot is installed the protocol hears nothing, and proposals are rejected', () => {
-  const s = new Stage();
-  s.inner.role = 'phase2';
-  s.installs();
-  const before = s.inner.inputs.length;
-  expect(s.layer.view.freeSlots).toBe(0);
-  expect(s.layer.isIdle).toBe(false);
+test('pauses the protocol and rejects proposals during an install', () => {
+  const fixture = new Fixture();
+  fixture.inner.role = 'phase2';
+  fixture.startInstall();
+  const before = fixture.inner.inputs.length;
+  expect(fixture.layer.view.freeSlots).toBe(0);
+  expect(fixture.layer.isIdle).toBe(false);
 
-  const message = { kind: 'pre-vote-granted', ballot: s.inner.view.ballot } as const;
-  expect(s.step({ kind: 'message', from: 1, message })).toEqual([]);
-  expect(s.step({ kind: 'tick' })).toEqual([]);
-  expect(s.step({ kind: 'read', read: 1 })).toEqual([]);
-  expect(s.step({ kind: 'propose', value })).toEqual([{ kind: 'reject', value, leader: 1 }]);
-  expect(s.heard(before)).toEqual([]);
-  // Nor later: what was asked in a message is asked again.
-  s.answers(installed);
-  expect(s.heard(before).map(({ kind }) => kind)).toEqual(['snapshot-installed', 'read']);
+  const message = { kind: 'pre-vote-granted', ballot: fixture.inner.view.ballot } as const;
+  expect(fixture.step({ kind: 'message', from: 1, message })).toEqual([]);
+  expect(fixture.step({ kind: 'tick' })).toEqual([]);
+  expect(fixture.step({ kind: 'read', read: 1 })).toEqual([]);
+  expect(fixture.step({ kind: 'propose', value })).toEqual([{ kind: 'reject', value, leader: 1 }]);
+  expect(fixture.inputsSince(before)).toEqual([]);
+  // The message is dropped rather than buffered, because its sender will retry.
+  fixture.respond(installed);
+  expect(fixture.inputsSince(before).map(({ kind }) => kind)).toEqual([
+    'snapshot-installed',
+    'read',
+  ]);
 });
 
-test('then it hears of the snapshot first, once, and of what was kept, in order', () => {
-  const s = new Stage();
-  s.installs();
-  const before = s.inner.inputs.length;
-  const kept: Input[] = [
+test('reports an install to the protocol once, followed by the buffered inputs in order', () => {
+  const fixture = new Fixture();
+  fixture.startInstall();
+  const before = fixture.inner.inputs.length;
+  const buffered: Input[] = [
     { kind: 'read', read: 1 },
     { kind: 'executed', through: 10 },
     { kind: 'storage', isDiskFull: true },
@@ -158,184 +164,190 @@ test('then it hears of the snapshot first, once, and of what was kept, in order'
     { kind: 'connection', peer: 1, up: false },
     { kind: 'turn-end' },
   ];
-  for (const input of kept) s.step(input);
-  s.answers(installed);
+  for (const input of buffered) fixture.step(input);
+  fixture.respond(installed);
 
   const install = { kind: 'snapshot-installed', slot: 100, membership };
-  expect(s.heard(before)).toEqual([install, ...kept]);
-  expect(s.layer.fetchState).toBe('idle');
-  s.answers(installed);
-  expect(s.heard(before)).toHaveLength(1 + kept.length);
+  expect(fixture.inputsSince(before)).toEqual([install, ...buffered]);
+  expect(fixture.layer.fetchState).toBe('idle');
+  fixture.respond(installed);
+  expect(fixture.inputsSince(before)).toHaveLength(1 + buffered.length);
 });
 
-test('an install that fails is as if it had not been tried: what was kept is heard', () => {
-  const s = new Stage();
-  s.installs();
-  const before = s.inner.inputs.length;
-  s.step({ kind: 'read', read: 1 });
-  s.answers({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
+test('delivers the buffered inputs and looks for another snapshot if an install fails', () => {
+  const fixture = new Fixture();
+  fixture.startInstall();
+  const before = fixture.inner.inputs.length;
+  fixture.step({ kind: 'read', read: 1 });
+  fixture.respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
 
-  expect(s.heard(before)).toEqual([{ kind: 'read', read: 1 }]);
-  expect(s.layer.fetchState).toBe('discovering');
+  expect(fixture.inputsSince(before)).toEqual([{ kind: 'read', read: 1 }]);
+  expect(fixture.layer.fetchState).toBe('discovering');
 });
 
-test('what could not be installed is not tried again as it is, even if it is still listed', () => {
-  const s = new Stage();
-  s.installs();
-  s.answers({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
-  // The log came back for a moment.
-  s.inner.dispatchedThrough = 11;
-  s.step({ kind: 'tick' });
-  expect(s.layer.fetchState).toBe('idle');
-  s.isBehind(12);
-  expect(s.layer.fetchState).toBe('discovering');
-  expect(s.orders.filter(({ kind }) => kind === 'install')).toHaveLength(1);
+test('does not retry a local snapshot that failed to install, even if it is still listed', () => {
+  const fixture = new Fixture();
+  fixture.startInstall();
+  fixture.respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
+  // The needed slot is learned from a peer's log after all.
+  fixture.inner.dispatchedThrough = 11;
+  fixture.step({ kind: 'tick' });
+  expect(fixture.layer.fetchState).toBe('idle');
+  fixture.reportBehind(12);
+  expect(fixture.layer.fetchState).toBe('discovering');
+  expect(fixture.requests.filter(({ kind }) => kind === 'install')).toHaveLength(1);
 });
 
-test('what the store says of a copy that was left is not taken for the next one', () => {
-  const s = new Stage({ offerWaitMs: 1 });
-  const copies = (): number =>
-    s.orders.flatMap((order) => (order.kind === 'copy' ? [order.requestId] : [])).at(-1) ?? 0;
-  const begins = (need: number): number => {
-    s.isBehind(need);
-    s.hears(1, { kind: 'offer', snapshots: [meta], isLeader: false });
-    s.nowMs += 10;
-    s.step({ kind: 'tick' });
-    expect(s.layer.fetchState).toBe('copying');
-    return copies();
+test('ignores late store responses for an abandoned copy', () => {
+  const fixture = new Fixture({ offerWaitMs: 1 });
+  const lastCopyId = (): number =>
+    fixture.requests
+      .flatMap((request) => (request.kind === 'copy' ? [request.requestId] : []))
+      .at(-1) ?? 0;
+  const startCopy = (neededSlot: number): number => {
+    fixture.reportBehind(neededSlot);
+    fixture.receive(1, { kind: 'offer', snapshots: [meta], isLeader: false });
+    fixture.nowMs += 10;
+    fixture.step({ kind: 'tick' });
+    expect(fixture.layer.fetchState).toBe('copying');
+    return lastCopyId();
   };
-  const first = begins(11);
-  s.inner.dispatchedThrough = 11;
-  s.step({ kind: 'tick' });
-  const second = begins(12);
+  const first = startCopy(11);
+  fixture.inner.dispatchedThrough = 11;
+  fixture.step({ kind: 'tick' });
+  const second = startCopy(12);
   expect(second).not.toBe(first);
 
-  expect(s.answers({ kind: 'copying', bytes: 400, requestId: first })).toEqual([]);
-  expect(s.answers({ kind: 'written', bytes: 500, requestId: first })).toEqual([]);
-  expect(s.answers({ kind: 'copy-failed', code: 'RSL_STORAGE_FULL', requestId: first })).toEqual(
-    [],
-  );
+  expect(fixture.respond({ kind: 'copying', bytes: 400, requestId: first })).toEqual([]);
+  expect(fixture.respond({ kind: 'written', bytes: 500, requestId: first })).toEqual([]);
+  expect(
+    fixture.respond({ kind: 'copy-failed', code: 'RSL_STORAGE_FULL', requestId: first }),
+  ).toEqual([]);
   const get = { kind: 'get', offset: 500 };
-  expect(s.answers({ kind: 'copying', bytes: 500, requestId: second })).toMatchObject([
+  expect(fixture.respond({ kind: 'copying', bytes: 500, requestId: second })).toMatchObject([
     { to: 1, message: get },
   ]);
 });
 
-test('what a step released before is handed to the state machine before it is replaced', () => {
-  const s = new Stage();
-  s.answers({ kind: 'snapshots', snapshots: [meta] });
+test('emits the slots that a step dispatched before requesting an install', () => {
+  const fixture = new Fixture();
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
   const execute: Effect = { kind: 'execute', slot: 11, value, membership };
-  s.inner.next = [execute, { kind: 'behind', neededSlot: 12, peer: 1 }];
-  const kinds = s.step({ kind: 'woken' }).map(({ kind }) => kind);
+  fixture.inner.next = [execute, { kind: 'behind', neededSlot: 12, peer: 1 }];
+  const kinds = fixture.step({ kind: 'woken' }).map(({ kind }) => kind);
   expect(kinds).toEqual(['layer-request', 'execute', 'layer-request']);
-  expect(s.orders.map(({ kind }) => kind)).toEqual(['membership-changed', 'install']);
+  expect(fixture.requests.map(({ kind }) => kind)).toEqual(['membership-changed', 'install']);
 });
 
-test('the log is cut at the start, when a snapshot is saved, and after an install', () => {
-  const s = new Stage({ retainSlots: 10 }, 500);
-  s.inner.firstSlot = 1;
-  s.answers({ kind: 'snapshots', snapshots: [meta] });
-  expect(s.effects).toEqual([{ kind: 'truncate-log', before: 91 }]);
+test('truncates the log when the store reports its snapshots', () => {
+  const fixture = new Fixture({ retainSlots: 10 }, 500);
+  fixture.inner.firstSlot = 1;
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  expect(fixture.effects).toEqual([{ kind: 'truncate-log', before: 91 }]);
   const newer = createFakeSnapshot(400, 10, membership).meta;
-  const more = { retainSlots: 10, spareSnapshots: 0 };
-  const t = new Stage(more, 500);
-  t.inner.firstSlot = 1;
-  t.answers({ kind: 'snapshots', snapshots: [newer, meta] });
-  expect(t.effects).toEqual([{ kind: 'truncate-log', before: 391 }]);
+  const noSpares = { retainSlots: 10, spareSnapshots: 0 };
+  const other = new Fixture(noSpares, 500);
+  other.inner.firstSlot = 1;
+  other.respond({ kind: 'snapshots', snapshots: [newer, meta] });
+  expect(other.effects).toEqual([{ kind: 'truncate-log', before: 391 }]);
 });
 
-test('the log stays while a peer copies, and is cut when that is over', () => {
-  const s = new Stage({ retainSlots: 0, spareSnapshots: 0, pinMs: 60_000 }, 500);
-  s.inner.firstSlot = 1;
-  s.answers({ kind: 'snapshots', snapshots: [meta] });
-  s.hears(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
-  s.answers({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
-  expect(s.inner.firstSlot).toBe(101);
-  s.nowMs = 61_000;
-  s.step({ kind: 'tick' });
-  expect(s.inner.firstSlot).toBe(401);
+test('retains the log after a snapshot that a peer is copying until the pin expires', () => {
+  const fixture = new Fixture({ retainSlots: 0, spareSnapshots: 0, pinMs: 60_000 }, 500);
+  fixture.inner.firstSlot = 1;
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
+  fixture.respond({ kind: 'snapshots', snapshots: [createFakeSnapshot(400, 10, membership).meta] });
+  expect(fixture.inner.firstSlot).toBe(101);
+  fixture.nowMs = 61_000;
+  fixture.step({ kind: 'tick' });
+  expect(fixture.inner.firstSlot).toBe(401);
 });
 
-test('it is not idle while it fetches, gives, or the protocol is not', () => {
-  const s = new Stage();
-  expect(s.layer.isIdle).toBe(true);
-  s.inner.isIdle = false;
-  expect(s.layer.isIdle).toBe(false);
-  s.inner.isIdle = true;
-  s.answers({ kind: 'snapshots', snapshots: [meta] });
-  s.hears(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
-  expect(s.layer.isIdle).toBe(false);
-  s.answers({ kind: 'read', requestId: 1, bytes: Uint8Array.of(1) });
-  expect(s.layer.isIdle).toBe(true);
-  s.isBehind(200);
-  expect(s.layer.isIdle).toBe(false);
+test('is idle only if the protocol is idle and no snapshot is being fetched or served', () => {
+  const fixture = new Fixture();
+  expect(fixture.layer.isIdle).toBe(true);
+  fixture.inner.isIdle = false;
+  expect(fixture.layer.isIdle).toBe(false);
+  fixture.inner.isIdle = true;
+  fixture.respond({ kind: 'snapshots', snapshots: [meta] });
+  fixture.receive(1, { kind: 'get', digest: meta.digest, offset: 0, bytesMax: 100 });
+  expect(fixture.layer.isIdle).toBe(false);
+  fixture.respond({ kind: 'read', requestId: 1, bytes: Uint8Array.of(1) });
+  expect(fixture.layer.isIdle).toBe(true);
+  fixture.reportBehind(200);
+  expect(fixture.layer.isIdle).toBe(false);
 });
 
-test('the leader says that it leads', () => {
-  const s = new Stage();
-  s.inner.role = 'phase2';
-  const have = { kind: 'offer', snapshots: [], isLeader: true };
-  expect(s.hears(1, { kind: 'query', neededSlot: 1, purpose: 'store' })).toMatchObject([
-    { to: 1, message: have },
+test('a leader sets isLeader in its offers', () => {
+  const fixture = new Fixture();
+  fixture.inner.role = 'phase2';
+  const offer = { kind: 'offer', snapshots: [], isLeader: true };
+  expect(fixture.receive(1, { kind: 'query', neededSlot: 1, purpose: 'store' })).toMatchObject([
+    { to: 1, message: offer },
   ]);
 });
 
-test('an engine wraps whatever protocol is made', () => {
-  const made: Protocol = new FakeProtocol(membership, 5, () => ({
+test('the engine layer wraps the protocol that the factory creates', () => {
+  const protocol: Protocol = new FakeProtocol(membership, 5, () => ({
     decidedThrough: 0,
     through: () => undefined,
   }));
-  const about = createLayerContext(1);
-  const wrapped = createSnapshotEngineLayer(resolveProtocolOptions()).wrap(() => made, about);
+  const context = createLayerContext(1);
+  const wrapped = createSnapshotEngineLayer(resolveProtocolOptions()).wrap(() => protocol, context);
   const view: ReplicaView = wrapped(membership, {} as never).view;
-  expect(view).toEqual(made.view);
+  expect(view).toEqual(protocol.view);
 });
 
-test('of what says how things stand only the last is kept', () => {
-  const kept = new InputBuffer(10);
+test('the input buffer retains only the latest of each status input', () => {
+  const buffer = new InputBuffer(10);
   for (let i = 1; i <= 1_000; i += 1) {
-    kept.add({ kind: 'executed', through: i });
-    kept.add({ kind: 'storage', isDiskFull: i % 2 === 0 });
-    kept.add({ kind: 'connection', peer: 1, up: i % 2 === 0 });
-    kept.add({ kind: 'turn-end' });
+    buffer.add({ kind: 'executed', through: i });
+    buffer.add({ kind: 'storage', isDiskFull: i % 2 === 0 });
+    buffer.add({ kind: 'connection', peer: 1, up: i % 2 === 0 });
+    buffer.add({ kind: 'turn-end' });
   }
-  expect(kept.drain()).toEqual([
+  expect(buffer.drain()).toEqual([
     { kind: 'executed', through: 1_000 },
     { kind: 'storage', isDiskFull: true },
     { kind: 'connection', peer: 1, up: true },
     { kind: 'turn-end' },
   ]);
-  expect(kept.size).toBe(0);
+  expect(buffer.size).toBe(0);
 });
 
-test('a bounded number of reads is kept, and none that nobody waits for any more', () => {
-  const kept = new InputBuffer(3);
-  for (let read = 1; read <= 5; read += 1) kept.add({ kind: 'read', read });
-  kept.add({ kind: 'cancel-read', read: 2 });
-  kept.add({ kind: 'cancel-read', read: 77 });
-  expect(kept.drain()).toEqual([
+test('the input buffer bounds the number of reads, and drops cancelled ones', () => {
+  const buffer = new InputBuffer(3);
+  for (let read = 1; read <= 5; read += 1) buffer.add({ kind: 'read', read });
+  buffer.add({ kind: 'cancel-read', read: 2 });
+  buffer.add({ kind: 'cancel-read', read: 77 });
+  expect(buffer.drain()).toEqual([
     { kind: 'read', read: 1 },
     { kind: 'read', read: 3 },
     { kind: 'cancel-read', read: 77 },
   ]);
 });
 
-test('answers for other layers are never lost', () => {
-  const kept = new InputBuffer(1);
-  const answers = [1, 2, 3].map((n) => ({ kind: 'layer-response', channel: 17, response: { n } }));
-  for (const answer of answers) kept.add(answer as Input);
-  expect(kept.drain()).toEqual(answers);
+test('the input buffer never drops responses for other layers', () => {
+  const buffer = new InputBuffer(1);
+  const responses = [1, 2, 3].map((n) => ({
+    kind: 'layer-response',
+    channel: 17,
+    response: { n },
+  }));
+  for (const response of responses) buffer.add(response as Input);
+  expect(buffer.drain()).toEqual(responses);
 });
 
-test('what a start has executed again counts for what the log may keep', () => {
+test('counts bytes replayed at startup toward retainBytes', () => {
   const MiB = 1024 * 1024;
   const options = { retainSlots: 1_000, retainBytes: 2 * MiB, spareSnapshots: 0 };
-  const s = new Stage(options, 100);
-  s.inner.firstSlot = 1;
-  for (const slot of [20, 40, 60, 80]) s.answers({ kind: 'replayed', slot, bytes: MiB });
-  s.answers({ kind: 'snapshots', snapshots: [{ ...meta, slot: 80 }] });
-  const before = s.inner.firstSlot;
+  const fixture = new Fixture(options, 100);
+  fixture.inner.firstSlot = 1;
+  for (const slot of [20, 40, 60, 80]) fixture.respond({ kind: 'replayed', slot, bytes: MiB });
+  fixture.respond({ kind: 'snapshots', snapshots: [{ ...meta, slot: 80 }] });
+  const before = fixture.inner.firstSlot;
   expect([before > 20, before <= 61]).toEqual([true, true]);
-  // One that comes late counts for nothing, and does no harm.
-  expect(s.answers({ kind: 'replayed', slot: 30, bytes: MiB })).toEqual([]);
+  // A report that arrives out of order is ignored.
+  expect(fixture.respond({ kind: 'replayed', slot: 30, bytes: MiB })).toEqual([]);
 });

@@ -1,3 +1,4 @@
+/** Tests how `SnapshotServer` answers queries, serves chunks, and pins snapshots for peers. */
 import { expect, test } from 'vitest';
 import type { Effect } from '@rsl/core/protocol';
 import { TokenBucket } from '../../src/protocol/token-bucket.ts';
@@ -15,256 +16,264 @@ const { meta } = createFakeSnapshot(10, 100_000, membershipOf([1, 2, 3]));
 const { digest } = meta;
 const older = createFakeSnapshot(5, 1_000, membershipOf([1])).meta;
 
-/** A server that has two snapshots, and what it says and orders. */
-class Stage {
+/** A server with two snapshots. Records the messages and store requests that it emits. */
+class Fixture {
   readonly server: SnapshotServer;
   readonly #out = new SnapshotOutbox();
-  said: { to: number; word: SnapshotMessage }[] = [];
-  orders: SnapshotRequest[] = [];
+  sent: { to: number; message: SnapshotMessage }[] = [];
+  requests: SnapshotRequest[] = [];
   nowMs = 0;
   executedThrough = 0;
 
   constructor(options: Partial<SnapshotProtocolOptions> = {}) {
     this.server = new SnapshotServer(resolveProtocolOptions(options));
-    this.lists(meta, older);
+    this.setSnapshots(meta, older);
   }
 
-  lists(...snapshots: (typeof meta)[]): void {
+  setSnapshots(...snapshots: (typeof meta)[]): void {
     this.server.onResponse({ kind: 'snapshots', snapshots }, this.nowMs, this.#out);
   }
 
-  hears(from: number, word: SnapshotMessage, leads = false): void {
-    const here = { isLeader: leads, executedThrough: this.executedThrough };
-    this.server.onMessage(from, word, here, this.nowMs, this.#out);
-    this.#take();
+  receive(from: number, message: SnapshotMessage, isLeader = false): void {
+    const local = { isLeader, executedThrough: this.executedThrough };
+    this.server.onMessage(from, message, local, this.nowMs, this.#out);
+    this.#collectEffects();
   }
 
-  gets(from: number, offset: number, bytesMax = 1_000, of = digest): void {
-    this.hears(from, { kind: 'get', digest: of, offset, bytesMax });
+  receiveGet(from: number, offset: number, bytesMax = 1_000, snapshotDigest = digest): void {
+    this.receive(from, { kind: 'get', digest: snapshotDigest, offset, bytesMax });
   }
 
-  /** The oldest read that was ordered is done. */
-  reads(requestId: number): void {
+  completeRead(requestId: number): void {
     const bytes = Uint8Array.of(1, 2, 3);
     this.server.onResponse({ kind: 'read', requestId, bytes }, this.nowMs, this.#out);
-    this.#take();
+    this.#collectEffects();
   }
 
-  fails(requestId: number): void {
+  failRead(requestId: number): void {
     const code = 'RSL_SNAPSHOT_CORRUPT';
     this.server.onResponse({ kind: 'read-failed', requestId, code }, this.nowMs, this.#out);
-    this.#take();
+    this.#collectEffects();
   }
 
-  loses(peer: number): void {
+  disconnect(peer: number): void {
     this.server.onConnection(peer, false, this.nowMs, this.#out);
-    this.#take();
+    this.#collectEffects();
   }
 
-  passes(ms: number): void {
+  advance(ms: number): void {
     this.nowMs += ms;
     this.server.onTick(this.nowMs, this.#out);
-    this.#take();
+    this.#collectEffects();
   }
 
-  get tickets(): number[] {
-    return this.orders.flatMap((order) => (order.kind === 'read' ? [order.requestId] : []));
+  get readIds(): number[] {
+    return this.requests.flatMap((request) => (request.kind === 'read' ? [request.requestId] : []));
   }
 
   get released(): string[] {
-    return this.orders.flatMap((order) => (order.kind === 'release' ? [order.digest] : []));
+    return this.requests.flatMap((request) => (request.kind === 'release' ? [request.digest] : []));
   }
 
-  #take(): void {
+  #collectEffects(): void {
     for (const effect of this.#out.drain() as Effect[]) {
       if (effect.kind === 'layer-send') {
-        this.said.push({ to: effect.to, word: effect.message as SnapshotMessage });
+        this.sent.push({ to: effect.to, message: effect.message as SnapshotMessage });
       } else if (effect.kind === 'layer-request')
-        this.orders.push(effect.request as SnapshotRequest);
+        this.requests.push(effect.request as SnapshotRequest);
     }
   }
 }
 
-test('who asks is told what is here, and whether it leads', () => {
-  const s = new Stage();
-  s.hears(2, { kind: 'query', neededSlot: 1, purpose: 'state' }, true);
-  expect(s.said).toEqual([
-    { to: 2, word: { kind: 'offer', snapshots: [meta, older], isLeader: true } },
+test('answers a query with the local snapshots and whether this replica is the leader', () => {
+  const fixture = new Fixture();
+  fixture.receive(2, { kind: 'query', neededSlot: 1, purpose: 'state' }, true);
+  expect(fixture.sent).toEqual([
+    { to: 2, message: { kind: 'offer', snapshots: [meta, older], isLeader: true } },
   ]);
 });
 
-test('what nobody can be given is saved, if the state has it: once, then later again', () => {
+test('requests a save once per giveUpMs if a peer needs an executed but unsaved slot', () => {
   const giveUpMs = 20_000;
-  const s = new Stage({ giveUpMs });
-  s.executedThrough = 40;
-  s.hears(2, { kind: 'query', neededSlot: 10, purpose: 'state' });
-  s.hears(2, { kind: 'query', neededSlot: 41, purpose: 'state' });
-  s.hears(2, { kind: 'query', neededSlot: 11, purpose: 'store' });
-  expect(s.orders).toEqual([]);
-  for (const peer of [2, 3]) s.hears(peer, { kind: 'query', neededSlot: 11, purpose: 'state' });
-  expect(s.orders).toEqual([{ kind: 'save-needed', neededSlot: 11 }]);
-  s.passes(giveUpMs);
-  s.hears(2, { kind: 'query', neededSlot: 11, purpose: 'state' });
-  expect(s.orders).toHaveLength(2);
+  const fixture = new Fixture({ giveUpMs });
+  fixture.executedThrough = 40;
+  fixture.receive(2, { kind: 'query', neededSlot: 10, purpose: 'state' });
+  fixture.receive(2, { kind: 'query', neededSlot: 41, purpose: 'state' });
+  fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'store' });
+  expect(fixture.requests).toEqual([]);
+  for (const peer of [2, 3])
+    fixture.receive(peer, { kind: 'query', neededSlot: 11, purpose: 'state' });
+  expect(fixture.requests).toEqual([{ kind: 'save-needed', neededSlot: 11 }]);
+  fixture.advance(giveUpMs);
+  fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'state' });
+  expect(fixture.requests).toHaveLength(2);
 });
 
-test('what is asked for is read, and given to whoever asked', () => {
-  const s = new Stage();
-  s.gets(2, 99_500);
-  expect(s.orders).toEqual([{ kind: 'read', digest, offset: 99_500, bytesMax: 500, requestId: 1 }]);
-  s.reads(1);
-  expect(s.said).toEqual([
-    { to: 2, word: { kind: 'chunk', digest, offset: 99_500, bytes: Uint8Array.of(1, 2, 3) } },
+test('reads a requested chunk and sends it to the requester', () => {
+  const fixture = new Fixture();
+  fixture.receiveGet(2, 99_500);
+  expect(fixture.requests).toEqual([
+    { kind: 'read', digest, offset: 99_500, bytesMax: 500, requestId: 1 },
   ]);
-  expect(s.server.isIdle).toBe(true);
+  fixture.completeRead(1);
+  expect(fixture.sent).toEqual([
+    { to: 2, message: { kind: 'chunk', digest, offset: 99_500, bytes: Uint8Array.of(1, 2, 3) } },
+  ]);
+  expect(fixture.server.isIdle).toBe(true);
 });
 
-test('nobody gets more than 1 MiB at a time, nor anything from behind the end', () => {
+test('caps a read at 1 MiB, and ignores a request past the end', () => {
   const large = { ...meta, bytes: 2 ** 30 };
-  const s = new Stage();
-  s.lists(large);
-  s.gets(2, 0, 2 ** 31);
-  expect(s.orders).toMatchObject([{ bytesMax: 1024 * 1024 }]);
-  s.gets(2, 2 ** 30);
-  expect(s.orders).toHaveLength(1);
+  const fixture = new Fixture();
+  fixture.setSnapshots(large);
+  fixture.receiveGet(2, 0, 2 ** 31);
+  expect(fixture.requests).toMatchObject([{ bytesMax: 1024 * 1024 }]);
+  fixture.receiveGet(2, 2 ** 30);
+  expect(fixture.requests).toHaveLength(1);
 });
 
-test('what is not here is gone', () => {
-  const s = new Stage();
-  s.gets(2, 0, 100, 'ff'.repeat(32));
-  expect(s.said).toEqual([{ to: 2, word: { kind: 'unavailable', digest: 'ff'.repeat(32) } }]);
+test('replies with unavailable for an unknown snapshot', () => {
+  const fixture = new Fixture();
+  fixture.receiveGet(2, 0, 100, 'ff'.repeat(32));
+  expect(fixture.sent).toEqual([
+    { to: 2, message: { kind: 'unavailable', digest: 'ff'.repeat(32) } },
+  ]);
 });
 
-test('a peer that asks for too much at a time gets the first of it; twice is once', () => {
-  const s = new Stage({ requestsPerPeerMax: 3, readsMax: 2 });
-  for (const offset of [0, 0, 1_000, 2_000, 3_000]) s.gets(2, offset);
-  expect(s.tickets).toEqual([1, 2]);
-  s.reads(1);
-  s.reads(2);
-  s.reads(3);
-  expect(s.tickets).toEqual([1, 2, 3]);
-  expect(s.server.isIdle).toBe(true);
+test('drops duplicate requests and those beyond requestsPerPeerMax', () => {
+  const fixture = new Fixture({ requestsPerPeerMax: 3, readsMax: 2 });
+  for (const offset of [0, 0, 1_000, 2_000, 3_000]) fixture.receiveGet(2, offset);
+  expect(fixture.readIds).toEqual([1, 2]);
+  fixture.completeRead(1);
+  fixture.completeRead(2);
+  fixture.completeRead(3);
+  expect(fixture.readIds).toEqual([1, 2, 3]);
+  expect(fixture.server.isIdle).toBe(true);
 });
 
-test('no more than readsMax chunks are read at a time, whoever waits', () => {
-  const s = new Stage({ readsMax: 2 });
-  for (const peer of [2, 3, 4]) s.gets(peer, 0);
-  expect(s.tickets).toEqual([1, 2]);
-  s.reads(2);
-  expect(s.tickets).toEqual([1, 2, 3]);
+test('reads at most readsMax chunks at a time across all peers', () => {
+  const fixture = new Fixture({ readsMax: 2 });
+  for (const peer of [2, 3, 4]) fixture.receiveGet(peer, 0);
+  expect(fixture.readIds).toEqual([1, 2]);
+  fixture.completeRead(2);
+  expect(fixture.readIds).toEqual([1, 2, 3]);
 });
 
-test('no more bytes are given in a second than may be, over all peers', () => {
-  const s = new Stage({ bytesPerSecondMax: 10_000, readsMax: 1_000, requestsPerPeerMax: 1_000 });
-  for (let i = 0; i < 50; i += 1) for (const peer of [2, 3]) s.gets(peer, i * 1_000);
-  for (let ms = 0; ms < 3_000; ms += 10) s.passes(10);
-  expect(s.tickets.length * 1_000).toBeLessThanOrEqual(3 * 10_000 + 1_000 + 1_000);
-  expect(s.tickets.length * 1_000).toBeGreaterThanOrEqual(3 * 10_000);
+test('serves at most bytesPerSecondMax across all peers', () => {
+  const fixture = new Fixture({
+    bytesPerSecondMax: 10_000,
+    readsMax: 1_000,
+    requestsPerPeerMax: 1_000,
+  });
+  for (let i = 0; i < 50; i += 1) for (const peer of [2, 3]) fixture.receiveGet(peer, i * 1_000);
+  for (let ms = 0; ms < 3_000; ms += 10) fixture.advance(10);
+  expect(fixture.readIds.length * 1_000).toBeLessThanOrEqual(3 * 10_000 + 1_000 + 1_000);
+  expect(fixture.readIds.length * 1_000).toBeGreaterThanOrEqual(3 * 10_000);
 });
 
-test('a request larger than what a moment allows is not starved', () => {
-  const allowance = new TokenBucket(1_000);
-  expect(allowance.tryConsume(5_000, 0)).toBe(true);
-  expect(allowance.tryConsume(1, 4_000)).toBe(false);
-  expect(allowance.tryConsume(1, 5_000)).toBe(true);
+test('the token bucket admits a request larger than its burst size, then delays the next', () => {
+  const bucket = new TokenBucket(1_000);
+  expect(bucket.tryConsume(5_000, 0)).toBe(true);
+  expect(bucket.tryConsume(1, 4_000)).toBe(false);
+  expect(bucket.tryConsume(1, 5_000)).toBe(true);
 });
 
-test('a clock that stands still gives nothing, and no limit is no limit', () => {
+test('the token bucket is unlimited at rate 0, and otherwise refills only as time passes', () => {
   expect(new TokenBucket(0).tryConsume(2 ** 40, 0)).toBe(true);
-  const allowance = new TokenBucket(1_000);
-  allowance.tryConsume(1_000, 0);
-  expect(allowance.tryConsume(1, 0)).toBe(false);
+  const bucket = new TokenBucket(1_000);
+  bucket.tryConsume(1_000, 0);
+  expect(bucket.tryConsume(1, 0)).toBe(false);
 });
 
-test('what is being read is still offered and given when it is not listed any more', () => {
-  const s = new Stage();
-  s.gets(2, 0);
-  s.lists(older);
-  s.said = [];
-  s.gets(2, 1_000);
-  s.hears(3, { kind: 'query', neededSlot: 1, purpose: 'state' });
-  expect(s.tickets).toEqual([1, 2]);
-  expect(s.said).toMatchObject([{ to: 3, word: { snapshots: [meta, older] } }]);
+test('still offers and serves a discarded snapshot that a peer is reading', () => {
+  const fixture = new Fixture();
+  fixture.receiveGet(2, 0);
+  fixture.setSnapshots(older);
+  fixture.sent = [];
+  fixture.receiveGet(2, 1_000);
+  fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'state' });
+  expect(fixture.readIds).toEqual([1, 2]);
+  expect(fixture.sent).toMatchObject([{ to: 3, message: { snapshots: [meta, older] } }]);
 });
 
-test('who is done lets go of it; the log behind it stays for pinMs', () => {
-  const s = new Stage({ pinMs: 60_000 });
-  s.gets(2, 0);
-  s.hears(2, { kind: 'done', digest });
-  expect(s.released).toEqual([digest]);
-  expect(s.server.pinnedSlots).toEqual([10]);
-  s.passes(59_999);
-  expect(s.server.pinnedSlots).toEqual([10]);
-  s.passes(1);
-  expect(s.server.pinnedSlots).toEqual([]);
-  expect(s.released).toEqual([digest]);
+test('releases a snapshot when the peer is done, and pins the log after it for pinMs', () => {
+  const fixture = new Fixture({ pinMs: 60_000 });
+  fixture.receiveGet(2, 0);
+  fixture.receive(2, { kind: 'done', digest });
+  expect(fixture.released).toEqual([digest]);
+  expect(fixture.server.pinnedSlots).toEqual([10]);
+  fixture.advance(59_999);
+  expect(fixture.server.pinnedSlots).toEqual([10]);
+  fixture.advance(1);
+  expect(fixture.server.pinnedSlots).toEqual([]);
+  expect(fixture.released).toEqual([digest]);
 });
 
-test('it is let go of when the last one that reads it is done', () => {
-  const s = new Stage();
-  s.gets(2, 0);
-  s.gets(3, 0);
-  s.hears(2, { kind: 'done', digest });
-  expect(s.released).toEqual([]);
-  s.hears(3, { kind: 'done', digest });
-  expect(s.released).toEqual([digest]);
+test('releases a snapshot only when its last reader is done', () => {
+  const fixture = new Fixture();
+  fixture.receiveGet(2, 0);
+  fixture.receiveGet(3, 0);
+  fixture.receive(2, { kind: 'done', digest });
+  expect(fixture.released).toEqual([]);
+  fixture.receive(3, { kind: 'done', digest });
+  expect(fixture.released).toEqual([digest]);
 });
 
-test('who makes no progress holds nothing for ever; who does, does', () => {
-  const s = new Stage({ pinMs: 60_000 });
+test('extends a pin while the peer makes progress, and expires it otherwise', () => {
+  const fixture = new Fixture({ pinMs: 60_000 });
   for (let i = 0; i < 5; i += 1) {
-    s.gets(2, i * 1_000);
-    s.reads(i + 1);
-    s.passes(50_000);
+    fixture.receiveGet(2, i * 1_000);
+    fixture.completeRead(i + 1);
+    fixture.advance(50_000);
   }
-  expect(s.released).toEqual([]);
-  s.gets(2, 0);
-  s.passes(10_000);
-  expect(s.released).toEqual([digest]);
-  expect(s.server.pinnedSlots).toEqual([]);
+  expect(fixture.released).toEqual([]);
+  fixture.receiveGet(2, 0);
+  fixture.advance(10_000);
+  expect(fixture.released).toEqual([digest]);
+  expect(fixture.server.pinnedSlots).toEqual([]);
 });
 
-test('who asks for another one lets go of the first', () => {
-  const s = new Stage();
-  s.gets(2, 0);
-  s.gets(2, 0, 100, older.digest);
-  expect(s.released).toEqual([digest]);
-  expect(s.server.pinnedSlots).toEqual([5]);
+test('releases a snapshot when its reader requests a different one', () => {
+  const fixture = new Fixture();
+  fixture.receiveGet(2, 0);
+  fixture.receiveGet(2, 0, 100, older.digest);
+  expect(fixture.released).toEqual([digest]);
+  expect(fixture.server.pinnedSlots).toEqual([5]);
 });
 
-test('when too many are read, one more is refused at once: it may be had elsewhere', () => {
-  const s = new Stage({ pinsMax: 1 });
-  s.gets(2, 0);
-  s.gets(3, 0, 100, older.digest);
-  expect(s.said).toEqual([{ to: 3, word: { kind: 'unavailable', digest: older.digest } }]);
-  s.hears(2, { kind: 'done', digest });
-  s.gets(3, 0, 100, older.digest);
-  expect(s.server.pinnedSlots).toEqual([5]);
+test('replies with unavailable at once if pinsMax snapshots are being read', () => {
+  const fixture = new Fixture({ pinsMax: 1 });
+  fixture.receiveGet(2, 0);
+  fixture.receiveGet(3, 0, 100, older.digest);
+  expect(fixture.sent).toEqual([{ to: 3, message: { kind: 'unavailable', digest: older.digest } }]);
+  fixture.receive(2, { kind: 'done', digest });
+  fixture.receiveGet(3, 0, 100, older.digest);
+  expect(fixture.server.pinnedSlots).toEqual([5]);
 });
 
-test('what cannot be read is gone for everybody who waits for it', () => {
-  const s = new Stage({ readsMax: 2 });
-  for (const peer of [2, 3, 4]) s.gets(peer, 0);
-  s.fails(1);
-  expect(s.said.map(({ to, word }) => [to, word.kind])).toEqual([
+test('sends unavailable to every waiting peer when a read fails', () => {
+  const fixture = new Fixture({ readsMax: 2 });
+  for (const peer of [2, 3, 4]) fixture.receiveGet(peer, 0);
+  fixture.failRead(1);
+  expect(fixture.sent.map(({ to, message }) => [to, message.kind])).toEqual([
     [2, 'unavailable'],
     [4, 'unavailable'],
     [3, 'unavailable'],
   ]);
-  expect(s.released).toEqual([digest]);
-  s.reads(2);
-  expect(s.said).toHaveLength(3);
-  expect(s.server.isIdle).toBe(true);
+  expect(fixture.released).toEqual([digest]);
+  fixture.completeRead(2);
+  expect(fixture.sent).toHaveLength(3);
+  expect(fixture.server.isIdle).toBe(true);
 });
 
-test('a peer that cannot be reached is read nothing for; its snapshot stays', () => {
-  const s = new Stage({ readsMax: 1 });
-  s.gets(2, 0);
-  s.gets(2, 1_000);
-  s.loses(2);
-  s.reads(1);
-  expect(s.said).toEqual([]);
-  expect(s.tickets).toEqual([1]);
-  expect(s.server.pinnedSlots).toEqual([10]);
-  expect(s.released).toEqual([]);
+test('cancels the requests of a disconnected peer, but retains its pin', () => {
+  const fixture = new Fixture({ readsMax: 1 });
+  fixture.receiveGet(2, 0);
+  fixture.receiveGet(2, 1_000);
+  fixture.disconnect(2);
+  fixture.completeRead(1);
+  expect(fixture.sent).toEqual([]);
+  expect(fixture.readIds).toEqual([1]);
+  expect(fixture.server.pinnedSlots).toEqual([10]);
+  expect(fixture.released).toEqual([]);
 });

@@ -1,3 +1,4 @@
+/** A deterministic cluster of snapshot layers, with fake protocols, stores and network. */
 import type { Effect, Input, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
 import { FrameWriter, readFrame, SeededRandom } from '@rsl/core/testing';
 import {
@@ -27,27 +28,27 @@ export const membershipOf = (ids: readonly ReplicaId[]): Membership => ({
   previous: [],
 });
 
-/** As it comes out of the codec: every word that is said in a test is a frame on its way. */
-export function roundTrip(word: SnapshotMessage): SnapshotMessage {
+/** Encodes and decodes a message, so that every message in a test exercises the codec. */
+export function roundTrip(message: SnapshotMessage): SnapshotMessage {
   const out = new FrameWriter();
-  out.begin(snapshotChannel, snapshotCodec.kindOf(word), envelope);
-  snapshotCodec.write(word, out);
+  out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
+  snapshotCodec.write(message, out);
   const frame = readFrame(new Uint8Array(Buffer.concat(out.end())));
   return snapshotCodec.read(frame) as SnapshotMessage;
 }
 
-interface Due<T> {
+interface Scheduled<T> {
   readonly atMs: number;
-  readonly what: T;
+  readonly item: T;
 }
 
-interface Sent {
+interface Packet {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
-  readonly word: SnapshotMessage;
+  readonly message: SnapshotMessage;
 }
 
-/** One replica: a protocol, the layer around it, and the half beside the state machine. */
+/** One replica: a fake protocol, the snapshot layer around it, and a fake application side. */
 export class TestNode {
   readonly id: ReplicaId;
   readonly snapshotDisk = new FakeSnapshotDisk();
@@ -55,13 +56,13 @@ export class TestNode {
   inner!: FakeProtocol;
   layer!: SnapshotLayer;
   service!: FakeSnapshotService;
-  /** How long an order may take to be heard, because the state machine is busy. */
+  /** The longest delay of a request to the service. Raise it to simulate a busy state machine. */
   requestDelayMsMax = 3;
-  /** On their way to the keeper, in order. */
-  pendingRequests: Due<SnapshotRequest>[] = [];
-  /** What it did, but for what layers say. */
+  /** Requests in flight to the service, in order. */
+  pendingRequests: Scheduled<SnapshotRequest>[] = [];
+  /** The emitted effects, except for layer messages and layer requests. */
   effects: Effect[] = [];
-  /** Whatever it asked others for. */
+  /** Every chunk request sent to a peer. */
   chunkRequests: (SnapshotMessage & { kind: 'get' })[] = [];
 
   constructor(id: ReplicaId) {
@@ -75,19 +76,17 @@ export interface TestClusterOptions {
   readonly options?: Partial<SnapshotProtocolOptions>;
 }
 
-/** A few replicas, their clocks and what is between them. */
 export class TestCluster {
   readonly nodes: readonly TestNode[];
   readonly membership: Membership;
   readonly options: SnapshotProtocolOptions;
   nowMs = 1_000;
-  /** Of 100 words, so many are lost, come twice. */
   lossPercent = 0;
   duplicatePercent = 0;
   delayMsMax = 5;
   readonly #random: SeededRandom;
-  #wire: Due<Sent>[] = [];
-  readonly #cut = new Set<string>();
+  #inFlight: Scheduled<Packet>[] = [];
+  readonly #partitions = new Set<string>();
 
   constructor({ options, replicas, seed = 1 }: TestClusterOptions) {
     this.#random = new SeededRandom(seed);
@@ -105,7 +104,7 @@ export class TestCluster {
     return node;
   }
 
-  // ---- what happens to a replica
+  // ---- replica events
 
   kill(id: ReplicaId): void {
     const node = this.node(id);
@@ -113,10 +112,10 @@ export class TestCluster {
     for (const other of this.nodes) if (other !== node) this.#connect(other, node, false);
     node.isUp = false;
     node.pendingRequests = [];
-    this.#wire = this.#wire.filter(({ what }) => what.to !== id && what.from !== id);
+    this.#inFlight = this.#inFlight.filter(({ item }) => item.to !== id && item.from !== id);
   }
 
-  /** It goes on from what it had executed, as from its log. */
+  /** The replica retains its log and executed slots. */
   restart(id: ReplicaId): void {
     const node = this.node(id);
     if (node.isUp) this.kill(id);
@@ -124,36 +123,37 @@ export class TestCluster {
     this.#start(node, dispatchedThrough);
     node.inner.firstSlot = firstSlot;
     for (const other of this.nodes) {
-      if (other === node || this.#isCut(id, other.id)) continue;
+      if (other === node || this.#isPartitioned(id, other.id)) continue;
       this.#connect(other, node, true);
       this.#connect(node, other, true);
     }
   }
 
   partition(a: ReplicaId, b: ReplicaId): void {
-    if (this.#isCut(a, b)) return;
-    this.#cut.add(`${Math.min(a, b)} ${Math.max(a, b)}`);
-    const isBetween = ({ from, to }: Sent) => (from === a && to === b) || (from === b && to === a);
-    this.#wire = this.#wire.filter(({ what }) => !isBetween(what));
+    if (this.#isPartitioned(a, b)) return;
+    this.#partitions.add(`${Math.min(a, b)} ${Math.max(a, b)}`);
+    const isBetween = ({ from, to }: Packet) =>
+      (from === a && to === b) || (from === b && to === a);
+    this.#inFlight = this.#inFlight.filter(({ item }) => !isBetween(item));
     this.#connect(this.node(a), this.node(b), false);
     this.#connect(this.node(b), this.node(a), false);
   }
 
   heal(a: ReplicaId, b: ReplicaId): void {
-    if (!this.#cut.delete(`${Math.min(a, b)} ${Math.max(a, b)}`)) return;
+    if (!this.#partitions.delete(`${Math.min(a, b)} ${Math.max(a, b)}`)) return;
     this.#connect(this.node(a), this.node(b), true);
     this.#connect(this.node(b), this.node(a), true);
   }
 
-  #isCut(a: ReplicaId, b: ReplicaId): boolean {
-    return this.#cut.has(`${Math.min(a, b)} ${Math.max(a, b)}`);
+  #isPartitioned(a: ReplicaId, b: ReplicaId): boolean {
+    return this.#partitions.has(`${Math.min(a, b)} ${Math.max(a, b)}`);
   }
 
   canReach(a: ReplicaId, b: ReplicaId): boolean {
-    return !this.#isCut(a, b) && this.node(a).isUp && this.node(b).isUp;
+    return !this.#isPartitioned(a, b) && this.node(a).isUp && this.node(b).isUp;
   }
 
-  /** The slots up to here are decided, and executed there. */
+  /** Decides and executes all slots up to `through` on the given replicas. */
   decide(ids: readonly ReplicaId[], through: Slot): void {
     for (const id of ids) {
       const { inner } = this.node(id);
@@ -167,10 +167,10 @@ export class TestCluster {
     this.afterStep?.(node);
   }
 
-  /** A test looks at every state. */
+  /** Test hook: called after every step of a replica. */
   afterStep: ((node: TestNode) => void) | undefined;
-  /** And at every word before it leaves. */
-  beforeSend: ((node: TestNode, to: ReplicaId, word: SnapshotMessage) => void) | undefined;
+  /** Test hook: called before every message is sent. */
+  beforeSend: ((node: TestNode, to: ReplicaId, message: SnapshotMessage) => void) | undefined;
 
   // ---- time
 
@@ -178,45 +178,46 @@ export class TestCluster {
     for (const end = this.nowMs + ms; this.nowMs < end; ) this.tick();
   }
 
-  /** True if it came true in time. */
-  runUntil(holds: () => boolean, msMax: number): boolean {
-    for (const end = this.nowMs + msMax; this.nowMs < end; this.tick()) if (holds()) return true;
-    return holds();
+  /** Returns false on timeout. */
+  runUntil(condition: () => boolean, timeoutMs: number): boolean {
+    for (const end = this.nowMs + timeoutMs; this.nowMs < end; this.tick())
+      if (condition()) return true;
+    return condition();
   }
 
   tick(): void {
     this.nowMs += tickMs;
-    const due = this.#wire.filter(({ atMs }) => atMs <= this.nowMs);
-    this.#wire = this.#wire.filter(({ atMs }) => atMs > this.nowMs);
-    for (const { what } of due.sort((a, b) => a.atMs - b.atMs)) {
-      const { from, to, word } = what;
-      const message = roundTrip(word);
+    const due = this.#inFlight.filter(({ atMs }) => atMs <= this.nowMs);
+    this.#inFlight = this.#inFlight.filter(({ atMs }) => atMs > this.nowMs);
+    for (const { item } of due.sort((a, b) => a.atMs - b.atMs)) {
+      const { from, to } = item;
+      const message = roundTrip(item.message);
       this.step(this.node(to), { kind: 'layer-message', channel: snapshotChannel, from, message });
     }
     for (const node of this.nodes) {
       while ((node.pendingRequests[0]?.atMs ?? Infinity) <= this.nowMs) {
-        const order = node.pendingRequests.shift();
-        if (order !== undefined) node.service.handleRequest(order.what);
+        const request = node.pendingRequests.shift();
+        if (request !== undefined) node.service.handleRequest(request.item);
       }
       this.step(node, { kind: 'tick' });
     }
   }
 
-  // ---- inside
+  // ---- internals
 
-  #start(node: TestNode, released: Slot): void {
+  #start(node: TestNode, dispatchedThrough: Slot): void {
     node.isUp = true;
     node.pendingRequests = [];
-    node.inner = new FakeProtocol(this.membership, released, () => this.#logsOf(node));
-    const about = createLayerContext(node.id, (limit) => this.#random.nextInt(limit));
-    node.layer = new SnapshotLayer(node.inner, about, this.options);
+    node.inner = new FakeProtocol(this.membership, dispatchedThrough, () => this.#logsOf(node));
+    const context = createLayerContext(node.id, (limit) => this.#random.nextInt(limit));
+    node.layer = new SnapshotLayer(node.inner, context, this.options);
     const { layer } = node;
-    const answer = (one: SnapshotResponse): void => {
+    const respond = (response: SnapshotResponse): void => {
       if (node.layer !== layer) return;
-      this.step(node, { kind: 'layer-response', channel: snapshotChannel, response: one });
+      this.step(node, { kind: 'layer-response', channel: snapshotChannel, response });
     };
-    node.service = new FakeSnapshotService(node.snapshotDisk, answer);
-    node.service.begin();
+    node.service = new FakeSnapshotService(node.snapshotDisk, respond);
+    node.service.start();
   }
 
   #connect(node: TestNode, other: TestNode, up: boolean): void {
@@ -227,15 +228,15 @@ export class TestCluster {
     if (effect.kind === 'layer-request') {
       const last = node.pendingRequests.at(-1)?.atMs ?? 0;
       const atMs = Math.max(last, this.nowMs + this.#random.nextInt(node.requestDelayMsMax + 1));
-      node.pendingRequests.push({ atMs, what: effect.request as SnapshotRequest });
+      node.pendingRequests.push({ atMs, item: effect.request as SnapshotRequest });
     } else if (effect.kind === 'layer-send')
       this.#send(node, effect.to, effect.message as SnapshotMessage);
     else node.effects.push(effect);
   }
 
-  #send(node: TestNode, to: ReplicaId, word: SnapshotMessage): void {
-    this.beforeSend?.(node, to, word);
-    if (word.kind === 'get') node.chunkRequests.push(word);
+  #send(node: TestNode, to: ReplicaId, message: SnapshotMessage): void {
+    this.beforeSend?.(node, to, message);
+    if (message.kind === 'get') node.chunkRequests.push(message);
     if (!this.canReach(node.id, to)) return;
     for (
       let copies = this.#random.nextInt(100) < this.duplicatePercent ? 2 : 1;
@@ -244,20 +245,20 @@ export class TestCluster {
     ) {
       if (this.#random.nextInt(100) < this.lossPercent) continue;
       const atMs = this.nowMs + this.#random.nextInt(this.delayMsMax + 1);
-      this.#wire.push({ atMs, what: { from: node.id, to, word } });
+      this.#inFlight.push({ atMs, item: { from: node.id, to, message } });
     }
   }
 
   #logsOf(node: TestNode): PeerLogs {
-    const others = this.nodes.filter((n) => n !== node && this.canReach(node.id, n.id));
+    const others = this.nodes.filter((other) => other !== node && this.canReach(node.id, other.id));
     return {
       decidedThrough: Math.max(0, ...others.map(({ inner }) => inner.dispatchedThrough)),
-      through: (need) => {
-        const having = others.filter(
-          ({ inner }) => inner.firstSlot <= need && inner.dispatchedThrough >= need,
+      through: (neededSlot) => {
+        const sources = others.filter(
+          ({ inner }) => inner.firstSlot <= neededSlot && inner.dispatchedThrough >= neededSlot,
         );
-        if (having.length === 0) return undefined;
-        return Math.max(...having.map(({ inner }) => inner.dispatchedThrough));
+        if (sources.length === 0) return undefined;
+        return Math.max(...sources.map(({ inner }) => inner.dispatchedThrough));
       },
     };
   }

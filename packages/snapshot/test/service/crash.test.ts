@@ -1,3 +1,4 @@
+/** Tests that a replica recovers its state after a crash at any file system call. */
 import type { Slot, SnapshotMeta, Value } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -12,9 +13,11 @@ import { type CrashImage, FakeFileSystem } from '../fake-file-system.ts';
 import { openStore } from '../store-fixture.ts';
 
 const options = { chunkBytes: 512 };
-const storeOn = (medium: FakeFileSystem) => ({ open: () => openStore(medium, '/data', options) });
+const storeOn = (fileSystem: FakeFileSystem) => ({
+  open: () => openStore(fileSystem, '/data', options),
+});
 
-/** What is left of a replica: its medium, and its log. */
+/** The snapshot files and the log that survive a crash. */
 interface Crash {
   readonly image: CrashImage;
   readonly log: StandaloneLog;
@@ -22,7 +25,7 @@ interface Crash {
 
 const fillerBytes = 14_000;
 
-/** A digest of its own, and so much beside it that a snapshot has many chunks. */
+/** Pads its snapshots, so that each spans many chunks. */
 class LargeMachine extends DigestMachine {
   override save(): Uint8Array[] {
     const filler = Buffer.alloc(fillerBytes, `${this.digest}`);
@@ -33,31 +36,31 @@ class LargeMachine extends DigestMachine {
     const parts: Uint8Array[] = [];
     for await (const chunk of chunks) parts.push(chunk);
     const [head = '', filler] = Buffer.concat(parts).toString().split('\n');
-    await super.load(bytesOf(head));
-    // Every byte is there, and of this snapshot.
+    await super.load(streamOf(head));
+    // The padding depends on the digest, which detects missing or mixed-up bytes.
     if (filler !== Buffer.alloc(fillerBytes, `${this.digest}`).toString()) throw new Error('torn');
   }
 }
 
-async function* bytesOf(text: string): AsyncGenerator<Uint8Array> {
+async function* streamOf(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
-/** What a group has decided, and the digest after each slot. */
-async function group(slots: number): Promise<{ values: Value[]; digests: number[] }> {
+/** Returns the decided values of a group, and the state digest after each slot. */
+async function decideSlots(slots: number): Promise<{ values: Value[]; digests: number[] }> {
   const machine = new LargeMachine();
-  const lone = new StandaloneMachine(machine);
+  const standalone = new StandaloneMachine(machine);
   const digests = [0];
   for (let slot = 1; slot <= slots; slot += 1) {
-    lone.execute(`command ${slot}`);
+    standalone.execute(`command ${slot}`);
     digests.push(machine.digest);
   }
-  const values = (await lone.log.read(1, slots)).map(({ value }) => value);
+  const values = (await standalone.log.read(1, slots)).map(({ value }) => value);
   return { values, digests };
 }
 
-/** A snapshot of the group's, at a peer. */
-async function peerAt(
+/** Starts a peer that has saved a snapshot of `slot`. */
+async function startPeerAt(
   slot: Slot,
   values: readonly Value[],
 ): Promise<[ServiceFixture<LargeMachine>, SnapshotMeta]> {
@@ -67,58 +70,62 @@ async function peerAt(
   return [peer, (await peer.service.saveNow()).meta];
 }
 
-/** A life: it saves and discards, is left behind, copies, installs, goes on and saves again. */
-async function live(
+/** Saves and discards snapshots, falls behind, copies and installs one, and saves again. */
+async function runWorkload(
   values: readonly Value[],
-  crashed: (after: string, stage: ServiceFixture<LargeMachine>) => void,
-  medium: FakeFileSystem,
+  onCrashPoint: (after: string, fixture: ServiceFixture<LargeMachine>) => void,
+  fileSystem: FakeFileSystem,
 ) {
-  const stage = new ServiceFixture(new LargeMachine());
-  medium.onCall = (call) => crashed(call, stage);
-  await stage.start(new MemorySnapshotDisk(), { store: storeOn(medium), everySlots: 6, keep: 2 });
-  stage.setMembership(stage.membership);
-  const cut = (before: Slot): void => {
-    stage.log.truncate(before);
-    crashed(`cut before ${before}`, stage);
+  const fixture = new ServiceFixture(new LargeMachine());
+  fileSystem.onCall = (call) => onCrashPoint(call, fixture);
+  await fixture.start(new MemorySnapshotDisk(), {
+    store: storeOn(fileSystem),
+    everySlots: 6,
+    keep: 2,
+  });
+  fixture.setMembership(fixture.membership);
+  const truncate = (before: Slot): void => {
+    fixture.log.truncate(before);
+    onCrashPoint(`truncate before ${before}`, fixture);
   };
-  let heard = 0;
+  let reportsSeen = 0;
   const run = async (through: Slot): Promise<void> => {
-    while (stage.log.lastSlot < through) {
-      stage.standalone.executeValue(values[stage.log.lastSlot] as Value);
-      await stage.run(0);
-      const told = stage.responsesOf('snapshots');
-      // As early as the layer ever may: what the newest durable snapshot covers.
-      const newest = told.at(-1)?.snapshots[0]?.slot ?? 0;
-      if (told.length > heard) cut(newest + 1);
-      heard = told.length;
+    while (fixture.log.lastSlot < through) {
+      fixture.standalone.executeValue(values[fixture.log.lastSlot] as Value);
+      await fixture.run(0);
+      const reports = fixture.responsesOf('snapshots');
+      // Truncate as early as the layer is allowed to: up to the newest durable snapshot.
+      const newest = reports.at(-1)?.snapshots[0]?.slot ?? 0;
+      if (reports.length > reportsSeen) truncate(newest + 1);
+      reportsSeen = reports.length;
       for (let i = 0; i < 30; i += 1)
         await new Promise<void>((resolve) => void setImmediate(resolve));
     }
   };
   await run(20);
-  const [peer, meta] = await peerAt(50, values);
-  await stage.copyFrom(peer, meta);
-  await stage.request({ kind: 'install', meta }, 'installed');
-  cut(51);
+  const [peer, meta] = await startPeerAt(50, values);
+  await fixture.copyFrom(peer, meta);
+  await fixture.request({ kind: 'install', meta }, 'installed');
+  truncate(51);
   await run(70);
-  await stage.close();
+  await fixture.close();
   await peer.close();
 }
 
 test('a crash at any point of a save, a discard, a copy and an install loses nothing', async () => {
-  const { values, digests } = await group(70);
+  const { values, digests } = await decideSlots(70);
   const random = new SeededRandom(1);
   const crashes: Crash[] = [];
-  const medium = new FakeFileSystem();
-  await live(
+  const fileSystem = new FakeFileSystem();
+  await runWorkload(
     values,
-    (after, stage) => {
-      const log = stage.log.copy();
-      for (const image of medium.crashImages(after, (below) => random.nextInt(below))) {
+    (after, fixture) => {
+      const log = fixture.log.copy();
+      for (const image of fileSystem.crashImages(after, (limit) => random.nextInt(limit))) {
         crashes.push({ image, log });
       }
     },
-    medium,
+    fileSystem,
   );
   expect(crashes.length).toBeGreaterThan(600);
   const loadedAt = new Set<Slot>();
@@ -126,13 +133,15 @@ test('a crash at any point of a save, a discard, a copy and an install loses not
     const store = storeOn(new FakeFileSystem(image.files));
     const { lastSlot } = log;
     const machine = new LargeMachine();
-    const again = await new ServiceFixture(machine, log).start(new MemorySnapshotDisk(), { store });
-    const { executedThrough } = again.standalone.state;
+    const restarted = await new ServiceFixture(machine, log).start(new MemorySnapshotDisk(), {
+      store,
+    });
+    const { executedThrough } = restarted.standalone.state;
     expect(executedThrough, image.after).toBeGreaterThanOrEqual(lastSlot);
     expect(machine.digest, image.after).toBe(digests[executedThrough]);
-    loadedAt.add(again.slots[0] ?? 0);
-    await again.close();
+    loadedAt.add(restarted.slots[0] ?? 0);
+    await restarted.close();
   }
-  // Without a snapshot, with each that was saved, and with the one that was copied.
+  // Restarts occurred with no snapshot, with each saved snapshot, and with the copied one.
   expect([...loadedAt].sort((a, b) => a - b)).toEqual([0, 6, 12, 18, 50, 54, 60, 66]);
 });

@@ -1,3 +1,4 @@
+/** Tests how `SnapshotService` handles corrupt snapshots, read errors and a full disk. */
 import { StorageError } from '@rsl/core';
 import type { Port, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
@@ -7,67 +8,71 @@ import { ServiceFixture } from '../service-fixture.ts';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { openStore } from '../store-fixture.ts';
 
-const newest = (stage: ServiceFixture<StateMachine>): SnapshotMeta =>
-  stage.service.snapshots[0] as SnapshotMeta;
+const newestSnapshot = (fixture: ServiceFixture<StateMachine>): SnapshotMeta =>
+  fixture.service.snapshots[0] as SnapshotMeta;
 
-describe('story 6: bad media', () => {
-  /** Two snapshots, and everything in the log. */
-  async function twoSnapshots() {
-    const shelf = new MemorySnapshotDisk();
-    const stage = await new ServiceFixture(new DigestMachine()).start(shelf, { everySlots: 10 });
-    await stage.run(25);
-    await stage.until('saved', () => stage.slots.length === 2);
-    await stage.close();
-    return { shelf, log: stage.log, digest: stage.machine.digest };
+describe('disk faults', () => {
+  /** Saves snapshots of slots 10 and 20, and retains the whole log. */
+  async function saveTwoSnapshots() {
+    const disk = new MemorySnapshotDisk();
+    const fixture = await new ServiceFixture(new DigestMachine()).start(disk, { everySlots: 10 });
+    await fixture.run(25);
+    await fixture.until('saved', () => fixture.slots.length === 2);
+    await fixture.close();
+    return { disk, log: fixture.log, digest: fixture.machine.digest };
   }
 
-  test('an unverifiable snapshot is never loaded; an older one is taken', async () => {
+  test('falls back to an older snapshot if the newest fails verification', async () => {
     for (const bit of [0, 77, 300]) {
-      const { shelf, log, digest } = await twoSnapshots();
-      shelf.damage(20, bit);
-      const stage = await new ServiceFixture(new DigestMachine(), log.copy()).start(shelf);
-      expect(stage.slots).toEqual([10]);
-      expect(stage.machine.digest).toBe(digest);
-      expect(stage.progress.map(({ kind }) => kind)).toEqual(['quarantined', 'loading', 'loaded']);
-      await stage.close();
+      const { disk, log, digest } = await saveTwoSnapshots();
+      disk.damage(20, bit);
+      const fixture = await new ServiceFixture(new DigestMachine(), log.copy()).start(disk);
+      expect(fixture.slots).toEqual([10]);
+      expect(fixture.machine.digest).toBe(digest);
+      expect(fixture.progress.map(({ kind }) => kind)).toEqual([
+        'quarantined',
+        'loading',
+        'loaded',
+      ]);
+      await fixture.close();
     }
   });
 
-  test('of those that a start finds bad the layer never hears, to cut behind them', async () => {
-    const { shelf, log } = await twoSnapshots();
-    shelf.damage(20, 9);
-    const stage = await new ServiceFixture(new DigestMachine(), log).start(shelf);
-    const told = stage.responses.flatMap((answer) =>
-      answer.kind === 'snapshots' ? [answer.snapshots.map(({ slot }) => slot)] : [],
+  test('never reports a snapshot that is corrupt at startup to the engine side', async () => {
+    const { disk, log } = await saveTwoSnapshots();
+    disk.damage(20, 9);
+    const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk);
+    const reported = fixture.responses.flatMap((response) =>
+      response.kind === 'snapshots' ? [response.snapshots.map(({ slot }) => slot)] : [],
     );
-    expect(told).toEqual([[10]]);
-    await stage.close();
+    expect(reported).toEqual([[10]]);
+    await fixture.close();
   });
 
-  test('two are bad, and an older one is good: the log is cut behind no bad one', async () => {
-    const shelf = new MemorySnapshotDisk();
+  test('reports only the intact snapshot if the two newer ones are corrupt', async () => {
+    const disk = new MemorySnapshotDisk();
     const options = { everySlots: 10, keep: 3 };
-    const first = await new ServiceFixture(new DigestMachine()).start(shelf, options);
+    const first = await new ServiceFixture(new DigestMachine()).start(disk, options);
     await first.run(35);
     await first.until('saved', () => first.slots.length === 3);
     await first.close();
-    for (const slot of [20, 30]) shelf.damage(slot, 9);
-    const stage = await new ServiceFixture(new DigestMachine(), first.log).start(shelf, {
+    for (const slot of [20, 30]) disk.damage(slot, 9);
+    const fixture = await new ServiceFixture(new DigestMachine(), first.log).start(disk, {
       keep: 3,
     });
-    const told = stage.responses.flatMap((answer) =>
-      answer.kind === 'snapshots' ? answer.snapshots.map(({ slot }) => slot) : [],
+    const reported = fixture.responses.flatMap((response) =>
+      response.kind === 'snapshots' ? response.snapshots.map(({ slot }) => slot) : [],
     );
-    expect(Math.max(...told)).toBe(10);
-    await stage.close();
+    expect(Math.max(...reported)).toBe(10);
+    await fixture.close();
   });
 
-  test('whichever byte is another one on a medium, an older snapshot is loaded', async () => {
-    const medium = new FakeFileSystem();
-    const storeOn = (on: FakeFileSystem) => ({
-      open: () => openStore(on, '/data', { chunkBytes: 512 }),
+  test('loads an older snapshot after a bit flip anywhere in the newest file', async () => {
+    const fileSystem = new FakeFileSystem();
+    const storeOn = (files: FakeFileSystem) => ({
+      open: () => openStore(files, '/data', { chunkBytes: 512 }),
     });
-    const options = { everySlots: 10, store: storeOn(medium) };
+    const options = { everySlots: 10, store: storeOn(fileSystem) };
     const first = await new ServiceFixture(new KeyValueMachine()).start(
       new MemorySnapshotDisk(),
       options,
@@ -76,66 +81,66 @@ describe('story 6: bad media', () => {
     await first.until('saved', () => first.slots.length === 2);
     await first.close();
     const file = '/data/0000000000000020.snapshot';
-    const { length } = medium.bytesOf(file);
-    for (let at = 0; at < length; at += 37) {
-      const damaged = medium.clone();
-      damaged.flipBit(file, at);
-      const again = new ServiceFixture(new KeyValueMachine(), first.log.copy());
-      await again.start(new MemorySnapshotDisk(), { store: storeOn(damaged) });
-      expect(again.slots, `byte ${at}`).toEqual([10]);
-      expect(again.machine.entries).toEqual(first.machine.entries);
-      await again.close();
+    const { length } = fileSystem.bytesOf(file);
+    for (let offset = 0; offset < length; offset += 37) {
+      const damaged = fileSystem.clone();
+      damaged.flipBit(file, offset);
+      const restarted = new ServiceFixture(new KeyValueMachine(), first.log.copy());
+      await restarted.start(new MemorySnapshotDisk(), { store: storeOn(damaged) });
+      expect(restarted.slots, `byte ${offset}`).toEqual([10]);
+      expect(restarted.machine.entries).toEqual(first.machine.entries);
+      await restarted.close();
     }
   });
 
-  test('all bad: the state is made from the log, if that has every slot', async () => {
-    const { shelf, log, digest } = await twoSnapshots();
-    for (const slot of [10, 20]) shelf.damage(slot, 9);
-    const stage = await new ServiceFixture(new DigestMachine(), log).start(shelf);
-    expect(stage.slots).toEqual([]);
-    expect(stage.machine.digest).toBe(digest);
-    await stage.close();
+  test('replays a complete log if all snapshots are corrupt', async () => {
+    const { disk, log, digest } = await saveTwoSnapshots();
+    for (const slot of [10, 20]) disk.damage(slot, 9);
+    const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk);
+    expect(fixture.slots).toEqual([]);
+    expect(fixture.machine.digest).toBe(digest);
+    await fixture.close();
   });
 
-  test('all bad never means empty: there is no state until a peer gives one', async () => {
-    const { shelf, log } = await twoSnapshots();
+  test('awaits a peer’s snapshot if all are corrupt and the log is truncated', async () => {
+    const { disk, log } = await saveTwoSnapshots();
     const source = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
     for (let slot = 1; slot <= 15; slot += 1) source.execute(`${slot % 50}=${slot}`);
     const { meta } = await source.service.saveNow();
     log.truncate(11);
-    for (const slot of [10, 20]) shelf.damage(slot, 9);
-    const stage = await new ServiceFixture(new DigestMachine(), log).start(shelf);
-    expect(stage.beginResult).toBe('awaiting-snapshot');
-    expect(stage.progress.at(-1)).toMatchObject({
+    for (const slot of [10, 20]) disk.damage(slot, 9);
+    const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk);
+    expect(fixture.startResult).toBe('awaiting-snapshot');
+    expect(fixture.progress.at(-1)).toMatchObject({
       kind: 'awaiting-snapshot',
       neededSlot: 10,
       error: { code: 'RSL_SNAPSHOT_CORRUPT' },
     });
-    expect([stage.machine.slot, stage.standalone.state.canSave]).toEqual([0, false]);
-    await stage.copyFrom(source, meta);
-    await stage.request({ kind: 'install', meta }, 'installed');
-    expect([stage.machine.slot, stage.machine.digest]).toEqual([15, source.machine.digest]);
-    for (const one of [source, stage]) await one.close();
+    expect([fixture.machine.slot, fixture.standalone.state.canSave]).toEqual([0, false]);
+    await fixture.copyFrom(source, meta);
+    await fixture.request({ kind: 'install', meta }, 'installed');
+    expect([fixture.machine.slot, fixture.machine.digest]).toEqual([15, source.machine.digest]);
+    for (const instance of [source, fixture]) await instance.close();
   });
 
-  test('without a snapshot that reaches the log there is no state either', async () => {
-    const { shelf, log } = await twoSnapshots();
+  test('awaits a peer’s snapshot if no local one reaches the start of the log', async () => {
+    const { disk, log } = await saveTwoSnapshots();
     log.truncate(22);
-    for (const each of [shelf, new MemorySnapshotDisk()]) {
-      const stage = await new ServiceFixture(new DigestMachine(), log.copy()).start(each);
-      expect(stage.beginResult).toBe('awaiting-snapshot');
+    for (const candidate of [disk, new MemorySnapshotDisk()]) {
+      const fixture = await new ServiceFixture(new DigestMachine(), log.copy()).start(candidate);
+      expect(fixture.startResult).toBe('awaiting-snapshot');
       const error = { code: 'RSL_LOG_TRUNCATED' };
-      expect(stage.progress.at(-1)).toMatchObject({
+      expect(fixture.progress.at(-1)).toMatchObject({
         kind: 'awaiting-snapshot',
         neededSlot: 21,
         error,
       });
-      await stage.close();
+      await fixture.close();
     }
   });
 
-  test('whoever is in no group has nobody to ask: it does not start', async () => {
-    const { log } = await twoSnapshots();
+  test('fails to start without a snapshot if there is no group to fetch one from', async () => {
+    const { log } = await saveTwoSnapshots();
     log.truncate(22);
     const group = undefined;
     const start = new ServiceFixture(new DigestMachine(), log).start(new MemorySnapshotDisk(), {
@@ -144,99 +149,99 @@ describe('story 6: bad media', () => {
     await expect(start).rejects.toMatchObject({ code: 'RSL_LOG_TRUNCATED' });
   });
 
-  test('a snapshot that cannot be read now is no lost state: the start fails', async () => {
-    const { shelf, log } = await twoSnapshots();
+  test('fails to start on a read error, and does not quarantine the snapshots', async () => {
+    const { disk, log } = await saveTwoSnapshots();
     log.truncate(11);
-    const kept = memorySnapshots(shelf);
+    const inner = memorySnapshots(disk);
     const store: Port<SnapshotStore> = {
       open: async (context) => {
-        const opened = await kept.open(context);
+        const opened = await inner.open(context);
         const open = async () => {
-          throw new StorageError('RSL_STORAGE_FAILED', 'the medium does not answer');
+          throw new StorageError('RSL_STORAGE_FAILED', 'simulated read error');
         };
         return Object.assign(opened, { open });
       },
     };
-    const start = new ServiceFixture(new DigestMachine(), log).start(shelf, { store });
+    const start = new ServiceFixture(new DigestMachine(), log).start(disk, { store });
     await expect(start).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
-    expect(shelf.snapshots.size).toBe(2);
+    expect(disk.snapshots.size).toBe(2);
   });
 
-  test('without a state even what is listed here is verified before it is loaded', async () => {
-    const { shelf, log } = await twoSnapshots();
+  test('verifies a local snapshot before installing it while awaiting a snapshot', async () => {
+    const { disk, log } = await saveTwoSnapshots();
     log.truncate(22);
-    let verified = 0;
-    const kept = memorySnapshots(shelf);
+    let verifyCount = 0;
+    const inner = memorySnapshots(disk);
     const store: Port<SnapshotStore> = {
       open: async (context) => {
-        const opened = await kept.open(context);
+        const opened = await inner.open(context);
         const open = opened.open.bind(opened);
-        const verify = async () => void (verified += 1);
+        const verify = async () => void (verifyCount += 1);
         return Object.assign(opened, {
           open: async (meta: SnapshotMeta) => Object.assign(await open(meta), { verify }),
         });
       },
     };
-    const stage = await new ServiceFixture(new DigestMachine(), log).start(shelf, { store });
-    await stage.request({ kind: 'install', meta: newest(stage) }, 'installed');
-    expect([verified, stage.machine.slot]).toEqual([1, 20]);
-    await stage.close();
+    const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk, { store });
+    await fixture.request({ kind: 'install', meta: newestSnapshot(fixture) }, 'installed');
+    expect([verifyCount, fixture.machine.slot]).toEqual([1, 20]);
+    await fixture.close();
   });
 
-  test('that nobody gives one is said', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
-    stage.sendRequest({ kind: 'no-source', neededSlot: 7 });
-    expect(stage.progress).toEqual([{ kind: 'no-source', neededSlot: 7 }]);
-    expect(stage.warnings).toHaveLength(1);
-    await stage.close();
+  test('logs a warning and reports progress when there is no source', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
+    fixture.sendRequest({ kind: 'no-source', neededSlot: 7 });
+    expect(fixture.progress).toEqual([{ kind: 'no-source', neededSlot: 7 }]);
+    expect(fixture.warnings).toHaveLength(1);
+    await fixture.close();
   });
 
-  test('snapshots of another group are not loaded, nor if the log is in none', async () => {
+  test('rejects snapshots if the log belongs to another group or to none', async () => {
     for (const group of ['0123456789abcdef', undefined]) {
-      const { shelf, log } = await twoSnapshots();
+      const { disk, log } = await saveTwoSnapshots();
       const machine = new DigestMachine();
-      const start = new ServiceFixture(machine, log).start(shelf, { group });
+      const start = new ServiceFixture(machine, log).start(disk, { group });
       await expect(start).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
       expect(machine.slot).toBe(0);
-      expect([...shelf.snapshots.keys()]).toEqual([10, 20]);
+      expect([...disk.snapshots.keys()]).toEqual([10, 20]);
     }
   });
 
-  test('disk full while saving leaves old ones and log; it is tried again later', async () => {
-    const { shelf, log, digest } = await twoSnapshots();
-    const stage = await new ServiceFixture(new DigestMachine(), log).start(shelf, {
+  test('a full disk leaves the snapshots and log intact, and the save is retried', async () => {
+    const { disk, log, digest } = await saveTwoSnapshots();
+    const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk, {
       everySlots: 10,
       saveRetryMs: 500,
     });
-    expect(stage.machine.digest).toBe(digest);
-    shelf.bytesFree = 3;
-    await stage.run(8);
-    expect(stage.slots).toEqual([20, 10]);
-    expect(stage.log.firstSlot).toBe(1);
-    const failed = stage.progress.filter(({ kind }) => kind === 'save-failed');
+    expect(fixture.machine.digest).toBe(digest);
+    disk.bytesFree = 3;
+    await fixture.run(8);
+    expect(fixture.slots).toEqual([20, 10]);
+    expect(fixture.log.firstSlot).toBe(1);
+    const failed = fixture.progress.filter(({ kind }) => kind === 'save-failed');
     expect(failed).toMatchObject([{ slot: 30, error: { code: 'RSL_STORAGE_FULL' } }]);
-    shelf.bytesFree = Infinity;
-    stage.clock.ms += 499;
-    await stage.run(1);
-    expect(stage.slots).toEqual([20, 10]);
-    stage.clock.ms += 1;
-    await stage.run(1);
-    expect(stage.progress).toContainEqual({ kind: 'saving', slot: 35, bytes: 0 });
-    await stage.until('saved', () => stage.slots[0] === 35);
-    expect(stage.slots).toEqual([35, 20]);
-    expect(stage.failures).toEqual([]);
-    await stage.close();
+    disk.bytesFree = Infinity;
+    fixture.clock.ms += 499;
+    await fixture.run(1);
+    expect(fixture.slots).toEqual([20, 10]);
+    fixture.clock.ms += 1;
+    await fixture.run(1);
+    expect(fixture.progress).toContainEqual({ kind: 'saving', slot: 35, bytes: 0 });
+    await fixture.until('saved', () => fixture.slots[0] === 35);
+    expect(fixture.slots).toEqual([35, 20]);
+    expect(fixture.failures).toEqual([]);
+    await fixture.close();
   });
 
-  test('who asks for a snapshot hears that there is no room for it', async () => {
-    const shelf = new MemorySnapshotDisk();
-    const stage = await new ServiceFixture(new DigestMachine()).start(shelf);
-    stage.execute('a');
-    shelf.bytesFree = 3;
-    await expect(stage.service.saveNow()).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-    expect(shelf.snapshots.size).toBe(0);
-    shelf.bytesFree = Infinity;
-    expect((await stage.service.saveNow()).meta).toEqual(newest(stage));
-    await stage.close();
+  test('saveNow rejects with RSL_STORAGE_FULL if the disk is full', async () => {
+    const disk = new MemorySnapshotDisk();
+    const fixture = await new ServiceFixture(new DigestMachine()).start(disk);
+    fixture.execute('a');
+    disk.bytesFree = 3;
+    await expect(fixture.service.saveNow()).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
+    expect(disk.snapshots.size).toBe(0);
+    disk.bytesFree = Infinity;
+    expect((await fixture.service.saveNow()).meta).toEqual(newestSnapshot(fixture));
+    await fixture.close();
   });
 });

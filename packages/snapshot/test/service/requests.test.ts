@@ -1,3 +1,4 @@
+/** Tests how `SnapshotService` handles the engine side's requests, and how it closes. */
 import { StorageError } from '@rsl/core';
 import type { Port, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
@@ -5,119 +6,134 @@ import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture, type ServiceFixtureOptions } from '../service-fixture.ts';
 
-/** A replica with one snapshot, of about 30,000 bytes. */
-async function source(shelf = new MemorySnapshotDisk(), options: ServiceFixtureOptions = {}) {
-  const stage = await new ServiceFixture(new KeyValueMachine()).start(shelf, options);
-  await stage.run(20, (i) => `${i}=${'v'.repeat(1_500)}`);
-  const { meta } = await stage.service.saveNow();
-  return { stage, shelf, meta };
+/** Starts a replica with one snapshot of about 30,000 bytes. */
+async function startWithSnapshot(
+  disk = new MemorySnapshotDisk(),
+  options: ServiceFixtureOptions = {},
+) {
+  const fixture = await new ServiceFixture(new KeyValueMachine()).start(disk, options);
+  await fixture.run(20, (i) => `${i}=${'v'.repeat(1_500)}`);
+  const { meta } = await fixture.service.saveNow();
+  return { fixture, disk, meta };
 }
 
-const contentOf = (shelf: MemorySnapshotDisk, { slot }: SnapshotMeta): Uint8Array =>
-  (shelf.snapshots.get(slot) as { bytes: Uint8Array }).bytes;
+const contentOf = (disk: MemorySnapshotDisk, { slot }: SnapshotMeta): Uint8Array =>
+  (disk.snapshots.get(slot) as { bytes: Uint8Array }).bytes;
 
-const readOf = ({ digest }: SnapshotMeta, offset: number, bytesMax: number, requestId = 1) =>
+const readRequest = ({ digest }: SnapshotMeta, offset: number, bytesMax: number, requestId = 1) =>
   ({ kind: 'read', digest, offset, bytesMax, requestId }) as const;
 
-const ready = async (): Promise<ServiceFixture<KeyValueMachine>> =>
+const startEmpty = async (): Promise<ServiceFixture<KeyValueMachine>> =>
   new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
 
 describe('read', () => {
-  test('gives the bytes that were asked for, fewer only at the end', async () => {
-    const { stage, shelf, meta } = await source();
-    const content = contentOf(shelf, meta);
+  test('returns the requested bytes, or fewer at the end of the snapshot', async () => {
+    const { fixture, disk, meta } = await startWithSnapshot();
+    const content = contentOf(disk, meta);
     for (const [offset, bytesMax] of [
       [0, 10],
       [9_999, 10_000],
       [meta.bytes - 5, 100],
     ] as const) {
-      const { bytes, requestId } = await stage.request(
-        readOf(meta, offset, bytesMax, offset),
+      const { bytes, requestId } = await fixture.request(
+        readRequest(meta, offset, bytesMax, offset),
         'read',
       );
       expect(requestId).toBe(offset);
       expect(Buffer.compare(bytes, content.slice(offset, offset + bytesMax))).toBe(0);
     }
-    await stage.close();
+    await fixture.close();
   });
 
-  test('is answered in the order of the orders', async () => {
-    const { stage, meta } = await source();
+  test('responds in request order', async () => {
+    const { fixture, meta } = await startWithSnapshot();
     for (let requestId = 1; requestId <= 9; requestId += 1) {
-      stage.sendRequest(
-        readOf(requestId % 3 === 0 ? { ...meta, digest: 'none' } : meta, requestId, 10, requestId),
+      fixture.sendRequest(
+        readRequest(
+          requestId % 3 === 0 ? { ...meta, digest: 'none' } : meta,
+          requestId,
+          10,
+          requestId,
+        ),
       );
     }
-    const heard = (): (number | undefined)[] =>
-      stage.responses.flatMap((one) => ('requestId' in one ? [one.requestId] : []));
-    await stage.until('all', () => heard().length === 9);
-    expect(heard()).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    const answeredIds = (): (number | undefined)[] =>
+      fixture.responses.flatMap((response) =>
+        'requestId' in response ? [response.requestId] : [],
+      );
+    await fixture.until('all responses', () => answeredIds().length === 9);
+    expect(answeredIds()).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
     expect(
-      stage.responsesOf('read-failed').map(({ requestId, code }) => [requestId, code]),
+      fixture.responsesOf('read-failed').map(({ requestId, code }) => [requestId, code]),
     ).toEqual([3, 6, 9].map((requestId) => [requestId, 'RSL_SNAPSHOT_GONE']));
-    await stage.close();
+    await fixture.close();
   });
 
-  test('what a peer reads stays readable until it is released, whatever goes', async () => {
-    const { stage, meta } = await source(new MemorySnapshotDisk(), { keep: 1 });
-    await stage.request(readOf(meta, 0, 10), 'read');
-    await stage.run(1);
-    await stage.service.saveNow();
-    expect(stage.slots).toEqual([21]);
-    expect((await stage.request(readOf(meta, 0, 10), 'read')).bytes.length).toBe(10);
-    stage.sendRequest({ kind: 'release', digest: meta.digest });
-    const { code } = await stage.request(readOf(meta, 0, 10), 'read-failed');
+  test('a discarded snapshot stays readable until it is released', async () => {
+    const { fixture, meta } = await startWithSnapshot(new MemorySnapshotDisk(), { keep: 1 });
+    await fixture.request(readRequest(meta, 0, 10), 'read');
+    await fixture.run(1);
+    await fixture.service.saveNow();
+    expect(fixture.slots).toEqual([21]);
+    expect((await fixture.request(readRequest(meta, 0, 10), 'read')).bytes.length).toBe(10);
+    fixture.sendRequest({ kind: 'release', digest: meta.digest });
+    const { code } = await fixture.request(readRequest(meta, 0, 10), 'read-failed');
     expect(code).toBe('RSL_SNAPSHOT_GONE');
-    await stage.close();
+    await fixture.close();
   });
 
-  test('so many snapshots are open to peers at a time, and no more', async () => {
-    const { stage, meta } = await source(new MemorySnapshotDisk(), { keep: 3, readersMax: 1 });
-    await stage.run(1);
-    const { meta: other } = await stage.service.saveNow();
-    await stage.request(readOf(meta, 0, 10), 'read');
-    const refused = await stage.request(readOf(other, 0, 10), 'read-failed');
+  test('opens at most readersMax snapshots at a time', async () => {
+    const { fixture, meta } = await startWithSnapshot(new MemorySnapshotDisk(), {
+      keep: 3,
+      readersMax: 1,
+    });
+    await fixture.run(1);
+    const { meta: other } = await fixture.service.saveNow();
+    await fixture.request(readRequest(meta, 0, 10), 'read');
+    const refused = await fixture.request(readRequest(other, 0, 10), 'read-failed');
     expect(refused.code).toBe('RSL_OVERLOADED');
-    stage.sendRequest({ kind: 'release', digest: meta.digest });
-    await stage.request(readOf(other, 0, 10), 'read');
-    await stage.close();
+    fixture.sendRequest({ kind: 'release', digest: meta.digest });
+    await fixture.request(readRequest(other, 0, 10), 'read');
+    await fixture.close();
   });
 
-  test('one that turns out bad is condemned, and soon replaced by another', async () => {
-    const { stage, shelf, meta } = await source();
-    await stage.run(2);
-    shelf.damage(meta.slot, 5);
-    const { code } = await stage.request(readOf(meta, 0, 10), 'read-failed');
+  test('quarantines a corrupt snapshot, and saves a replacement', async () => {
+    const { fixture, disk, meta } = await startWithSnapshot();
+    await fixture.run(2);
+    disk.damage(meta.slot, 5);
+    const { code } = await fixture.request(readRequest(meta, 0, 10), 'read-failed');
     expect(code).toBe('RSL_SNAPSHOT_CORRUPT');
-    await stage.until('another', () => stage.slots[0] === 22);
-    expect(stage.slots).toEqual([22]);
-    expect(stage.failures).toEqual([]);
-    await stage.close();
+    await fixture.until('a replacement is saved', () => fixture.slots[0] === 22);
+    expect(fixture.slots).toEqual([22]);
+    expect(fixture.failures).toEqual([]);
+    await fixture.close();
   });
 });
 
 describe('copy', () => {
-  test('is told how many bytes are there, is committed, and listed', async () => {
-    const { stage: from, shelf, meta } = await source();
-    const to = await ready();
-    expect(await to.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).toMatchObject({
+  test('reports the bytes written, then commits and lists the snapshot', async () => {
+    const { fixture: source, disk, meta } = await startWithSnapshot();
+    const receiver = await startEmpty();
+    expect(await receiver.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).toMatchObject({
       bytes: 0,
     });
-    const content = contentOf(shelf, meta);
+    const content = contentOf(disk, meta);
     for (const end of [10_000, 20_000, meta.bytes]) {
       const bytes = content.slice(Math.max(0, end === meta.bytes ? 20_000 : end - 10_000), end);
-      expect(await to.request({ kind: 'write', bytes }, 'written')).toMatchObject({ bytes: end });
+      expect(await receiver.request({ kind: 'write', bytes }, 'written')).toMatchObject({
+        bytes: end,
+      });
     }
-    expect(await to.request({ kind: 'commit' }, 'copied')).toMatchObject({ meta });
-    expect(to.responsesOf('snapshots').at(-1)?.snapshots).toEqual([meta]);
-    for (const stage of [from, to]) await stage.close();
+    expect(await receiver.request({ kind: 'commit' }, 'copied')).toMatchObject({ meta });
+    expect(receiver.responsesOf('snapshots').at(-1)?.snapshots).toEqual([meta]);
+    for (const fixture of [source, receiver]) await fixture.close();
   });
 
-  test('goes on where it was left, also after a restart', async () => {
-    const { stage: from, shelf, meta } = await source();
-    const content = contentOf(shelf, meta);
-    const target = new MemorySnapshotDisk();
-    const first = await new ServiceFixture(new KeyValueMachine()).start(target);
+  test('resumes after a suspend and after a restart', async () => {
+    const { fixture: source, disk, meta } = await startWithSnapshot();
+    const content = contentOf(disk, meta);
+    const receiverDisk = new MemorySnapshotDisk();
+    const first = await new ServiceFixture(new KeyValueMachine()).start(receiverDisk);
     await first.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
     await first.request({ kind: 'write', bytes: content.slice(0, 7_000) }, 'written');
     first.sendRequest({ kind: 'suspend-copy' });
@@ -126,213 +142,217 @@ describe('copy', () => {
     );
     await first.request({ kind: 'write', bytes: content.slice(7_000, 9_000) }, 'written');
     await first.close();
-    const again = await new ServiceFixture(new KeyValueMachine(), first.log).start(target);
-    expect((await again.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(
+    const restarted = await new ServiceFixture(new KeyValueMachine(), first.log).start(
+      receiverDisk,
+    );
+    expect((await restarted.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(
       9_000,
     );
-    // The same once more, while it is open, changes nothing.
-    expect((await again.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(
+    // Repeating the request for an open copy changes nothing.
+    expect((await restarted.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(
       9_000,
     );
-    for (const stage of [from, again]) await stage.close();
+    for (const fixture of [source, restarted]) await fixture.close();
   });
 
-  test('another one takes its place', async () => {
-    const { stage: from, meta } = await source();
-    const to = await ready();
-    await to.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
-    await to.request({ kind: 'write', bytes: new Uint8Array(10) }, 'written');
-    await from.run(1);
-    const { meta: other } = await from.service.saveNow();
-    expect((await to.request({ kind: 'copy', meta: other, requestId: 1 }, 'copying')).bytes).toBe(
-      0,
-    );
-    await to.copyFrom(from, other);
-    expect(to.slots).toEqual([21]);
-    for (const stage of [from, to]) await stage.close();
+  test('a copy of another snapshot replaces the current one', async () => {
+    const { fixture: source, meta } = await startWithSnapshot();
+    const receiver = await startEmpty();
+    await receiver.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
+    await receiver.request({ kind: 'write', bytes: new Uint8Array(10) }, 'written');
+    await source.run(1);
+    const { meta: other } = await source.service.saveNow();
+    expect(
+      (await receiver.request({ kind: 'copy', meta: other, requestId: 1 }, 'copying')).bytes,
+    ).toBe(0);
+    await receiver.copyFrom(source, other);
+    expect(receiver.slots).toEqual([21]);
+    for (const fixture of [source, receiver]) await fixture.close();
   });
 
-  test('bytes that are not those of the meta are never committed', async () => {
-    const { stage: from, meta } = await source();
-    const to = await ready();
-    await to.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
-    await to.request({ kind: 'write', bytes: new Uint8Array(meta.bytes) }, 'written');
-    const { code } = await to.request({ kind: 'commit' }, 'copy-failed');
+  test('never commits content that does not match the digest', async () => {
+    const { fixture: source, meta } = await startWithSnapshot();
+    const receiver = await startEmpty();
+    await receiver.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
+    await receiver.request({ kind: 'write', bytes: new Uint8Array(meta.bytes) }, 'written');
+    const { code } = await receiver.request({ kind: 'commit' }, 'copy-failed');
     expect(code).toBe('RSL_SNAPSHOT_CORRUPT');
-    expect(to.slots).toEqual([]);
-    expect((await to.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(0);
-    for (const stage of [from, to]) await stage.close();
+    expect(receiver.slots).toEqual([]);
+    expect((await receiver.request({ kind: 'copy', meta, requestId: 1 }, 'copying')).bytes).toBe(0);
+    for (const fixture of [source, receiver]) await fixture.close();
   });
 
-  test('no room: it is said once, what was ordered before is dropped, and it goes on', async () => {
-    const { stage: from, shelf, meta } = await source();
-    const content = contentOf(shelf, meta);
-    const target = new MemorySnapshotDisk();
-    const to = await new ServiceFixture(new KeyValueMachine()).start(target);
-    to.sendRequest({ kind: 'copy', meta, requestId: 1 });
-    target.bytesFree = 10_000;
-    for (const at of [0, 8_000, 16_000]) {
-      to.sendRequest({ kind: 'write', bytes: content.slice(at, at + 8_000) });
+  test('reports a full disk once, drops the queued writes, and can resume', async () => {
+    const { fixture: source, disk, meta } = await startWithSnapshot();
+    const content = contentOf(disk, meta);
+    const receiverDisk = new MemorySnapshotDisk();
+    const receiver = await new ServiceFixture(new KeyValueMachine()).start(receiverDisk);
+    receiver.sendRequest({ kind: 'copy', meta, requestId: 1 });
+    receiverDisk.bytesFree = 10_000;
+    for (const offset of [0, 8_000, 16_000]) {
+      receiver.sendRequest({ kind: 'write', bytes: content.slice(offset, offset + 8_000) });
     }
-    to.sendRequest({ kind: 'commit' });
-    const { bytes } = await to
+    receiver.sendRequest({ kind: 'commit' });
+    const { bytes } = await receiver
       .request({ kind: 'copy', meta, requestId: 1 }, 'copying')
       .then(async (first) => {
-        await to.until('both', () => to.responsesOf('copying').length === 2);
-        return to.responsesOf('copying')[1] ?? first;
+        await receiver.until('both responses', () => receiver.responsesOf('copying').length === 2);
+        return receiver.responsesOf('copying')[1] ?? first;
       });
     expect(bytes).toBe(8_000);
-    expect(to.responsesOf('copy-failed').map(({ code }) => code)).toEqual(['RSL_STORAGE_FULL']);
-    expect(to.responsesOf('written')).toHaveLength(1);
-    expect(to.responsesOf('copied')).toEqual([]);
-    for (const stage of [from, to]) await stage.close();
+    expect(receiver.responsesOf('copy-failed').map(({ code }) => code)).toEqual([
+      'RSL_STORAGE_FULL',
+    ]);
+    expect(receiver.responsesOf('written')).toHaveLength(1);
+    expect(receiver.responsesOf('copied')).toEqual([]);
+    for (const fixture of [source, receiver]) await fixture.close();
   });
 });
 
 describe('install', () => {
-  async function copied(machine: StateMachine = new KeyValueMachine()) {
-    const { stage: from, meta } = await source();
-    const shelf = new MemorySnapshotDisk();
-    const to = await new ServiceFixture(machine).start(shelf);
-    await to.copyFrom(from, meta);
-    await from.close();
-    return { from, to, shelf, meta };
+  async function copySnapshot(machine: StateMachine = new KeyValueMachine()) {
+    const { fixture: source, meta } = await startWithSnapshot();
+    const disk = new MemorySnapshotDisk();
+    const receiver = await new ServiceFixture(machine).start(disk);
+    await receiver.copyFrom(source, meta);
+    await source.close();
+    return { source, receiver, disk, meta };
   }
 
-  test('the state is that of the slot, with the membership of the slot after it (R8)', async () => {
-    const { from, to, meta } = await copied();
-    const answer = await to.request({ kind: 'install', meta }, 'installed');
-    expect(answer).toEqual({ kind: 'installed', slot: 20, membership: meta.membership });
-    expect((to.machine as KeyValueMachine).entries).toEqual(from.machine.entries);
-    to.log.truncate(21);
-    to.execute('next=1');
-    expect((await to.service.saveNow()).meta.slot).toBe(21);
-    await to.close();
+  test('loads the state of the slot, and reports the next slot’s membership (R8)', async () => {
+    const { source, receiver, meta } = await copySnapshot();
+    const response = await receiver.request({ kind: 'install', meta }, 'installed');
+    expect(response).toEqual({ kind: 'installed', slot: 20, membership: meta.membership });
+    expect((receiver.machine as KeyValueMachine).entries).toEqual(source.machine.entries);
+    receiver.log.truncate(21);
+    receiver.execute('next=1');
+    expect((await receiver.service.saveNow()).meta.slot).toBe(21);
+    await receiver.close();
   });
 
-  test('what cannot be read is condemned, and the state is as it was', async () => {
-    const { to, shelf, meta } = await copied();
-    to.execute('own=1');
-    shelf.damage(meta.slot, 3);
-    const { code } = await to.request({ kind: 'install', meta }, 'install-failed');
+  test('quarantines a corrupt snapshot, and leaves the state unchanged', async () => {
+    const { receiver, disk, meta } = await copySnapshot();
+    receiver.execute('own=1');
+    disk.damage(meta.slot, 3);
+    const { code } = await receiver.request({ kind: 'install', meta }, 'install-failed');
     expect(code).toBe('RSL_SNAPSHOT_CORRUPT');
-    expect((to.machine as KeyValueMachine).entries).toEqual(['own=1']);
-    expect([to.slots, to.failures]).toEqual([[], []]);
-    const gone = await to.request({ kind: 'install', meta }, 'install-failed');
+    expect((receiver.machine as KeyValueMachine).entries).toEqual(['own=1']);
+    expect([receiver.slots, receiver.failures]).toEqual([[], []]);
+    const gone = await receiver.request({ kind: 'install', meta }, 'install-failed');
     expect(gone.code).toBe('RSL_SNAPSHOT_GONE');
-    expect((await to.service.saveNow()).meta.slot).toBe(1);
-    await to.close();
+    expect((await receiver.service.saveNow()).meta.slot).toBe(1);
+    await receiver.close();
   });
 
-  test('a medium that cannot be read for a while costs no snapshot', async () => {
-    // It may be the only one behind which the log goes on: older ones went when it came.
-    const { to, shelf, meta } = await copied();
-    shelf.readFailure = new StorageError('RSL_STORAGE_FAILED', 'not now');
-    const { code } = await to.request({ kind: 'install', meta }, 'install-failed');
+  test('does not quarantine a snapshot after a transient read error', async () => {
+    // It may be the only snapshot that reaches the log, since adding it discarded older ones.
+    const { receiver, disk, meta } = await copySnapshot();
+    disk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'transient failure');
+    const { code } = await receiver.request({ kind: 'install', meta }, 'install-failed');
     expect(code).toBe('RSL_STORAGE_FAILED');
-    expect([to.slots, to.failures]).toEqual([[20], []]);
-    shelf.readFailure = undefined;
-    await to.request({ kind: 'install', meta }, 'installed');
-    await to.close();
+    expect([receiver.slots, receiver.failures]).toEqual([[20], []]);
+    disk.readFailure = undefined;
+    await receiver.request({ kind: 'install', meta }, 'installed');
+    await receiver.close();
   });
 
-  test('half an install is none: whoever fails to load stops the replica', async () => {
+  test('stops the replica if the state machine fails to load the snapshot', async () => {
     const machine = new DigestMachine();
-    const { to, meta } = await copied(machine);
-    to.sendRequest({ kind: 'install', meta });
-    await to.until('failed', () => to.failures.length > 0);
-    expect(to.failures).toMatchObject([{ code: 'RSL_LOAD_FAILED' }]);
-    expect(to.responsesOf('installed')).toEqual([]);
-    expect(to.responsesOf('install-failed')).toEqual([]);
-    await to.close();
+    const { receiver, meta } = await copySnapshot(machine);
+    receiver.sendRequest({ kind: 'install', meta });
+    await receiver.until('failed', () => receiver.failures.length > 0);
+    expect(receiver.failures).toMatchObject([{ code: 'RSL_LOAD_FAILED' }]);
+    expect(receiver.responsesOf('installed')).toEqual([]);
+    expect(receiver.responsesOf('install-failed')).toEqual([]);
+    await receiver.close();
   });
 
-  test('a save that is under way is given up for it; who waits gets a later one', async () => {
-    const { to, meta } = await copied();
-    to.execute('own=1');
-    const saved = to.service.saveNow();
-    await to.request({ kind: 'install', meta }, 'installed');
+  test('aborts a running save, whose caller then gets the installed snapshot', async () => {
+    const { receiver, meta } = await copySnapshot();
+    receiver.execute('own=1');
+    const saved = receiver.service.saveNow();
+    await receiver.request({ kind: 'install', meta }, 'installed');
     expect((await saved).meta.slot).toBe(20);
-    await to.close();
+    await receiver.close();
   });
 });
 
 describe('close', () => {
-  test('whoever waits for a save is told, and nothing is answered any more', async () => {
-    const stage = await ready();
-    const saved = stage.service.saveNow();
-    const heard = expect(saved).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    await stage.close();
-    await heard;
-    const answers = stage.responses.length;
-    stage.sendRequest({ kind: 'commit' });
-    stage.sendRequest(readOf({ digest: 'x' } as SnapshotMeta, 0, 1));
-    await stage.close();
-    expect(stage.responses.length).toBe(answers);
-    await expect(stage.service.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  test('rejects pending saveNow calls, and responds to no further requests', async () => {
+    const fixture = await startEmpty();
+    const saved = fixture.service.saveNow();
+    const rejection = expect(saved).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    await fixture.close();
+    await rejection;
+    const responseCount = fixture.responses.length;
+    fixture.sendRequest({ kind: 'commit' });
+    fixture.sendRequest(readRequest({ digest: 'x' } as SnapshotMeta, 0, 1));
+    await fixture.close();
+    expect(fixture.responses.length).toBe(responseCount);
+    await expect(fixture.service.saveNow()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
 
-  test('what is being saved leaves nothing, what is being copied rests', async () => {
-    const { stage: from, meta } = await source();
-    const shelf = new MemorySnapshotDisk();
-    const to = await new ServiceFixture(new KeyValueMachine()).start(shelf);
-    await to.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
-    await to.request({ kind: 'write', bytes: new Uint8Array(100) }, 'written');
-    to.execute('a=1');
-    const saved = to.service.saveNow();
-    const heard = expect(saved).rejects.toMatchObject({ code: 'RSL_CLOSED' });
-    await to.close();
-    await heard;
-    expect([...shelf.snapshots.keys()]).toEqual([]);
-    expect(shelf.partialCopy?.bytes.length).toBe(100);
-    await from.close();
+  test('deletes an unfinished save, and retains a partial copy', async () => {
+    const { fixture: source, meta } = await startWithSnapshot();
+    const disk = new MemorySnapshotDisk();
+    const receiver = await new ServiceFixture(new KeyValueMachine()).start(disk);
+    await receiver.request({ kind: 'copy', meta, requestId: 1 }, 'copying');
+    await receiver.request({ kind: 'write', bytes: new Uint8Array(100) }, 'written');
+    receiver.execute('a=1');
+    const saved = receiver.service.saveNow();
+    const rejection = expect(saved).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    await receiver.close();
+    await rejection;
+    expect([...disk.snapshots.keys()]).toEqual([]);
+    expect(disk.partialCopy?.bytes.length).toBe(100);
+    await source.close();
   });
 });
 
-/** A store on which the next discard and condemn fail. */
-function stubborn(shelf: MemorySnapshotDisk): Port<SnapshotStore> {
+/** A store whose `discard` and `quarantine` always fail. */
+function undeletableStore(disk: MemorySnapshotDisk): Port<SnapshotStore> {
   return {
     open: async (context) => {
-      const store = await memorySnapshots(shelf).open(context);
+      const store = await memorySnapshots(disk).open(context);
       const fail = async (): Promise<void> => {
-        throw new Error('this medium is read-only now');
+        throw new Error('the disk is read-only');
       };
       return Object.assign(store, { discard: fail, quarantine: fail });
     },
   };
 }
 
-test('a medium that removes nothing is warned of, and stops nothing', async () => {
-  const shelf = new MemorySnapshotDisk();
-  const options = { keep: 1, store: stubborn(shelf) };
-  const stage = await new ServiceFixture(new DigestMachine()).start(shelf, options);
+test('a failure to delete snapshots is logged, and does not stop the replica', async () => {
+  const disk = new MemorySnapshotDisk();
+  const options = { keep: 1, store: undeletableStore(disk) };
+  const fixture = await new ServiceFixture(new DigestMachine()).start(disk, options);
   for (let i = 0; i < 3; i += 1) {
-    stage.execute(`${i}`);
-    await stage.service.saveNow();
+    fixture.execute(`${i}`);
+    await fixture.service.saveNow();
   }
-  expect(stage.slots).toEqual([3, 2, 1]);
-  shelf.damage(3, 1);
-  const meta = stage.service.snapshots[0] as SnapshotMeta;
-  await stage.request(readOf(meta, 0, 1), 'read-failed');
-  await stage.until('warned', () => stage.warnings.length >= 3);
-  expect(stage.failures).toEqual([]);
-  await stage.close();
+  expect(fixture.slots).toEqual([3, 2, 1]);
+  disk.damage(3, 1);
+  const meta = fixture.service.snapshots[0] as SnapshotMeta;
+  await fixture.request(readRequest(meta, 0, 1), 'read-failed');
+  await fixture.until('warned', () => fixture.warnings.length >= 3);
+  expect(fixture.failures).toEqual([]);
+  await fixture.close();
 });
 
-test('what governs the slot behind a stop is waited for (R8)', async () => {
-  const { stopValue, nextMembership } = afterStop();
-  const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
-  stage.execute('a');
-  stage.standalone.executeValue(stopValue);
-  const saved = stage.service.saveNow();
-  await stage.run(0);
-  expect(stage.slots).toEqual([]);
-  stage.setMembership(nextMembership);
+test('a save at a stop waits for the membership of the next slot (R8)', async () => {
+  const { stopValue, nextMembership } = createStop();
+  const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
+  fixture.execute('a');
+  fixture.standalone.executeValue(stopValue);
+  const saved = fixture.service.saveNow();
+  await fixture.run(0);
+  expect(fixture.slots).toEqual([]);
+  fixture.setMembership(nextMembership);
   expect((await saved).meta).toMatchObject({ slot: 2, membership: nextMembership });
-  await stage.close();
+  await fixture.close();
 });
 
-function afterStop() {
+function createStop() {
   const bytes = Uint8Array.of(2);
   const stopValue = { bytes, checksum: 0x3c0c8ea1 };
   const nextMembership = {
@@ -345,36 +365,36 @@ function afterStop() {
   return { stopValue, nextMembership };
 }
 
-test('a state machine that cannot be saved is warned of, and saved later', async () => {
+test('reports an exception from the state machine’s save, and retries later', async () => {
   let isBroken = true;
   const machine = new DigestMachine();
   const save = machine.save.bind(machine);
   machine.save = () => {
-    if (isBroken) throw new Error('not now');
+    if (isBroken) throw new Error('transient failure');
     return save();
   };
-  const stage = await new ServiceFixture(machine).start(new MemorySnapshotDisk(), {
+  const fixture = await new ServiceFixture(machine).start(new MemorySnapshotDisk(), {
     everySlots: 5,
     saveRetryMs: 10,
   });
-  await stage.run(6);
-  expect(stage.progress.map(({ kind }) => kind)).toEqual(['save-failed']);
+  await fixture.run(6);
+  expect(fixture.progress.map(({ kind }) => kind)).toEqual(['save-failed']);
   isBroken = false;
-  stage.clock.ms += 10;
-  await stage.run(1);
-  await stage.until('saved', () => stage.slots[0] === 7);
-  await stage.close();
+  fixture.clock.ms += 10;
+  await fixture.run(1);
+  await fixture.until('saved', () => fixture.slots[0] === 7);
+  await fixture.close();
 });
 
-test('a listener that throws changes nothing', async () => {
+test('a progress listener that throws does not affect the save', async () => {
   const onProgress = (): void => {
-    throw new Error('of the listener');
+    throw new Error('listener failure');
   };
-  const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
+  const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
     onProgress,
   });
-  stage.execute('a');
-  expect((await stage.service.saveNow()).meta.slot).toBe(1);
-  expect(stage.warnings.length).toBeGreaterThan(0);
-  await stage.close();
+  fixture.execute('a');
+  expect((await fixture.service.saveNow()).meta.slot).toBe(1);
+  expect(fixture.warnings.length).toBeGreaterThan(0);
+  await fixture.close();
 });

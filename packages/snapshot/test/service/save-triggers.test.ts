@@ -1,3 +1,4 @@
+/** Tests what makes `SnapshotService` save, and which saves it reports for comparison. */
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { MemorySnapshotDisk } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
@@ -5,41 +6,41 @@ import { saveCallersMax } from '../../src/service/snapshot-saver.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';
 
-test('what a peer needs and nobody has is saved, unless it is here', async () => {
-  const stage = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
-  await stage.run(7);
-  stage.sendRequest({ kind: 'save-needed', neededSlot: 5 });
-  await stage.until('saved', () => stage.slots[0] === 7);
-  stage.execute('8=8');
-  stage.sendRequest({ kind: 'save-needed', neededSlot: 7 });
-  await stage.run(3);
-  expect(stage.slots).toEqual([7]);
-  await stage.close();
+test('saves when a peer needs a slot that no local snapshot covers', async () => {
+  const fixture = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
+  await fixture.run(7);
+  fixture.sendRequest({ kind: 'save-needed', neededSlot: 5 });
+  await fixture.until('saved', () => fixture.slots[0] === 7);
+  fixture.execute('8=8');
+  fixture.sendRequest({ kind: 'save-needed', neededSlot: 7 });
+  await fixture.run(3);
+  expect(fixture.slots).toEqual([7]);
+  await fixture.close();
 });
 
-test('a leader that leaves saving to followers saves once for one without a state', async () => {
-  // Long seed 6982: each of the two waited for a snapshot of the other.
-  const stage = new ServiceFixture(new KeyValueMachine());
-  stage.membership = membershipOf(2);
-  await stage.start(new MemorySnapshotDisk(), { everySlots: 3, followersOnly: true });
-  stage.sendRequest({ kind: 'leadership-changed', isLeader: true });
-  await stage.run(7);
-  expect(stage.slots).toEqual([]);
-  stage.sendRequest({ kind: 'save-needed', neededSlot: 5 });
-  await stage.until('saved', () => stage.slots[0] === 7);
-  await stage.run(10);
-  expect(stage.slots).toEqual([7]);
-  await stage.close();
+test('a followersOnly leader saves once for a peer that has lost its state', async () => {
+  // Otherwise each of the two members would wait for a snapshot from the other.
+  const fixture = new ServiceFixture(new KeyValueMachine());
+  fixture.membership = membershipOf(2);
+  await fixture.start(new MemorySnapshotDisk(), { everySlots: 3, followersOnly: true });
+  fixture.sendRequest({ kind: 'leadership-changed', isLeader: true });
+  await fixture.run(7);
+  expect(fixture.slots).toEqual([]);
+  fixture.sendRequest({ kind: 'save-needed', neededSlot: 5 });
+  await fixture.until('saved', () => fixture.slots[0] === 7);
+  await fixture.run(10);
+  expect(fixture.slots).toEqual([7]);
+  await fixture.close();
 });
 
-test('a newest one that is gone is not offered any more, and the next is saved', async () => {
-  const shelf = new MemorySnapshotDisk();
-  const stage = await new ServiceFixture(new KeyValueMachine()).start(shelf);
-  await stage.run(3);
-  const { meta } = await stage.service.saveNow();
-  stage.execute('4=4');
-  stage.service.pauseSaving();
-  shelf.snapshots.clear();
+test('stops offering the newest snapshot if it disappears, and saves a replacement', async () => {
+  const disk = new MemorySnapshotDisk();
+  const fixture = await new ServiceFixture(new KeyValueMachine()).start(disk);
+  await fixture.run(3);
+  const { meta } = await fixture.service.saveNow();
+  fixture.execute('4=4');
+  fixture.service.pauseSaving();
+  disk.snapshots.clear();
   const read = {
     kind: 'read',
     digest: meta.digest,
@@ -47,16 +48,16 @@ test('a newest one that is gone is not offered any more, and the next is saved',
     bytesMax: 100,
     requestId: 1,
   } as const;
-  const { code } = await stage.request(read, 'read-failed');
+  const { code } = await fixture.request(read, 'read-failed');
   expect(code).toBe('RSL_SNAPSHOT_GONE');
-  await stage.until('it is not offered', () => stage.slots.length === 0);
-  expect(stage.responsesOf('snapshots').at(-1)?.snapshots).toEqual([]);
-  stage.service.resumeSaving();
-  await stage.until('saved', () => stage.slots[0] === 4);
-  await stage.close();
+  await fixture.until('the snapshot is unlisted', () => fixture.slots.length === 0);
+  expect(fixture.responsesOf('snapshots').at(-1)?.snapshots).toEqual([]);
+  fixture.service.resumeSaving();
+  await fixture.until('saved', () => fixture.slots[0] === 4);
+  await fixture.close();
 });
 
-test('only what was executed here is said to be comparable, of common slots', async () => {
+test('reports digests only at comparison slots, and never for copied snapshots', async () => {
   const options = { compareEverySlots: 10, everySlots: 7 };
   const source = await new ServiceFixture(new KeyValueMachine()).start(
     new MemorySnapshotDisk(),
@@ -64,10 +65,10 @@ test('only what was executed here is said to be comparable, of common slots', as
   );
   await source.run(25);
   await source.until('saved', () => source.slots[0] === 21);
-  const common = source.responsesOf('state-digest');
-  expect(common.map(({ slot }) => slot)).toEqual([10, 20]);
+  const digests = source.responsesOf('state-digest');
+  expect(digests.map(({ slot }) => slot)).toEqual([10, 20]);
   const meta = source.service.snapshots.find(({ slot }) => slot === 20) as SnapshotMeta;
-  expect(common[1]).toMatchObject({ digest: meta.digest, layout: meta.layout });
+  expect(digests[1]).toMatchObject({ digest: meta.digest, layout: meta.layout });
   const other = await new ServiceFixture(new KeyValueMachine()).start(
     new MemorySnapshotDisk(),
     options,
@@ -76,74 +77,74 @@ test('only what was executed here is said to be comparable, of common slots', as
   await other.copyFrom(source, meta);
   await other.run(6);
   expect(other.responsesOf('state-digest').map(({ slot }) => slot)).toEqual([10]);
-  for (const stage of [source, other]) await stage.close();
+  for (const fixture of [source, other]) await fixture.close();
 });
 
-test('who lacks results of sessions that others have has nothing to be compared', async () => {
+test('reports no digest while it lacks session results that other replicas have', async () => {
   const options = { compareEverySlots: 5 };
-  const one = await new ServiceFixture(new KeyValueMachine()).start(
+  const source = await new ServiceFixture(new KeyValueMachine()).start(
     new MemorySnapshotDisk(),
     options,
   );
-  one.setMembership(one.membership);
-  const session = one.standalone.openSession(60_000);
-  one.standalone.executeInSession({ ...session, firstSequence: 1, acknowledged: 0 }, 'a=1');
-  // The same state, on a disk: a start does not execute these slots again, and so has no results.
-  const log = one.log.copy();
+  source.setMembership(source.membership);
+  const session = source.standalone.openSession(60_000);
+  source.standalone.executeInSession({ ...session, firstSequence: 1, acknowledged: 0 }, 'a=1');
+  // A persistent state machine with the same state. It skips these slots, so it has no results.
+  const log = source.log.copy();
   const machine = Object.assign(new KeyValueMachine(), { open: async () => 2 });
   machine.map.set('a', '1');
   const other = await new ServiceFixture(machine, log).start(new MemorySnapshotDisk(), options);
-  await one.run(4);
-  one.standalone.executeInSession({ ...session, firstSequence: 2, acknowledged: 1 }, 'b=2');
-  await one.run(4);
+  await source.run(4);
+  source.standalone.executeInSession({ ...session, firstSequence: 2, acknowledged: 1 }, 'b=2');
+  await source.run(4);
   other.setMembership(other.membership);
-  for (const { value } of await one.log.read(3, 11)) {
+  for (const { value } of await source.log.read(3, 11)) {
     other.standalone.executeValue(value);
     await nextTurn();
   }
-  await one.until('compared', () => one.responsesOf('state-digest').length === 2);
+  await source.until('compared', () => source.responsesOf('state-digest').length === 2);
   await other.until('compared', () =>
     other.responsesOf('state-digest').some(({ slot }) => slot === 10),
   );
-  const [first, second] = one.responsesOf('state-digest');
-  const othersFirst = other.service.snapshots.find(({ slot }) => slot === 5);
-  expect(othersFirst?.digest).not.toBe(first?.digest);
+  const [first, second] = source.responsesOf('state-digest');
+  const otherSnapshot = other.service.snapshots.find(({ slot }) => slot === 5);
+  expect(otherSnapshot?.digest).not.toBe(first?.digest);
   expect(other.responsesOf('state-digest')).toEqual([second]);
-  for (const stage of [one, other]) await stage.close();
+  for (const fixture of [source, other]) await fixture.close();
 });
 
-test('what a start executes again counts for the next save, and for the log', async () => {
-  const shelf = new MemorySnapshotDisk();
-  const large = (i: number): string => `${i % 50}=${'x'.repeat(200 * 1024)}`;
+test('bytes replayed at startup are reported, and count toward the next save', async () => {
+  const disk = new MemorySnapshotDisk();
+  const largeCommand = (i: number): string => `${i % 50}=${'x'.repeat(200 * 1024)}`;
   const everyBytes = 10 * 200 * 1024;
-  const first = await new ServiceFixture(new KeyValueMachine()).start(shelf, { everyBytes });
-  await first.run(17, large);
+  const first = await new ServiceFixture(new KeyValueMachine()).start(disk, { everyBytes });
+  await first.run(17, largeCommand);
   await first.until('saved', () => first.slots.length === 1);
   const [saved = 0] = first.slots;
   await first.close();
 
-  const again = await new ServiceFixture(new KeyValueMachine(), first.log).start(shelf, {
+  const restarted = await new ServiceFixture(new KeyValueMachine(), first.log).start(disk, {
     everyBytes,
   });
-  const replayed = again.responsesOf('replayed');
+  const replayed = restarted.responsesOf('replayed');
   expect(replayed.map(({ slot }) => slot)).toEqual([saved + 6]);
   expect(replayed[0]?.bytes).toBeGreaterThanOrEqual(1024 * 1024);
-  // As if it had never stopped.
-  await again.run(8, large);
-  await again.until('saved', () => again.slots[0] === 2 * saved);
-  expect(again.responsesOf('replayed')).toHaveLength(1);
-  await again.close();
+  // The next save is at the same slot as it would have been without the restart.
+  await restarted.run(8, largeCommand);
+  await restarted.until('saved', () => restarted.slots[0] === 2 * saved);
+  expect(restarted.responsesOf('replayed')).toHaveLength(1);
+  await restarted.close();
 });
 
-test('a bounded number of callers waits for a snapshot', async () => {
-  const stage = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
-  const waiting = Array.from({ length: saveCallersMax }, () => stage.service.saveNow());
+test('rejects saveNow calls beyond saveCallersMax', async () => {
+  const fixture = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
+  const waiting = Array.from({ length: saveCallersMax }, () => fixture.service.saveNow());
   const error = { code: 'RSL_OVERLOADED', limit: 'saveCallersMax' };
-  const refused = expect(stage.service.saveNow()).rejects.toMatchObject(error);
-  stage.execute('1=1');
-  await refused;
+  const rejection = expect(fixture.service.saveNow()).rejects.toMatchObject(error);
+  fixture.execute('1=1');
+  await rejection;
   const slots = (await Promise.all(waiting)).map(({ meta }) => meta.slot);
   expect(new Set(slots)).toEqual(new Set([1]));
-  expect((await stage.service.saveNow()).meta.slot).toBe(1);
-  await stage.close();
+  expect((await fixture.service.saveNow()).meta.slot).toBe(1);
+  await fixture.close();
 });

@@ -1,123 +1,129 @@
+/** Tests the main use cases of `SnapshotService`: startup, a bounded log, and operator control. */
 import { DigestMachine, StandaloneLog, MemorySnapshotDisk } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';
 
-describe('story 1: snapshot-guided start', () => {
+describe('starting from a snapshot', () => {
   test('a replica that restarts loads its snapshot and executes the slots after it', async () => {
-    const shelf = new MemorySnapshotDisk();
-    const first = await new ServiceFixture(new KeyValueMachine()).start(shelf, { everySlots: 40 });
+    const disk = new MemorySnapshotDisk();
+    const first = await new ServiceFixture(new KeyValueMachine()).start(disk, { everySlots: 40 });
     await first.run(100);
     await first.until('saved', () => first.slots[0] === 80);
     await first.close();
 
-    const second = await new ServiceFixture(new KeyValueMachine(), first.log).start(shelf);
+    const second = await new ServiceFixture(new KeyValueMachine(), first.log).start(disk);
     expect(second.machine.executed).toEqual(Array.from({ length: 20 }, (_, i) => 81 + i));
     expect(second.machine.entries).toEqual(first.machine.entries);
     expect(second.responsesOf('snapshots').at(-1)?.snapshots[0]?.slot).toBe(80);
     await second.close();
   });
 
-  test('with a snapshot of a peer it is the same, and older log records are skipped', async () => {
+  test('a replica restarts from a peer’s snapshot, and skips older log records', async () => {
     const source = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
     await source.run(60);
     const { meta } = await source.service.saveNow();
     await source.run(10);
 
-    // It had executed 7 slots, and has 20 in its log, when it was left behind.
-    const shelf = new MemorySnapshotDisk();
+    // This replica has executed only 7 slots when it installs the snapshot.
+    const disk = new MemorySnapshotDisk();
     const log = source.log.copy();
-    const behind = new ServiceFixture(new KeyValueMachine(), new StandaloneLog());
-    await behind.start(shelf);
-    for (let slot = 1; slot <= 7; slot += 1) behind.execute(`${slot % 50}=${slot}`);
-    await behind.copyFrom(source, meta);
-    const { slot, membership } = await behind.request({ kind: 'install', meta }, 'installed');
+    const lagging = new ServiceFixture(new KeyValueMachine(), new StandaloneLog());
+    await lagging.start(disk);
+    for (let slot = 1; slot <= 7; slot += 1) lagging.execute(`${slot % 50}=${slot}`);
+    await lagging.copyFrom(source, meta);
+    const { slot, membership } = await lagging.request({ kind: 'install', meta }, 'installed');
     expect([slot, membership]).toEqual([60, meta.membership]);
-    expect(behind.standalone.state.executedThrough).toBe(60);
-    await behind.close();
+    expect(lagging.standalone.state.executedThrough).toBe(60);
+    await lagging.close();
 
-    const again = await new ServiceFixture(new KeyValueMachine(), log).start(shelf);
-    expect(again.machine.executed).toEqual([61, 62, 63, 64, 65, 66, 67, 68, 69, 70]);
-    expect(again.machine.entries).toEqual(source.machine.entries);
-    for (const stage of [source, again]) await stage.close();
+    const restarted = await new ServiceFixture(new KeyValueMachine(), log).start(disk);
+    expect(restarted.machine.executed).toEqual([61, 62, 63, 64, 65, 66, 67, 68, 69, 70]);
+    expect(restarted.machine.entries).toEqual(source.machine.entries);
+    for (const fixture of [source, restarted]) await fixture.close();
   });
 
-  test('a snapshot newer than everything in the log is the state', async () => {
+  test('a replica starts from a snapshot that is ahead of its whole log', async () => {
     const source = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
     await source.run(30);
     const { meta } = await source.service.saveNow();
-    const shelf = new MemorySnapshotDisk();
-    const behind = await new ServiceFixture(new KeyValueMachine()).start(shelf);
-    await behind.copyFrom(source, meta);
-    await behind.close();
-    const again = await new ServiceFixture(new KeyValueMachine(), new StandaloneLog()).start(shelf);
-    expect(again.standalone.state.executedThrough).toBe(30);
-    expect(again.machine.executed).toEqual([]);
-    expect(again.machine.entries).toEqual(source.machine.entries);
-    for (const stage of [source, again]) await stage.close();
+    const disk = new MemorySnapshotDisk();
+    const lagging = await new ServiceFixture(new KeyValueMachine()).start(disk);
+    await lagging.copyFrom(source, meta);
+    await lagging.close();
+    const restarted = await new ServiceFixture(new KeyValueMachine(), new StandaloneLog()).start(
+      disk,
+    );
+    expect(restarted.standalone.state.executedThrough).toBe(30);
+    expect(restarted.machine.executed).toEqual([]);
+    expect(restarted.machine.entries).toEqual(source.machine.entries);
+    for (const fixture of [source, restarted]) await fixture.close();
   });
 });
 
-describe('story 2: bounded log', () => {
-  test('bytes stay under a bound under endless load, and restarts take no longer', async () => {
-    const shelf = new MemorySnapshotDisk();
-    const stage = await new ServiceFixture(new KeyValueMachine()).start(shelf, {
+describe('a bounded log', () => {
+  test('disk usage and restart work stay bounded under continuous load', async () => {
+    const disk = new MemorySnapshotDisk();
+    const fixture = await new ServiceFixture(new KeyValueMachine()).start(disk, {
       everySlots: 200,
       keep: 2,
     });
-    let logBytesMost = 0;
-    let snapshotBytesMost = 0;
+    let peakLogBytes = 0;
+    let peakSnapshotBytes = 0;
     for (let i = 0; i < 5_000; i += 1) {
-      await stage.run(1);
-      // The layer cuts what the oldest kept snapshot covers.
-      if (stage.slots.length === 2) stage.log.truncate((stage.slots[1] as number) + 1);
-      logBytesMost = Math.max(logBytesMost, stage.log.bytes);
-      snapshotBytesMost = Math.max(snapshotBytesMost, shelf.bytes);
+      await fixture.run(1);
+      // Truncate up to the oldest retained snapshot, as the layer would.
+      if (fixture.slots.length === 2) fixture.log.truncate((fixture.slots[1] as number) + 1);
+      peakLogBytes = Math.max(peakLogBytes, fixture.log.bytes);
+      peakSnapshotBytes = Math.max(peakSnapshotBytes, disk.bytes);
     }
-    const perSlot = 32 + 32 + 4 + 8;
-    expect(logBytesMost).toBeLessThan(4 * 200 * perSlot);
-    expect(snapshotBytesMost).toBeLessThan(4 * 1_000);
-    expect(stage.slots).toEqual([5_000, 4_800]);
-    expect(stage.log.firstSlot).toBe(4_801);
-    stage.execute('last=1');
-    await stage.close();
+    const bytesPerSlot = 32 + 32 + 4 + 8;
+    expect(peakLogBytes).toBeLessThan(4 * 200 * bytesPerSlot);
+    expect(peakSnapshotBytes).toBeLessThan(4 * 1_000);
+    expect(fixture.slots).toEqual([5_000, 4_800]);
+    expect(fixture.log.firstSlot).toBe(4_801);
+    fixture.execute('last=1');
+    await fixture.close();
 
-    const again = await new ServiceFixture(new KeyValueMachine(), stage.log).start(shelf);
-    expect(again.machine.executed).toEqual([5_001]);
-    expect(again.machine.entries).toEqual(stage.machine.entries);
-    await again.close();
+    const restarted = await new ServiceFixture(new KeyValueMachine(), fixture.log).start(disk);
+    expect(restarted.machine.executed).toEqual([5_001]);
+    expect(restarted.machine.entries).toEqual(fixture.machine.entries);
+    await restarted.close();
   });
 });
 
-describe('story 4: no stop', () => {
-  test('commands continue while a large state is saved, as it was at its slot', async () => {
-    const shelf = new MemorySnapshotDisk();
-    const stage = await new ServiceFixture(new KeyValueMachine()).start(shelf);
+describe('saving without blocking commands', () => {
+  test('commands continue during a large save, and do not affect the snapshot', async () => {
+    const disk = new MemorySnapshotDisk();
+    const fixture = await new ServiceFixture(new KeyValueMachine()).start(disk);
     const large = 'x'.repeat(100);
     for (let slot = 0; slot < 100; slot += 1) {
-      stage.execute(...Array.from({ length: 1_000 }, (_, i) => `${slot}.${i}=${large}`));
+      fixture.execute(...Array.from({ length: 1_000 }, (_, i) => `${slot}.${i}=${large}`));
     }
-    const expected = stage.machine.entries;
-    const saved = stage.service.saveNow();
-    let meanwhile = 0;
+    const expected = fixture.machine.entries;
+    const saved = fixture.service.saveNow();
+    let slotsDuringSave = 0;
     let isSaved = false;
     void saved.then(() => (isSaved = true));
     while (!isSaved) {
-      stage.execute(`${meanwhile % 100}.${meanwhile % 1_000}=changed`, `new${meanwhile}=1`);
-      meanwhile += 1;
+      fixture.execute(
+        `${slotsDuringSave % 100}.${slotsDuringSave % 1_000}=changed`,
+        `new${slotsDuringSave}=1`,
+      );
+      slotsDuringSave += 1;
       await nextTurn();
     }
     const { meta } = await saved;
     expect(meta.slot).toBe(100);
     expect(meta.bytes).toBeGreaterThan(100_000 * 100);
-    // Somebody else had a turn after every 256 KiB and the piece that went beyond them.
-    expect(meanwhile).toBeGreaterThan(meta.bytes / (2 * 256 * 1024));
-    const other = await new ServiceFixture(new KeyValueMachine(), new StandaloneLog()).start(shelf);
+    // The save yields to the event loop after the chunk that completes each 256 KiB.
+    expect(slotsDuringSave).toBeGreaterThan(meta.bytes / (2 * 256 * 1024));
+    const other = await new ServiceFixture(new KeyValueMachine(), new StandaloneLog()).start(disk);
     expect(other.machine.entries).toEqual(expected);
-    for (const one of [stage, other]) await one.close();
+    for (const instance of [fixture, other]) await instance.close();
   });
 
-  test('a leader leaves saving to its followers, if the policy says so', async () => {
+  test('with followersOnly, a leader does not save', async () => {
     const options = { everySlots: 10, followersOnly: true };
     const leader = new ServiceFixture(new DigestMachine());
     leader.membership = membershipOf(3);
@@ -126,121 +132,123 @@ describe('story 4: no stop', () => {
     leader.sendRequest({ kind: 'leadership-changed', isLeader: true });
     await leader.run(50);
     expect(leader.slots).toEqual([]);
-    // It does once somebody else leads, or there is nobody else.
+    // It saves once it becomes a follower. A leader that is the only member also saves.
     leader.sendRequest({ kind: 'leadership-changed', isLeader: false });
     await leader.until('saved', () => leader.slots.length === 1);
-    const alone = await new ServiceFixture(new DigestMachine()).start(
+    const soleMember = await new ServiceFixture(new DigestMachine()).start(
       new MemorySnapshotDisk(),
       options,
     );
-    alone.execute();
-    alone.sendRequest({ kind: 'leadership-changed', isLeader: true });
-    await alone.run(30);
-    await alone.until('saved', () => alone.slots.length > 0);
-    for (const stage of [leader, alone]) await stage.close();
+    soleMember.execute();
+    soleMember.sendRequest({ kind: 'leadership-changed', isLeader: true });
+    await soleMember.run(30);
+    await soleMember.until('saved', () => soleMember.slots.length > 0);
+    for (const fixture of [leader, soleMember]) await fixture.close();
   });
 });
 
-describe('story 5: operator control', () => {
-  test('save now, and say where', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
-    await stage.run(7);
-    const { meta, location } = await stage.service.saveNow();
+describe('operator control', () => {
+  test('saveNow saves the current state and returns its location', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
+    await fixture.run(7);
+    const { meta, location } = await fixture.service.saveNow();
     expect([meta.slot, location]).toEqual([7, 'memory, slot 7']);
     expect(meta.membership).toEqual(membershipOf(1));
-    // Nothing was executed since: it is there already.
-    expect(await stage.service.saveNow()).toEqual({ meta, location });
+    // Nothing was executed in the meantime, so the existing snapshot is returned.
+    expect(await fixture.service.saveNow()).toEqual({ meta, location });
     const early = new ServiceFixture(new DigestMachine());
     await early.start(new MemorySnapshotDisk());
-    const waits = early.service.saveNow();
+    const pendingSave = early.service.saveNow();
     early.execute('a');
-    expect((await waits).meta.slot).toBe(1);
-    for (const one of [stage, early]) await one.close();
+    expect((await pendingSave).meta.slot).toBe(1);
+    for (const instance of [fixture, early]) await instance.close();
   });
 
-  test('two who ask while one is being saved get one of the slot that they have seen', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
-    await stage.run(3);
-    const first = stage.service.saveNow();
-    stage.execute('4');
-    const [a, b] = [stage.service.saveNow(), stage.service.saveNow()];
+  test('saveNow calls during a save share the next snapshot, of the latest slot', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk());
+    await fixture.run(3);
+    const first = fixture.service.saveNow();
+    fixture.execute('4');
+    const [a, b] = [fixture.service.saveNow(), fixture.service.saveNow()];
     expect((await first).meta.slot).toBe(3);
     expect((await a).meta.slot).toBe(4);
     expect((await b).meta.slot).toBe(4);
-    await stage.close();
+    await fixture.close();
   });
 
-  test('stop and allow saving', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
+  test('pauseSaving and resumeSaving control automatic saves', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everySlots: 5,
     });
-    stage.service.pauseSaving();
-    await stage.run(30);
-    expect(stage.slots).toEqual([]);
-    expect((await stage.service.saveNow()).meta.slot).toBe(30);
-    stage.service.resumeSaving();
-    await stage.run(5);
-    await stage.until('saved', () => stage.slots[0] === 35);
-    await stage.close();
+    fixture.service.pauseSaving();
+    await fixture.run(30);
+    expect(fixture.slots).toEqual([]);
+    expect((await fixture.service.saveNow()).meta.slot).toBe(30);
+    fixture.service.resumeSaving();
+    await fixture.run(5);
+    await fixture.until('saved', () => fixture.slots[0] === 35);
+    await fixture.close();
   });
 
-  test('stopping gives up what is being saved, unless somebody waits for it', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
+  test('pauseSaving aborts a running save, unless saveNow requested it', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everySlots: 5,
     });
-    await stage.run(4);
-    stage.execute('5');
-    stage.service.pauseSaving();
-    await stage.run(3);
-    expect(stage.slots).toEqual([]);
-    const waited = stage.service.saveNow();
-    stage.service.pauseSaving();
-    expect((await waited).meta.slot).toBe(8);
-    await stage.close();
+    await fixture.run(4);
+    fixture.execute('5');
+    fixture.service.pauseSaving();
+    await fixture.run(3);
+    expect(fixture.slots).toEqual([]);
+    const pendingSave = fixture.service.saveNow();
+    fixture.service.pauseSaving();
+    expect((await pendingSave).meta.slot).toBe(8);
+    await fixture.close();
   });
 
-  test('keep N: older ones go once the next is durable', async () => {
-    const stage = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
+  test('retains the newest `keep` snapshots', async () => {
+    const fixture = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       keep: 3,
     });
     const seen: number[][] = [];
     for (let i = 0; i < 5; i += 1) {
-      await stage.run(2);
-      await stage.service.saveNow();
-      seen.push(stage.slots);
+      await fixture.run(2);
+      await fixture.service.saveNow();
+      seen.push(fixture.slots);
     }
     expect(seen).toEqual([[2], [4, 2], [6, 4, 2], [8, 6, 4], [10, 8, 6]]);
-    await stage.close();
+    await fixture.close();
   });
 
-  test('members are staggered: each saves at its own place of the interval', async () => {
-    const places: (number | undefined)[][] = [];
+  test('members save at staggered offsets within the interval', async () => {
+    const savedSlots: (number | undefined)[][] = [];
     for (const self of [1, 2, 3]) {
-      const stage = new ServiceFixture(new DigestMachine());
-      stage.membership = membershipOf(3);
-      await stage.start(new MemorySnapshotDisk(), { self, everySlots: 30, keep: 9 });
-      await stage.run(95);
-      await stage.until('saved', () => stage.slots.length >= 3);
-      places.push(stage.slots);
-      await stage.close();
+      const fixture = new ServiceFixture(new DigestMachine());
+      fixture.membership = membershipOf(3);
+      await fixture.start(new MemorySnapshotDisk(), { self, everySlots: 30, keep: 9 });
+      await fixture.run(95);
+      await fixture.until('saved', () => fixture.slots.length >= 3);
+      savedSlots.push(fixture.slots);
+      await fixture.close();
     }
-    expect(places).toEqual([
+    expect(savedSlots).toEqual([
       [90, 60, 30],
       [70, 40, 10],
       [80, 50, 20],
     ]);
   });
 
-  test('policy by bytes of executed values, and by group time', async () => {
+  test('everyBytes and everyMs trigger saves by executed bytes and by group time', async () => {
     const byBytes = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everyBytes: 1_000,
       keep: 9,
     });
     await byBytes.run(100, () => 'x'.repeat(32));
-    // 32 of the batch, 32 of the segment, 4 of the command's end, and the command.
-    const slotsOfOne = 1_000 / (32 + 32 + 4 + 32);
+    // Per slot: batch header (32), segment header (32), command end offset (4), command (32).
+    const slotsPerSnapshot = 1_000 / (32 + 32 + 4 + 32);
     await byBytes.until('saved', () => byBytes.slots.length === 9);
-    expect(byBytes.slots).toEqual([9, 8, 7, 6, 5, 4, 3, 2, 1].map((n) => (n + 1) * slotsOfOne));
+    expect(byBytes.slots).toEqual(
+      [9, 8, 7, 6, 5, 4, 3, 2, 1].map((n) => (n + 1) * slotsPerSnapshot),
+    );
     const byTime = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everyMs: 25,
       keep: 9,
@@ -248,21 +256,21 @@ describe('story 5: operator control', () => {
     await byTime.run(100);
     await byTime.until('saved', () => byTime.slots.length === 4);
     expect(byTime.slots).toEqual([100, 75, 50, 25]);
-    for (const stage of [byBytes, byTime]) await stage.close();
+    for (const fixture of [byBytes, byTime]) await fixture.close();
   });
 
-  test('progress is told: saves, copies and loads', async () => {
-    const shelf = new MemorySnapshotDisk();
-    const stage = await new ServiceFixture(new DigestMachine()).start(shelf);
-    await stage.run(3);
-    const { meta } = await stage.service.saveNow();
-    expect(stage.progress.map(({ kind }) => kind)).toEqual(['saving', 'saved']);
-    await stage.close();
-    const again = await new ServiceFixture(new DigestMachine(), stage.log).start(shelf);
-    expect(again.progress).toEqual([
+  test('reports the progress of saves and loads', async () => {
+    const disk = new MemorySnapshotDisk();
+    const fixture = await new ServiceFixture(new DigestMachine()).start(disk);
+    await fixture.run(3);
+    const { meta } = await fixture.service.saveNow();
+    expect(fixture.progress.map(({ kind }) => kind)).toEqual(['saving', 'saved']);
+    await fixture.close();
+    const restarted = await new ServiceFixture(new DigestMachine(), fixture.log).start(disk);
+    expect(restarted.progress).toEqual([
       { kind: 'loading', meta, bytes: 0 },
       { kind: 'loaded', meta },
     ]);
-    await again.close();
+    await restarted.close();
   });
 });

@@ -1,38 +1,39 @@
+/** Tests the rate limit on saves. */
 import { MemorySnapshotDisk } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture } from '../service-fixture.ts';
 
 const MiB = 1024 * 1024;
-const large = async (): Promise<ServiceFixture<KeyValueMachine>> => {
-  const stage = new ServiceFixture(new KeyValueMachine());
-  await stage.start(new MemorySnapshotDisk(), { saveBytesPerSecondMax: MiB });
-  await stage.run(4 * 16, (i) => `${i}=${'v'.repeat(MiB / 16)}`);
-  return stage;
+const startWithLargeState = async (): Promise<ServiceFixture<KeyValueMachine>> => {
+  const fixture = new ServiceFixture(new KeyValueMachine());
+  await fixture.start(new MemorySnapshotDisk(), { saveBytesPerSecondMax: MiB });
+  await fixture.run(4 * 16, (i) => `${i}=${'v'.repeat(MiB / 16)}`);
+  return fixture;
 };
 
-test('a save goes no faster than it may', async () => {
-  const stage = await large();
+test('a save does not exceed saveBytesPerSecondMax', async () => {
+  const fixture = await startWithLargeState();
   let isSaved = false;
-  const saving = stage.service.saveNow().then(() => (isSaved = true));
-  await stage.until('saved', () => {
-    stage.clock.advance(5);
+  const saving = fixture.service.saveNow().then(() => (isSaved = true));
+  await fixture.until('saved', () => {
+    fixture.clock.advance(5);
     return isSaved;
   });
   await saving;
-  // All but what came last is waited for, and 20 ms are given to whoever was late.
-  expect(stage.clock.ms).toBeGreaterThan(3_700);
-  await stage.close();
+  // 4 MiB at 1 MiB per second, except that the last slice is not delayed and 20 ms are credited.
+  expect(fixture.clock.ms).toBeGreaterThan(3_700);
+  await fixture.close();
 });
 
-test('a save that waits for its pace is given up within a moment', async () => {
-  const stage = await large();
-  const saving = stage.service.saveNow().catch(({ code }: { code: string }) => code);
-  await stage.until('it waits', () => stage.clock.timerCount > 0);
+test('closing aborts a throttled save within 50 ms', async () => {
+  const fixture = await startWithLargeState();
+  const saving = fixture.service.saveNow().catch(({ code }: { code: string }) => code);
+  await fixture.until('the save is throttled', () => fixture.clock.timerCount > 0);
   let isClosed = false;
-  const closing = stage.close().then(() => (isClosed = true));
-  stage.clock.advance(50);
-  await stage.until('closed', () => isClosed);
+  const closing = fixture.close().then(() => (isClosed = true));
+  fixture.clock.advance(50);
+  await fixture.until('closed', () => isClosed);
   await closing;
   expect(await saving).toBe('RSL_CLOSED');
 });

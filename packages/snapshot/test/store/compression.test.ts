@@ -1,4 +1,4 @@
-// Compressed or not is a matter of the disk: nobody else sees a difference.
+/** Tests that compression changes only how a snapshot is stored on disk. */
 import { readdirSync, statSync, writeFileSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
@@ -11,8 +11,8 @@ import { openStore, createTempDirectory } from '../store-fixture.ts';
 const content = Buffer.from('the same words again and again, '.repeat(40_000));
 const deflate = { compression: 'deflate' } as const;
 
-/** Saves the content as slot 7; the only file, and what its meta says. */
-async function saved(directory: string, options: FileSnapshotsOptions) {
+/** Saves `content` as the snapshot of slot 7, and returns its metadata and path. */
+async function saveSnapshot(directory: string, options: FileSnapshotsOptions) {
   const store = await openStore(nodeFileSystem, directory, options);
   const writer = await store.create(descriptorOf(7));
   await writer.write(Uint8Array.from(content));
@@ -23,22 +23,22 @@ async function saved(directory: string, options: FileSnapshotsOptions) {
 
 const isSnapshot = (name: string): boolean => name.endsWith('.snapshot');
 
-test('a compressed snapshot takes less room on the disk, and has the same digest', async () => {
-  const plain = await saved(createTempDirectory(), {});
-  const packed = await saved(createTempDirectory(), deflate);
-  expect(packed.meta).toEqual(plain.meta);
-  expect(statSync(packed.file).size).toBe(statSync(plain.file).size);
-  expect(statSync(packed.file).blocks).toBeLessThan(statSync(plain.file).blocks / 4);
+test('a compressed snapshot takes less disk space, and has the same digest', async () => {
+  const plain = await saveSnapshot(createTempDirectory(), {});
+  const compressed = await saveSnapshot(createTempDirectory(), deflate);
+  expect(compressed.meta).toEqual(plain.meta);
+  expect(statSync(compressed.file).size).toBe(statSync(plain.file).size);
+  expect(statSync(compressed.file).blocks).toBeLessThan(statSync(plain.file).blocks / 4);
 });
 
-test('a store reads what another setting has written', async () => {
-  for (const [before, now] of [
+test('a store reads snapshots that were written with the other setting', async () => {
+  for (const [writeOptions, readOptions] of [
     [deflate, {}],
     [{}, deflate],
   ]) {
     const directory = createTempDirectory();
-    const { meta } = await saved(directory, before as FileSnapshotsOptions);
-    const store = await openStore(nodeFileSystem, directory, now);
+    const { meta } = await saveSnapshot(directory, writeOptions as FileSnapshotsOptions);
+    const store = await openStore(nodeFileSystem, directory, readOptions);
     expect(await store.list()).toEqual([meta]);
     const reader = await store.open(meta);
     await reader.verify();
@@ -50,9 +50,9 @@ test('a store reads what another setting has written', async () => {
   }
 });
 
-test('rot in a compressed chunk is found, by the store and by inspection', async () => {
+test('both the store and inspection detect a corrupt compressed chunk', async () => {
   const directory = createTempDirectory();
-  const { file, meta } = await saved(directory, deflate);
+  const { file, meta } = await saveSnapshot(directory, deflate);
   const bytes = readFileSync(file);
   bytes[4_096 + 100] = (bytes[4_096 + 100] as number) ^ 1;
   writeFileSync(file, bytes);

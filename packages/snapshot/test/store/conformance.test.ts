@@ -1,3 +1,4 @@
+/** Runs the snapshot store conformance suite against the file store. */
 import { fullSnapshotStoreCases, snapshotStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
@@ -5,15 +6,15 @@ import type { FileSnapshotsOptions } from '../../src/store/store-options.ts';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { openStore, createTempDirectory } from '../store-fixture.ts';
 
-const kinds: Record<string, FileSnapshotsOptions> = {
-  'as it comes': {},
+const variants: Record<string, FileSnapshotsOptions> = {
+  'default options': {},
   'small chunks': { chunkBytes: 512 },
-  'chunks of no even length': { chunkBytes: 65_521 },
+  'odd-sized chunks': { chunkBytes: 65_521 },
   deflated: { chunkBytes: 16_384, compression: 'deflate' },
 };
 
-for (const [kind, options] of Object.entries(kinds)) {
-  describe(kind, () => {
+for (const [variant, options] of Object.entries(variants)) {
+  describe(variant, () => {
     for (const { name, run } of snapshotStoreCases) {
       test(name, () => {
         const directory = createTempDirectory();
@@ -23,14 +24,14 @@ for (const [kind, options] of Object.entries(kinds)) {
   });
 }
 
-describe('a medium that gets full', () => {
+describe('a disk that fills up', () => {
   for (const { name, run } of fullSnapshotStoreCases) {
     test(name, () => {
-      const medium = new FakeFileSystem();
+      const fileSystem = new FakeFileSystem();
       return run(async () => ({
-        store: await openStore(medium, '/data'),
-        fill: () => void (medium.bytesFree = 100_000),
-        free: () => void (medium.bytesFree = Infinity),
+        store: await openStore(fileSystem, '/data'),
+        fill: () => void (fileSystem.bytesFree = 100_000),
+        free: () => void (fileSystem.bytesFree = Infinity),
       }));
     });
   }

@@ -1,4 +1,4 @@
-// Past the page cache a save is the same file.
+/** Tests that direct I/O writes the same files as buffered I/O, but bypasses the page cache. */
 import fs from 'node:fs';
 import { snapshotStoreCases } from '@rsl/core/conformance';
 import { directBlockBytes, supportsDirectIo } from '@rsl/storage/direct-io';
@@ -11,7 +11,7 @@ import { createTempDirectoryOnDisk, openStore } from '../store-fixture.ts';
 
 const content = sampleBytes(3 * 1024 * 1024 + 12_345);
 
-async function saved(options: FileSnapshotsOptions): Promise<string> {
+async function saveSnapshot(options: FileSnapshotsOptions): Promise<string> {
   const store = await openStore(nodeFileSystem, createTempDirectoryOnDisk(), options);
   const writer = await store.create(descriptorOf(7));
   await writer.write(content);
@@ -28,74 +28,76 @@ describe('on a disk', () => {
     });
   }
 
-  const kinds: FileSnapshotsOptions[] = [{}, { chunkBytes: 65_521 }, { compression: 'deflate' }];
-  test.each(kinds)('byte for byte as through the cache: %o', async (options) => {
-    const direct = fs.readFileSync(await saved({ ...options, direct: true }));
-    expect(direct.equals(fs.readFileSync(await saved(options)))).toBe(true);
+  const variants: FileSnapshotsOptions[] = [{}, { chunkBytes: 65_521 }, { compression: 'deflate' }];
+  test.each(variants)('writes the same bytes as buffered I/O: %o', async (options) => {
+    const direct = fs.readFileSync(await saveSnapshot({ ...options, direct: true }));
+    expect(direct.equals(fs.readFileSync(await saveSnapshot(options)))).toBe(true);
   });
 
-  test('it is not in the cache: reading it back takes the disk', async ({ skip }) => {
-    const fromDisk = (file: string): number => {
+  test('bypasses the page cache, so reading the file back hits the disk', async ({ skip }) => {
+    const fractionReadFromDisk = (file: string): number => {
       const before = process.resourceUsage().fsRead;
       fs.readFileSync(file);
       return (512 * (process.resourceUsage().fsRead - before)) / content.length;
     };
-    const cached = await saved({});
+    const cached = await saveSnapshot({});
     const before = process.resourceUsage().fsRead;
     if (!supportsDirectIo(cached) || process.resourceUsage().fsRead === before) {
       skip('TMPDIR must be on a disk that supports O_DIRECT and counts reads');
     }
-    expect(fromDisk(await saved({ direct: true }))).toBeGreaterThan(0.9);
+    expect(fractionReadFromDisk(await saveSnapshot({ direct: true }))).toBeGreaterThan(0.9);
   });
 });
 
-/** A file in memory with two ways into it. */
-function played(fails?: string) {
+/** A `DirectFile` over two in-memory handles. Direct writes fail with `errorCode`, if set. */
+function createFakeFile(errorCode?: string) {
   const file = new Uint8Array(content.length + directBlockBytes);
   const calls = { cached: [] as number[][], direct: [] as number[][], closed: [] as string[] };
-  const way = (name: 'cached' | 'direct'): WritableHandle => ({
-    async write(bytes, at, length, position) {
+  const createHandle = (name: 'cached' | 'direct'): WritableHandle => ({
+    async write(bytes, offset, length, position) {
       calls[name].push([position, length]);
-      if (name === 'direct' && fails !== undefined)
-        throw Object.assign(new Error(), { code: fails });
-      file.set(bytes.subarray(at, at + length), position);
+      if (name === 'direct' && errorCode !== undefined)
+        throw Object.assign(new Error(), { code: errorCode });
+      file.set(bytes.subarray(offset, offset + length), position);
       return { bytesWritten: length };
     },
     close: async () => void calls.closed.push(name),
   });
-  const both = new DirectFile(way('cached'), way('direct'));
+  const directFile = new DirectFile(createHandle('cached'), createHandle('direct'));
   const write = async (position: number): Promise<void> => {
-    for (let at = 0; at < content.length; ) {
-      at += (await both.write(content, at, content.length - at, position + at)).bytesWritten;
+    for (let offset = 0; offset < content.length; ) {
+      offset += (
+        await directFile.write(content, offset, content.length - offset, position + offset)
+      ).bytesWritten;
     }
     expect(Buffer.compare(file.subarray(position, position + content.length), content)).toBe(0);
   };
-  return { both, calls, write };
+  return { directFile, calls, write };
 }
 
-test.each([0, 1, 4_095])('only whole blocks go past the cache, from byte %i on', async (from) => {
-  const { both, calls, write } = played();
+test.each([0, 1, 4_095])('writes only aligned blocks directly, from offset %i', async (from) => {
+  const { directFile, calls, write } = createFakeFile();
   await write(from);
   expect(calls.direct.flat().filter((number) => number % directBlockBytes !== 0)).toEqual([]);
   expect(calls.direct.map(([, length]) => length)).toEqual(Array(12).fill(directBytesMax));
-  await both.close();
+  await directFile.close();
   expect(calls.closed).toEqual(['direct', 'cached']);
 });
 
-test('a medium that refuses is written through the cache, and asked once', async () => {
-  const { calls, write } = played('EINVAL');
+test('falls back to buffered writes permanently after EINVAL', async () => {
+  const { calls, write } = createFakeFile('EINVAL');
   await write(0);
   await write(0);
   expect(calls.direct).toHaveLength(1);
 });
 
-test('a write that fails is not tried again through the cache (S4)', async () => {
-  const { calls, write } = played('EIO');
+test('does not retry a failed direct write through the page cache (S4)', async () => {
+  const { calls, write } = createFakeFile('EIO');
   await expect(write(0)).rejects.toMatchObject({ code: 'EIO' });
   expect(calls.cached).toEqual([]);
 });
 
-test('what is neither true nor false is refused', () => {
+test('rejects a direct option that is not a boolean', () => {
   const options = { direct: 'yes' } as unknown as FileSnapshotsOptions;
   expect(() => resolveStoreOptions('somewhere', options)).toThrow(/direct.*true or false/);
 });

@@ -1,3 +1,4 @@
+/** Tests the file store when a system call fails, or the process dies between two calls. */
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { descriptorOf, sampleBytes, sampleMeta } from '../sample-content.ts';
@@ -5,40 +6,38 @@ import type { OpenFile } from '../../src/store/file-system.ts';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { openStore } from '../store-fixture.ts';
 
-// Single calls that fail, and the process that ends between two of them.
-
 const MiB = 1024 * 1024;
 const options = { chunkBytes: 512 };
 
-const failure = (code: string): Error => Object.assign(new Error(code), { code });
+const systemError = (code: string): Error => Object.assign(new Error(code), { code });
 
-/** The next call of this name fails. */
-function failOnce(medium: FakeFileSystem, call: 'list' | 'syncDirectory', code: string): void {
-  const was = medium[call];
-  medium[call] = async () => {
-    medium[call] = was as never;
-    throw failure(code);
+/** Makes the next call of this method fail. */
+function failOnce(fileSystem: FakeFileSystem, call: 'list' | 'syncDirectory', code: string): void {
+  const original = fileSystem[call];
+  fileSystem[call] = async () => {
+    fileSystem[call] = original as never;
+    throw systemError(code);
   };
 }
 
-/** Of every file that is opened from now on, until the returned function is called. */
-function failFiles(medium: FakeFileSystem, call: 'sync' | 'write', code: string) {
-  const was = medium.open;
+/** Makes `call` fail on every file that is opened before `restore` is called. */
+function failFiles(fileSystem: FakeFileSystem, call: 'sync' | 'write', code: string) {
+  const original = fileSystem.open;
   const closed: string[] = [];
-  medium.open = async (file, how) => {
-    const opened = await was(file, how);
-    const failing = { [call]: () => Promise.reject(failure(code)) } as Partial<OpenFile>;
+  fileSystem.open = async (file, mode) => {
+    const opened = await original(file, mode);
+    const failing = { [call]: () => Promise.reject(systemError(code)) } as Partial<OpenFile>;
     const close = async (): Promise<void> => void closed.push(file);
     return { ...opened, ...failing, close };
   };
-  const mend = (): void => void (medium.open = was);
-  return { closed, mend };
+  const restore = (): void => void (fileSystem.open = original);
+  return { closed, restore };
 }
 
-test('a copy can be begun when the directory can be read again', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data', options);
-  failOnce(medium, 'list', 'EMFILE');
+test('a copy can start after a transient failure to list the directory', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
+  failOnce(fileSystem, 'list', 'EMFILE');
   await expect(store.copy(sampleMeta(7, 900))).rejects.toMatchObject({
     code: 'RSL_STORAGE_FAILED',
   });
@@ -48,52 +47,52 @@ test('a copy can be begun when the directory can be read again', async () => {
   await store.close();
 });
 
-test('a snapshot that a start finds is there after a crash of the machine (S6)', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data', options);
+test('a snapshot that is listed at startup survives a later power loss (S6)', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
   const writer = await store.create(descriptorOf(7));
   await writer.write(sampleBytes(900));
-  // As if the process had ended behind the rename: nobody made the name durable.
-  failOnce(medium, 'syncDirectory', 'EIO');
+  // As if the process had died after the rename, before the directory fsync.
+  failOnce(fileSystem, 'syncDirectory', 'EIO');
   await expect(writer.commit()).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await store.close();
 
-  const again = await openStore(medium, '/data', options);
-  expect(await again.list()).toMatchObject([{ slot: 7 }]);
-  // The log is cut behind it now.
-  const [crash] = medium.crashImages('found', () => 0);
-  const found = await openStore(new FakeFileSystem(crash?.files), '/data', options);
-  expect(await found.list()).toMatchObject([{ slot: 7 }]);
+  const reopened = await openStore(fileSystem, '/data', options);
+  expect(await reopened.list()).toMatchObject([{ slot: 7 }]);
+  // The log may be truncated up to this snapshot from here on, so it must be durable.
+  const [crash] = fileSystem.crashImages('open', () => 0);
+  const recovered = await openStore(new FakeFileSystem(crash?.files), '/data', options);
+  expect(await recovered.list()).toMatchObject([{ slot: 7 }]);
 });
 
-test('what a failed sync may have lost of a copy is not gone on with (S4)', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data', options);
-  const { mend } = failFiles(medium, 'sync', 'EIO');
+test('does not resume a copy whose final fsync failed (S4)', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
+  const { restore } = failFiles(fileSystem, 'sync', 'EIO');
   const writer = await store.copy(sampleMeta(7, 2_000));
   await writer.write(sampleBytes(2_000));
   await expect(writer.commit()).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await writer.suspend();
-  mend();
+  restore();
   expect(await store.copy(sampleMeta(7, 2_000))).toMatchObject({ bytes: 0 });
   await store.close();
 });
 
-/** Its first sync fails, once nothing else is left to do; later ones succeed, as on Linux. */
-function failingLate(): FakeFileSystem {
-  const medium = new FakeFileSystem();
-  const { open } = medium;
+/** The first fsync fails after one event loop turn. Later ones succeed, as on Linux. */
+function createWithFailingSync(): FakeFileSystem {
+  const fileSystem = new FakeFileSystem();
+  const { open } = fileSystem;
   let syncs = 0;
-  medium.open = async (file, how) => {
-    const opened = await open(file, how);
-    const fail = (): Promise<void> => setImmediate().then(() => Promise.reject(failure('EIO')));
+  fileSystem.open = async (file, mode) => {
+    const opened = await open(file, mode);
+    const fail = (): Promise<void> => setImmediate().then(() => Promise.reject(systemError('EIO')));
     return { ...opened, sync: () => ((syncs += 1) === 1 ? fail() : opened.sync()) };
   };
-  return medium;
+  return fileSystem;
 }
 
-test.each([3, 5])('a sync that fails while more of %i MiB is written fails it (S4)', async (n) => {
-  const store = await openStore(failingLate(), '/data');
+test.each([3, 5])('a failed background fsync fails a save of %i MiB (S4)', async (n) => {
+  const store = await openStore(createWithFailingSync(), '/data');
   const writer = await store.create(descriptorOf(7));
   const saved = writer.write(sampleBytes(n * MiB)).then(() => writer.commit());
   await expect(saved).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
@@ -101,8 +100,8 @@ test.each([3, 5])('a sync that fails while more of %i MiB is written fails it (S
   await store.close();
 });
 
-test('a copy that is left while a sync fails is not gone on with (S4)', async () => {
-  const store = await openStore(failingLate(), '/data');
+test('does not resume a copy that was suspended during a failing fsync (S4)', async () => {
+  const store = await openStore(createWithFailingSync(), '/data');
   const meta = sampleMeta(7, 9 * MiB);
   const writer = await store.copy(meta);
   await writer.write(sampleBytes(meta.bytes));
@@ -111,8 +110,8 @@ test('a copy that is left while a sync fails is not gone on with (S4)', async ()
   await store.close();
 });
 
-test('a copy hears of a failed sync with its next run, not a step later (S4)', async () => {
-  const store = await openStore(failingLate(), '/data');
+test('a copy reports a failed fsync with its next batch, not its next fsync (S4)', async () => {
+  const store = await openStore(createWithFailingSync(), '/data');
   const writer = await store.copy(sampleMeta(7, 20 * MiB));
   await writer.write(sampleBytes(10 * MiB));
   await setImmediate();
@@ -122,40 +121,40 @@ test('a copy hears of a failed sync with its next run, not a step later (S4)', a
   await store.close();
 });
 
-test('a directory that cannot be synced leaves no discarded snapshot behind', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data', options);
+test('discard deletes all older snapshots even if the directory fsync fails', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
   for (const slot of [1, 2, 3]) await (await store.create(descriptorOf(slot))).commit();
-  const { syncDirectory } = medium;
-  medium.syncDirectory = () => Promise.reject(failure('EIO'));
+  const { syncDirectory } = fileSystem;
+  fileSystem.syncDirectory = () => Promise.reject(systemError('EIO'));
   await expect(store.discard(3)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
-  medium.syncDirectory = syncDirectory;
+  fileSystem.syncDirectory = syncDirectory;
   await store.close();
-  const again = await openStore(medium, '/data', options);
-  expect((await again.list()).map(({ slot }) => slot)).toEqual([3]);
-  await again.close();
+  const reopened = await openStore(fileSystem, '/data', options);
+  expect((await reopened.list()).map(({ slot }) => slot)).toEqual([3]);
+  await reopened.close();
 });
 
-test('a snapshot that cannot be begun leaves no open file, and no draft', async () => {
-  const medium = new FakeFileSystem();
-  const store = await openStore(medium, '/data', options);
-  const { closed, mend } = failFiles(medium, 'write', 'ENOSPC');
+test('a failed create leaves no open file and no draft', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
+  const { closed, restore } = failFiles(fileSystem, 'write', 'ENOSPC');
   await expect(store.create(descriptorOf(7))).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-  mend();
+  restore();
   expect(closed).toEqual(['/data/draft-1']);
-  expect(await medium.list('/data')).toEqual([]);
+  expect(await fileSystem.list('/data')).toEqual([]);
   await store.close();
 });
 
-/** Its first sync fails. As on Linux, what that lost is read as before, and no sync brings it. */
-function losing() {
-  const medium = new FakeFileSystem();
-  const { open } = medium;
+/** The first fsync fails. As on Linux, the lost pages stay readable, but no fsync writes them. */
+function createWithLossySync() {
+  const fileSystem = new FakeFileSystem();
+  const { open } = fileSystem;
   const pageBytes = 4_096;
   const [dirty, lost] = [new Set<number>(), new Set<number>()];
   let syncs = 0;
-  medium.open = async (file, how) => {
-    const opened = await open(file, how);
+  fileSystem.open = async (file, mode) => {
+    const opened = await open(file, mode);
     const write: OpenFile['write'] = (parts, position) => {
       const end = parts.reduce((sum, { length }) => sum + length, position);
       for (let page = Math.floor(position / pageBytes); page * pageBytes < end; page += 1) {
@@ -168,23 +167,23 @@ function losing() {
       syncs += 1;
       if (syncs === 1) for (const page of dirty) lost.add(page);
       dirty.clear();
-      if (syncs === 1) throw failure('EIO');
+      if (syncs === 1) throw systemError('EIO');
     };
     return { ...opened, write, sync };
   };
-  return { medium, lost };
+  return { fileSystem, lost };
 }
 
-test('the copy of a killed process is gone on with, whatever its last sync lost (S4)', async () => {
-  const { lost, medium } = losing();
+test('resuming the copy of a killed process rewrites what its last fsync lost (S4)', async () => {
+  const { lost, fileSystem } = createWithLossySync();
   const meta = sampleMeta(7, 10 * MiB);
   const content = sampleBytes(meta.bytes);
-  const killed = await (await openStore(medium, '/data')).copy(meta);
+  const killed = await (await openStore(fileSystem, '/data')).copy(meta);
   await killed.write(content.subarray(0, 9 * MiB));
   await setImmediate();
   expect(lost.size).toBeGreaterThan(2_000);
 
-  const store = await openStore(medium, '/data');
+  const store = await openStore(fileSystem, '/data');
   const writer = await store.copy(meta);
   expect(writer.bytes).toBe(9 * MiB);
   await writer.write(content.subarray(writer.bytes));

@@ -1,8 +1,9 @@
+/** Tests the lock on a snapshot directory. */
 import { expect, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
 import { openStore, createTempDirectory } from '../store-fixture.ts';
 
-test('one store at a time is open on a directory (S7)', async () => {
+test('only one store at a time can open a directory (S7)', async () => {
   const directory = createTempDirectory();
   const store = await openStore(nodeFileSystem, directory);
   await expect(openStore(nodeFileSystem, directory)).rejects.toMatchObject({
@@ -12,7 +13,7 @@ test('one store at a time is open on a directory (S7)', async () => {
   await (await openStore(nodeFileSystem, directory)).close();
 });
 
-test('a store that could not be opened leaves no lock', async () => {
+test('a store that fails to open releases the lock', async () => {
   const directory = createTempDirectory();
   const store = await openStore(nodeFileSystem, directory, {}, 'ours');
   const membership = { group: 'a', number: 1, firstSlot: 1, members: [], previous: [] };

@@ -1,16 +1,15 @@
+/** Tests the snapshot reader, which reads ahead and returns whole chunks without copying them. */
 import { expect, test } from 'vitest';
 import { skipBytes } from '../../src/store/file-system.ts';
 import { descriptorOf, sampleBytes } from '../sample-content.ts';
 import { FakeFileSystem } from '../fake-file-system.ts';
 import { openStore } from '../store-fixture.ts';
 
-// A reader reads ahead, and gives whole chunks away without a copy.
-
 const chunkBytes = 512;
 const content = sampleBytes(10 * chunkBytes + 100);
 
-async function saved(medium = new FakeFileSystem()) {
-  const store = await openStore(medium, '/data', { chunkBytes });
+async function saveSnapshot(fileSystem = new FakeFileSystem()) {
+  const store = await openStore(fileSystem, '/data', { chunkBytes });
   const writer = await store.create(descriptorOf(7));
   await writer.write(content);
   return { store, meta: await writer.commit() };
@@ -19,32 +18,32 @@ async function saved(medium = new FakeFileSystem()) {
 const chunk = (number: number): Uint8Array =>
   content.subarray(number * chunkBytes, (number + 1) * chunkBytes);
 
-test('what was given away is the caller’s, in whatever order chunks are read', async () => {
-  const { meta, store } = await saved();
+test('the caller owns the returned buffers, in any order of reads', async () => {
+  const { meta, store } = await saveSnapshot();
   const reader = await store.open(meta);
   const numbers = [0, 1, 1, 2, 3, 9, 10, 10, 4, 5, 0, 6, 7];
-  const given: Uint8Array[] = [];
+  const returned: Uint8Array[] = [];
   for (const number of numbers) {
-    const at = number * chunkBytes;
-    given.push(await reader.read(at, chunkBytes));
-    expect(await reader.read(at + 1, 9)).toEqual(chunk(number).subarray(1, 10));
-    const whole = await reader.read(at, chunkBytes);
-    // As when it is moved to another thread.
+    const offset = number * chunkBytes;
+    returned.push(await reader.read(offset, chunkBytes));
+    expect(await reader.read(offset + 1, 9)).toEqual(chunk(number).subarray(1, 10));
+    const whole = await reader.read(offset, chunkBytes);
+    // Detach the buffer, as a transfer to another thread would.
     expect(structuredClone(whole, { transfer: [whole.buffer as ArrayBuffer] })).toEqual(
       chunk(number),
     );
   }
   await reader.verify();
-  expect(given).toEqual(numbers.map(chunk));
+  expect(returned).toEqual(numbers.map(chunk));
   await store.close();
 });
 
 test.each([0, 1, 2, 5])(
-  'after bad chunk 1, chunk %i is none that was read ahead (S6)',
+  'after corrupt chunk 1, reading chunk %i does not return stale read-ahead (S6)',
   async (n) => {
-    const medium = new FakeFileSystem();
-    const { meta, store } = await saved(medium);
-    medium.flipBit(store.locationOf(meta), 4_096 + chunkBytes + 100);
+    const fileSystem = new FakeFileSystem();
+    const { meta, store } = await saveSnapshot(fileSystem);
+    fileSystem.flipBit(store.locationOf(meta), 4_096 + chunkBytes + 100);
     const reader = await store.open(meta);
     const read = (number: number) => reader.read(number * chunkBytes, chunkBytes);
     expect(await read(0)).toEqual(chunk(0));
@@ -54,10 +53,10 @@ test.each([0, 1, 2, 5])(
   },
 );
 
-test('a short read is gone on with where it ended', () => {
+test('skipBytes continues a short read where it ended', () => {
   const parts = [Uint8Array.of(1, 2), new Uint8Array(0), Uint8Array.of(3, 4, 5)];
-  const left = (bytes: number) => skipBytes(parts, bytes).map((part) => [...part]);
-  expect([0, 1, 2, 4, 5].map(left)).toEqual([
+  const remaining = (bytes: number) => skipBytes(parts, bytes).map((part) => [...part]);
+  expect([0, 1, 2, 4, 5].map(remaining)).toEqual([
     [
       [1, 2],
       [3, 4, 5],
@@ -69,8 +68,8 @@ test('a short read is gone on with where it ended', () => {
   ]);
 });
 
-test('calls that overlap get their own chunks, and so do those after them', async () => {
-  const { meta, store } = await saved();
+test('overlapping calls and later calls each get the right chunk', async () => {
+  const { meta, store } = await saveSnapshot();
   const reader = await store.open(meta);
   const read = (number: number) => reader.read(number * chunkBytes, chunkBytes);
   for (const numbers of [[0, 1], [2], [3, 3, 4], [5]]) {
@@ -81,7 +80,7 @@ test('calls that overlap get their own chunks, and so do those after them', asyn
   await store.close();
 });
 
-test('a small chunk that was deflated is given without what lies around it', async () => {
+test('a small deflated chunk is returned in a buffer that holds nothing else', async () => {
   const store = await openStore(new FakeFileSystem(), '/data', { compression: 'deflate' });
   const writer = await store.create(descriptorOf(7));
   await writer.write(new Uint8Array(1_000));

@@ -1,72 +1,72 @@
-// The device of the fake verbs, which can be removed. Part of fake-verbs.cc, and of nothing else.
+// The removable device of the fake verbs library. Included only by fake-verbs.cc.
 #pragma once
 
 namespace {
 
-/** As librdmacm has it: one for the process, and closed with its last user once it is gone. */
+/** As in librdmacm, there is one per process. After removal, its last user frees it. */
 struct Device : ibv_context {
   int users = 0;
-  bool gone = false;
+  bool removed = false;
 };
 
-Device *present = nullptr;
-bool is_away = false;
+Device *current_device = nullptr;
+bool is_unplugged = false;
 
 ibv_context *open_device() {
-  static const bool runs = [] {
+  static const bool started = [] {
     std::thread(run_device).detach();
     return true;
   }();
-  if (is_away || !runs) {
+  if (is_unplugged || !started) {
     errno = ENODEV;
     return nullptr;
   }
-  if (present == nullptr) {
-    present = new Device{};
-    present->ops.post_send = post_send;
-    present->ops.post_recv = post_receive;
-    present->ops.poll_cq = poll_queue;
-    present->ops.req_notify_cq = arm_queue;
+  if (current_device == nullptr) {
+    current_device = new Device{};
+    current_device->ops.post_send = post_send;
+    current_device->ops.post_recv = post_receive;
+    current_device->ops.poll_cq = poll_queue;
+    current_device->ops.req_notify_cq = arm_queue;
   }
-  present->users += 1;
-  return present;
+  current_device->users += 1;
+  return current_device;
 }
 
 void close_device(ibv_context *context) {
   auto *device = static_cast<Device *>(context);
   device->users -= 1;
-  if (device->users == 0 && device->gone) delete device;
+  if (device->users == 0 && device->removed) delete device;
 }
 
-/** Gives what was there; whoever uses it goes on to do so. */
+/** Returns the removed device if it still has users, which keep their pointers to it. */
 ibv_context *remove_device() {
-  Device *removed = present;
-  present = nullptr;
-  is_away = true;
-  if (removed == nullptr) return nullptr;
-  removed->gone = true;
-  if (removed->users > 0) return removed;
-  delete removed;
+  Device *device = current_device;
+  current_device = nullptr;
+  is_unplugged = true;
+  if (device == nullptr) return nullptr;
+  device->removed = true;
+  if (device->users > 0) return device;
+  delete device;
   return nullptr;
 }
 
-bool is_gone(const ibv_context *context) {
-  if (!static_cast<const Device *>(context)->gone) return false;
+bool is_removed(const ibv_context *context) {
+  if (!static_cast<const Device *>(context)->removed) return false;
   errno = EIO;
   return true;
 }
 
-/** The real libraries keep the memory of what they could not destroy. */
+/** Like the real libraries, retains the memory of an object that could not be destroyed. */
 void leak(void *object) {
   static auto &leaked = *new std::vector<void *>;
   leaked.push_back(object);
   objects -= 1;
 }
 
-/** Of an object on a device that is gone the system knows nothing any more. */
+/** Destroying an object fails once its device has been removed. */
 template <typename T>
-int destroyed_on(const ibv_context *context, T *object) {
-  if (!is_gone(context)) return destroyed(object);
+int destroy_on(const ibv_context *context, T *object) {
+  if (!is_removed(context)) return destroy(object);
   leak(object);
   return EIO;
 }

@@ -1,15 +1,15 @@
-// The connection manager of the fake verbs. Part of fake-verbs.cc, and of nothing else.
+// The connection manager of the fake verbs library. Included only by fake-verbs.cc.
 #pragma once
 
 namespace {
 
 struct Id;
-struct Happening : rdma_cm_event {
-  std::vector<uint8_t> said;
+struct CmEvent : rdma_cm_event {
+  std::vector<uint8_t> payload;
 };
 
-struct Events : rdma_event_channel {
-  std::deque<Happening *> waiting;
+struct EventChannel : rdma_event_channel {
+  std::deque<CmEvent *> waiting;
   int ids = 0;
 };
 
@@ -17,29 +17,29 @@ struct Id : rdma_cm_id {
   Id *other = nullptr;
   uint16_t port = 0;
   int unacknowledged = 0;
-  /** Until it is accepted, the system knows whom to tell of nothing but of who dials. */
-  bool hears = true;
-  std::vector<uint8_t> said;
+  /** Until an inbound id is accepted, the kernel does not notify it of a device removal. */
+  bool gets_events = true;
+  std::vector<uint8_t> payload;
 };
 
 std::vector<Id *> ids;
 std::map<uint16_t, Id *> listeners;
 uint16_t next_port = 40'000;
 
-/** `bytes` is how long private data always arrives, whatever was said. */
-void tell(Id *id, rdma_cm_event_type type, int status = 0,
-          const std::vector<uint8_t> *said = nullptr, size_t bytes = 0) {
-  auto *event = new Happening{};
+/** Private data is padded to `bytes`, as on a real device. */
+void post_event(Id *id, rdma_cm_event_type type, int status = 0,
+                const std::vector<uint8_t> *payload = nullptr, size_t bytes = 0) {
+  auto *event = new CmEvent{};
   event->id = id;
   event->event = type;
   event->status = status;
-  if (said != nullptr) {
-    event->said = *said;
-    event->said.resize(bytes);
-    event->param.conn.private_data = event->said.data();
+  if (payload != nullptr) {
+    event->payload = *payload;
+    event->payload.resize(bytes);
+    event->param.conn.private_data = event->payload.data();
     event->param.conn.private_data_len = static_cast<uint8_t>(bytes);
   }
-  auto *channel = static_cast<Events *>(id->channel);
+  auto *channel = static_cast<EventChannel *>(id->channel);
   channel->waiting.push_back(event);
   signal_once(channel->fd);
 }
@@ -48,57 +48,57 @@ uint16_t port_in(const sockaddr *address) {
   return ntohs(reinterpret_cast<const sockaddr_in *>(address)->sin_port);
 }
 
-std::vector<uint8_t> said_in(const rdma_conn_param *parameters) {
+std::vector<uint8_t> payload_of(const rdma_conn_param *parameters) {
   const auto *from = static_cast<const uint8_t *>(parameters->private_data);
   return {from, from + parameters->private_data_len};
 }
 
-/** Both sides hear of it, once. */
-void part(Id *id) {
+/** Disconnects both sides. The remote side gets one event. */
+void disconnect(Id *id) {
   Id *other = id->other;
   if (id->qp != nullptr) static_cast<Pair *>(id->qp)->flush();
   if (other == nullptr) return;
   id->other = other->other = nullptr;
-  tell(other, RDMA_CM_EVENT_DISCONNECTED);
+  post_event(other, RDMA_CM_EVENT_DISCONNECTED);
 }
 
 Id *new_id(rdma_event_channel *channel, void *context) {
-  Id *id = made(new Id{});
+  Id *id = track(new Id{});
   id->channel = channel;
   id->context = context;
-  static_cast<Events *>(channel)->ids += 1;
+  static_cast<EventChannel *>(channel)->ids += 1;
   ids.push_back(id);
   return id;
 }
 
-void forget(Id *id) {
-  static_cast<Events *>(id->channel)->ids -= 1;
+void free_id(Id *id) {
+  static_cast<EventChannel *>(id->channel)->ids -= 1;
   ids.erase(std::find(ids.begin(), ids.end(), id));
   if (id->verbs != nullptr) close_device(id->verbs);
-  destroyed(id);
+  destroy(id);
 }
 
-/** Of those who dialed a listener that goes nobody will ever hear. */
-void forget_who_asked(Id *listener) {
-  auto &waiting = static_cast<Events *>(listener->channel)->waiting;
-  for (Happening *&event : waiting) {
+/** Drops the undelivered connect requests of a listener that is going away. */
+void drop_connect_requests(Id *listener) {
+  auto &waiting = static_cast<EventChannel *>(listener->channel)->waiting;
+  for (CmEvent *&event : waiting) {
     if (event->event != RDMA_CM_EVENT_CONNECT_REQUEST || event->listen_id != listener) continue;
-    auto *asked = static_cast<Id *>(event->id);
-    part(asked);
-    forget(asked);
+    auto *inbound = static_cast<Id *>(event->id);
+    disconnect(inbound);
+    free_id(inbound);
     delete event;
     event = nullptr;
   }
   waiting.erase(std::remove(waiting.begin(), waiting.end(), nullptr), waiting.end());
 }
 
-/** True if it has no device, or one that was removed. */
-bool is_stranded(const rdma_cm_id *id) { return id->verbs == nullptr || is_gone(id->verbs); }
+/** True if the id has no device, or its device was removed. */
+bool lacks_device(const rdma_cm_id *id) { return id->verbs == nullptr || is_removed(id->verbs); }
 
-void join(Id *one, Id *two) {
-  auto *here = static_cast<Pair *>(one->qp), *there = static_cast<Pair *>(two->qp);
-  here->other = there;
-  there->other = here;
+void connect_pairs(Id *one, Id *two) {
+  auto *first = static_cast<Pair *>(one->qp), *second = static_cast<Pair *>(two->qp);
+  first->other = second;
+  second->other = first;
 }
 
 }  // namespace
@@ -107,47 +107,48 @@ extern "C" {
 
 rdma_event_channel *rdma_create_event_channel() {
   std::lock_guard<std::mutex> lock(fabric);
-  const bool has_device = !lacks("device", ENODEV) && !lacks("uverbs", ENODEV);
-  if (!has_device || lacks("permission", EACCES) || lacks("rdma_ucm", ENOENT)) return nullptr;
-  if (fails(ENODEV)) return nullptr;
-  auto *channel = made(new Events{});
+  const bool has_device = !is_missing("device", ENODEV) && !is_missing("uverbs", ENODEV);
+  if (!has_device || is_missing("permission", EACCES) || is_missing("rdma_ucm", ENOENT))
+    return nullptr;
+  if (should_fail(ENODEV)) return nullptr;
+  auto *channel = track(new EventChannel{});
   channel->fd = eventfd(0, EFD_SEMAPHORE);
   return channel;
 }
-void rdma_destroy_event_channel(rdma_event_channel *given) {
+void rdma_destroy_event_channel(rdma_event_channel *base) {
   std::lock_guard<std::mutex> lock(fabric);
-  auto *channel = static_cast<Events *>(given);
-  if (channel->ids != 0) misused("a channel is destroyed before its ids");
+  auto *channel = static_cast<EventChannel *>(base);
+  if (channel->ids != 0) abort_with("event channel destroyed before its ids");
   ::close(channel->fd);
-  destroyed(channel);
+  destroy(channel);
 }
 int rdma_create_id(rdma_event_channel *channel, rdma_cm_id **id, void *context, rdma_port_space) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (fails()) return -1;
+  if (should_fail()) return -1;
   *id = new_id(channel, context);
   return 0;
 }
-int rdma_destroy_id(rdma_cm_id *given) {
+int rdma_destroy_id(rdma_cm_id *base) {
   std::lock_guard<std::mutex> lock(fabric);
-  auto *id = static_cast<Id *>(given);
-  if (id->unacknowledged != 0) misused("events of an id are not acknowledged: it would hang");
-  if (id->qp != nullptr) misused("an id is destroyed before its queue pair");
-  part(id);
-  const auto mine = [id](Happening *event) {
+  auto *id = static_cast<Id *>(base);
+  if (id->unacknowledged != 0) abort_with("id has unacknowledged events; this would hang");
+  if (id->qp != nullptr) abort_with("id destroyed before its queue pair");
+  disconnect(id);
+  const auto delete_if_own = [id](CmEvent *event) {
     if (event->id != id) return false;
     delete event;
     return true;
   };
-  forget_who_asked(id);
-  auto &waiting = static_cast<Events *>(id->channel)->waiting;
-  waiting.erase(std::remove_if(waiting.begin(), waiting.end(), mine), waiting.end());
+  drop_connect_requests(id);
+  auto &waiting = static_cast<EventChannel *>(id->channel)->waiting;
+  waiting.erase(std::remove_if(waiting.begin(), waiting.end(), delete_if_own), waiting.end());
   if (listeners[id->port] == id) listeners.erase(id->port);
-  forget(id);
+  free_id(id);
   return 0;
 }
 int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (fails(EADDRNOTAVAIL)) return -1;
+  if (should_fail(EADDRNOTAVAIL)) return -1;
   const auto *v4 = reinterpret_cast<sockaddr_in *>(address);
   if (address->sa_family != AF_INET || ntohl(v4->sin_addr.s_addr) >> 24 != 127) {
     errno = ENODEV;
@@ -158,10 +159,10 @@ int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
   static_cast<Id *>(id)->port = port_in(address) != 0 ? port_in(address) : next_port++;
   return 0;
 }
-int rdma_listen(rdma_cm_id *given, int) {
+int rdma_listen(rdma_cm_id *base, int) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_stranded(given) || fails()) return -1;
-  auto *id = static_cast<Id *>(given);
+  if (lacks_device(base) || should_fail()) return -1;
+  auto *id = static_cast<Id *>(base);
   if (listeners.count(id->port) != 0 && listeners[id->port] != nullptr) {
     errno = EADDRINUSE;
     return -1;
@@ -173,30 +174,30 @@ uint16_t rdma_get_src_port(rdma_cm_id *id) { return htons(static_cast<Id *>(id)-
 
 int rdma_resolve_addr(rdma_cm_id *id, sockaddr *, sockaddr *to, int) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (fails()) return -1;
+  if (should_fail()) return -1;
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
   static_cast<Id *>(id)->port = port_in(to);
-  tell(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_RESOLVED);
+  post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_RESOLVED);
   return 0;
 }
 int rdma_resolve_route(rdma_cm_id *id, int) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_stranded(id) || fails()) return -1;
-  tell(static_cast<Id *>(id), RDMA_CM_EVENT_ROUTE_RESOLVED);
+  if (lacks_device(id) || should_fail()) return -1;
+  post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ROUTE_RESOLVED);
   return 0;
 }
 int rdma_set_option(rdma_cm_id *, int, int, void *, size_t) { return 0; }
 
-int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *wanted) {
+int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *attributes) {
   std::lock_guard<std::mutex> lock(fabric);
   static uint32_t numbers = 1;
-  if (is_stranded(id) || fails(ENOMEM)) return -1;
-  auto *pair = made(new Pair{});
+  if (lacks_device(id) || should_fail(ENOMEM)) return -1;
+  auto *pair = track(new Pair{});
   pair->context = id->verbs;
   pair->pd = domain;
-  pair->send_cq = pair->recv_cq = wanted->send_cq;
-  pair->cap = wanted->cap;
+  pair->send_cq = pair->recv_cq = attributes->send_cq;
+  pair->cap = attributes->cap;
   pair->qp_num = numbers++;
   pairs.push_back(pair);
   id->qp = pair;
@@ -208,66 +209,66 @@ void rdma_destroy_qp(rdma_cm_id *id) {
   if (pair->other != nullptr) pair->other->other = nullptr;
   pairs.erase(std::find(pairs.begin(), pairs.end(), pair));
   id->qp = nullptr;
-  destroyed(pair);
+  destroy(pair);
 }
-int rdma_connect(rdma_cm_id *given, rdma_conn_param *parameters) {
+int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_stranded(given) || fails()) return -1;
-  auto *id = static_cast<Id *>(given);
-  if (parameters->private_data_len > 56) misused("a dial says more than 56 bytes");
-  const auto at = listeners.find(id->port);
-  if (at == listeners.end() || at->second == nullptr) {
-    tell(id, RDMA_CM_EVENT_REJECTED, 8);
+  if (lacks_device(base) || should_fail()) return -1;
+  auto *id = static_cast<Id *>(base);
+  if (parameters->private_data_len > 56) abort_with("connect private data exceeds 56 bytes");
+  const auto position = listeners.find(id->port);
+  if (position == listeners.end() || position->second == nullptr) {
+    post_event(id, RDMA_CM_EVENT_REJECTED, 8);
     return 0;
   }
-  Id *asked = new_id(at->second->channel, at->second->context);
-  asked->hears = false;
-  asked->verbs = open_device();
-  auto *from = reinterpret_cast<sockaddr_in *>(&asked->route.addr.dst_addr);
+  Id *inbound = new_id(position->second->channel, position->second->context);
+  inbound->gets_events = false;
+  inbound->verbs = open_device();
+  auto *from = reinterpret_cast<sockaddr_in *>(&inbound->route.addr.dst_addr);
   from->sin_family = AF_INET;
   from->sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  asked->other = id;
-  id->other = asked;
-  const std::vector<uint8_t> said = said_in(parameters);
-  tell(asked, RDMA_CM_EVENT_CONNECT_REQUEST, 0, &said, 56);
-  static_cast<Events *>(asked->channel)->waiting.back()->listen_id = at->second;
+  inbound->other = id;
+  id->other = inbound;
+  const std::vector<uint8_t> payload = payload_of(parameters);
+  post_event(inbound, RDMA_CM_EVENT_CONNECT_REQUEST, 0, &payload, 56);
+  static_cast<EventChannel *>(inbound->channel)->waiting.back()->listen_id = position->second;
   return 0;
 }
-int rdma_accept(rdma_cm_id *given, rdma_conn_param *parameters) {
+int rdma_accept(rdma_cm_id *base, rdma_conn_param *parameters) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_stranded(given) || fails()) return -1;
-  auto *id = static_cast<Id *>(given);
-  if (parameters->private_data_len > 196) misused("an answer says more than 196 bytes");
+  if (lacks_device(base) || should_fail()) return -1;
+  auto *id = static_cast<Id *>(base);
+  if (parameters->private_data_len > 196) abort_with("accept private data exceeds 196 bytes");
   if (id->other == nullptr) {
     errno = EINVAL;
     return -1;
   }
-  id->hears = true;
-  join(id, id->other);
-  const std::vector<uint8_t> said = said_in(parameters);
-  tell(id->other, RDMA_CM_EVENT_ESTABLISHED, 0, &said, 196);
-  tell(id, RDMA_CM_EVENT_ESTABLISHED);
+  id->gets_events = true;
+  connect_pairs(id, id->other);
+  const std::vector<uint8_t> payload = payload_of(parameters);
+  post_event(id->other, RDMA_CM_EVENT_ESTABLISHED, 0, &payload, 196);
+  post_event(id, RDMA_CM_EVENT_ESTABLISHED);
   return 0;
 }
-int rdma_reject(rdma_cm_id *given, const void *, uint8_t) {
+int rdma_reject(rdma_cm_id *base, const void *, uint8_t) {
   std::lock_guard<std::mutex> lock(fabric);
-  auto *id = static_cast<Id *>(given);
+  auto *id = static_cast<Id *>(base);
   if (id->other == nullptr) return 0;
   Id *other = id->other;
   id->other = other->other = nullptr;
-  tell(other, RDMA_CM_EVENT_REJECTED, 28);
+  post_event(other, RDMA_CM_EVENT_REJECTED, 28);
   return 0;
 }
 int rdma_disconnect(rdma_cm_id *id) {
   std::lock_guard<std::mutex> lock(fabric);
-  part(static_cast<Id *>(id));
+  disconnect(static_cast<Id *>(id));
   return 0;
 }
-int rdma_get_cm_event(rdma_event_channel *given, rdma_cm_event **event) {
-  auto *channel = static_cast<Events *>(given);
+int rdma_get_cm_event(rdma_event_channel *base, rdma_cm_event **event) {
+  auto *channel = static_cast<EventChannel *>(base);
   while (take_signal(channel->fd)) {
     std::lock_guard<std::mutex> lock(fabric);
-    // An id that was destroyed has taken its events with it, and left their signals.
+    // Destroying an id removes its events but not their signals.
     if (channel->waiting.empty()) continue;
     auto *first = channel->waiting.front();
     channel->waiting.pop_front();
@@ -280,32 +281,32 @@ int rdma_get_cm_event(rdma_event_channel *given, rdma_cm_event **event) {
 int rdma_ack_cm_event(rdma_cm_event *event) {
   std::lock_guard<std::mutex> lock(fabric);
   static_cast<Id *>(event->id)->unacknowledged -= 1;
-  delete static_cast<Happening *>(event);
+  delete static_cast<CmEvent *>(event);
   return 0;
 }
 
-/** What was on the device goes with it, and every id on it that hears anything hears of that. */
+/** Drops all outstanding work and sends a removal event to every id that can receive one. */
 void fake_remove_device() {
   std::lock_guard<std::mutex> lock(fabric);
-  ibv_context *removed = remove_device();
-  if (removed == nullptr) return;
+  ibv_context *device = remove_device();
+  if (device == nullptr) return;
   for (Pair *pair : pairs) {
-    pair->broken = pair->gone = true;
+    pair->broken = pair->removed = true;
     pair->sends.clear();
     pair->receives.clear();
   }
   for (const auto &[port, id] : listeners) {
-    if (id != nullptr && id->verbs == removed) forget_who_asked(id);
+    if (id != nullptr && id->verbs == device) drop_connect_requests(id);
   }
   for (Id *id : ids) {
-    if (id->verbs != removed) continue;
+    if (id->verbs != device) continue;
     id->other = nullptr;
-    if (id->hears) tell(id, RDMA_CM_EVENT_DEVICE_REMOVAL);
+    if (id->gets_events) post_event(id, RDMA_CM_EVENT_DEVICE_REMOVAL);
   }
 }
 void fake_return_device() {
   std::lock_guard<std::mutex> lock(fabric);
-  is_away = false;
+  is_unplugged = false;
 }
 
 }  // extern "C"

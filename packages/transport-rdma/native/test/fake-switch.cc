@@ -1,5 +1,4 @@
-// A module of Node that removes the device of the fake verbs, which it is linked with, and gives it
-// back.
+// A Node addon, linked against the fake verbs library, that removes and restores its device.
 #include <node_api.h>
 
 extern "C" void fake_remove_device();
@@ -7,16 +6,16 @@ extern "C" void fake_return_device();
 
 namespace {
 
-template <void (*act)()>
+template <void (*action)()>
 napi_value call(napi_env, napi_callback_info) {
-  act();
+  action();
   return nullptr;
 }
 
 void add(napi_env env, napi_value exports, const char *name, napi_callback function) {
-  napi_value made = nullptr;
-  napi_create_function(env, name, NAPI_AUTO_LENGTH, function, nullptr, &made);
-  napi_set_named_property(env, exports, name, made);
+  napi_value value = nullptr;
+  napi_create_function(env, name, NAPI_AUTO_LENGTH, function, nullptr, &value);
+  napi_set_named_property(env, exports, name, value);
 }
 
 }  // namespace

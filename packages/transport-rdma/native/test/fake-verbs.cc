@@ -1,8 +1,7 @@
-// libibverbs and librdmacm in one library, for machines without a device: queue pairs in the memory
-// of one process. Behaves like verbs where code can go wrong: a thread moves messages later and
-// reads their slots only then, a receiver without a slot is counted, queues have the length that
-// was asked for, objects that are still needed cannot be destroyed, any call can be made to fail,
-// and the device can be removed and given back.
+// An in-process fake of libibverbs and librdmacm, for machines without an RDMA device. It models
+// the behavior that exposes bugs: a thread reads send slots asynchronously, receiver-not-ready
+// errors are counted, queues have exactly the requested size, and destroying an object that is in
+// use aborts. Tests can make any call fail, and can remove and restore the device.
 #include <arpa/inet.h>
 #include <infiniband/verbs.h>
 #include <rdma/rdma_cma.h>
@@ -25,36 +24,36 @@
 
 namespace {
 
-// Never destroyed: the device's thread goes on until the process is gone.
+// Never destroyed, because the device thread runs until the process exits.
 std::mutex &fabric = *new std::mutex;
-std::condition_variable &something_posted = *new std::condition_variable;
-/** Calls until one fails; 0 for never. Objects that exist, and receivers found without a slot. */
+std::condition_variable &work_posted = *new std::condition_variable;
+/** Counts down to the injected failure; 0 disables it. */
 int calls_until_failure = 0;
 int objects = 0;
 int receivers_not_ready = 0;
 
-bool fails(int error = EIO) {
+bool should_fail(int error = EIO) {
   if (calls_until_failure == 0 || --calls_until_failure > 0) return false;
   errno = error;
   return true;
 }
 
-/** What this machine lacks, as RSL_FAKE_VERBS in the environment says. */
-bool lacks(const char *what, int error) {
-  const char *lacking = std::getenv("RSL_FAKE_VERBS");
-  if (lacking == nullptr || std::strcmp(lacking, what) != 0) return false;
+/** Whether RSL_FAKE_VERBS names this prerequisite as missing. If so, sets errno. */
+bool is_missing(const char *message, int error) {
+  const char *missing = std::getenv("RSL_FAKE_VERBS");
+  if (missing == nullptr || std::strcmp(missing, message) != 0) return false;
   errno = error;
   return true;
 }
 
-[[noreturn]] void misused(const char *what) {
-  std::fprintf(stderr, "fake verbs: %s\n", what);
+[[noreturn]] void abort_with(const char *message) {
+  std::fprintf(stderr, "fake verbs: %s\n", message);
   std::abort();
 }
 
 void signal_once(int descriptor) {
   const uint64_t one = 1;
-  if (write(descriptor, &one, sizeof one) != sizeof one) misused("an event is lost");
+  if (write(descriptor, &one, sizeof one) != sizeof one) abort_with("failed to signal an event");
 }
 
 bool take_signal(int descriptor) {
@@ -68,7 +67,7 @@ struct Queue : ibv_cq {
   int unacknowledged = 0;
 
   void push(const ibv_wc &entry) {
-    if (static_cast<int>(done.size()) >= cqe) misused("a completion queue has overrun");
+    if (static_cast<int>(done.size()) >= cqe) abort_with("completion queue overrun");
     done.push_back(entry);
     if (!armed) return;
     armed = false;
@@ -78,29 +77,29 @@ struct Queue : ibv_cq {
 
 struct Send {
   ibv_send_wr work;
-  ibv_sge piece;
+  ibv_sge sge;
   std::vector<uint8_t> inlined;
 };
 struct Receive {
   uint64_t wr_id;
-  ibv_sge piece;
+  ibv_sge sge;
 };
 
 struct Pair : ibv_qp {
   ibv_qp_cap cap = {};
   Pair *other = nullptr;
   bool broken = false;
-  /** Its device was removed: nothing that is posted is ever heard of again. */
-  bool gone = false;
+  /** The device was removed, so posted requests never complete. */
+  bool removed = false;
   std::deque<Send> sends;
   std::deque<Receive> receives;
-  /** Sends that hold a place: until a completion of them, or of a later one, is polled. */
-  std::deque<uint64_t> places;
+  /** A send occupies the queue until its completion, or a later one, is polled. */
+  std::deque<uint64_t> occupied;
 
   Queue &done() { return *static_cast<Queue *>(send_cq); }
 
   void complete(uint64_t wr_id, ibv_wc_status status, ibv_wc_opcode opcode, uint32_t bytes) {
-    if (gone) return;
+    if (removed) return;
     ibv_wc entry = {};
     entry.wr_id = wr_id;
     entry.status = status;
@@ -116,12 +115,13 @@ struct Pair : ibv_qp {
       complete(send.work.wr_id, first, IBV_WC_SEND, 0);
       first = IBV_WC_WR_FLUSH_ERR;
     }
-    for (const Receive &each : receives) complete(each.wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_RECV, 0);
+    for (const Receive &receive : receives)
+      complete(receive.wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_RECV, 0);
     sends.clear();
     receives.clear();
   }
 
-  /** Moves one message; false if there is none that can go. */
+  /** Transfers one message. Returns false if none can be transferred. */
   bool step() {
     if (sends.empty() || broken) return false;
     if (other == nullptr || other->broken) {
@@ -136,12 +136,12 @@ struct Pair : ibv_qp {
     const Receive into = other->receives.front();
     sends.pop_front();
     other->receives.pop_front();
-    if (send.piece.length > into.piece.length) misused("a message is longer than its slot");
-    const void *from = send.inlined.empty() ? reinterpret_cast<void *>(send.piece.addr)
+    if (send.sge.length > into.sge.length) abort_with("message exceeds its receive slot");
+    const void *from = send.inlined.empty() ? reinterpret_cast<void *>(send.sge.addr)
                                             : static_cast<const void *>(send.inlined.data());
-    if (send.piece.length > 0)
-      std::memcpy(reinterpret_cast<void *>(into.piece.addr), from, send.piece.length);
-    other->complete(into.wr_id, IBV_WC_SUCCESS, IBV_WC_RECV, send.piece.length);
+    if (send.sge.length > 0)
+      std::memcpy(reinterpret_cast<void *>(into.sge.addr), from, send.sge.length);
+    other->complete(into.wr_id, IBV_WC_SUCCESS, IBV_WC_RECV, send.sge.length);
     if ((send.work.send_flags & IBV_SEND_SIGNALED) != 0)
       complete(send.work.wr_id, IBV_WC_SUCCESS, IBV_WC_SEND, 0);
     return true;
@@ -150,7 +150,7 @@ struct Pair : ibv_qp {
 
 std::vector<Pair *> pairs;
 
-/** What a device does by itself. */
+/** The device thread. */
 void run_device() {
   std::unique_lock<std::mutex> lock(fabric);
   for (;;) {
@@ -161,55 +161,55 @@ void run_device() {
       std::this_thread::yield();
       lock.lock();
     } else {
-      something_posted.wait(lock);
+      work_posted.wait(lock);
     }
   }
 }
 
-int post_send(ibv_qp *qp, ibv_send_wr *work, ibv_send_wr **refused) {
+int post_send(ibv_qp *qp, ibv_send_wr *work, ibv_send_wr **bad_work) {
   std::lock_guard<std::mutex> lock(fabric);
   auto &pair = *static_cast<Pair *>(qp);
-  *refused = work;
-  if (fails(ENOMEM)) return ENOMEM;
-  if (pair.places.size() >= pair.cap.max_send_wr) misused("a send queue has overrun");
+  *bad_work = work;
+  if (should_fail(ENOMEM)) return ENOMEM;
+  if (pair.occupied.size() >= pair.cap.max_send_wr) abort_with("send queue overrun");
   Send send = {*work, *work->sg_list, {}};
   if ((work->send_flags & IBV_SEND_INLINE) != 0) {
-    if (send.piece.length > pair.cap.max_inline_data) misused("more inline than was granted");
-    const auto *from = reinterpret_cast<uint8_t *>(send.piece.addr);
-    send.inlined.assign(from, from + send.piece.length);
+    if (send.sge.length > pair.cap.max_inline_data) abort_with("too much inline data");
+    const auto *from = reinterpret_cast<uint8_t *>(send.sge.addr);
+    send.inlined.assign(from, from + send.sge.length);
   }
-  pair.places.push_back(work->wr_id);
+  pair.occupied.push_back(work->wr_id);
   if (pair.broken) pair.complete(work->wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_SEND, 0);
   else pair.sends.push_back(send);
-  something_posted.notify_one();
+  work_posted.notify_one();
   return 0;
 }
 
-int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **refused) {
+int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **bad_work) {
   std::lock_guard<std::mutex> lock(fabric);
   auto &pair = *static_cast<Pair *>(qp);
-  *refused = work;
-  if (fails(ENOMEM)) return ENOMEM;
-  if (pair.receives.size() >= pair.cap.max_recv_wr) misused("a receive queue has overrun");
+  *bad_work = work;
+  if (should_fail(ENOMEM)) return ENOMEM;
+  if (pair.receives.size() >= pair.cap.max_recv_wr) abort_with("receive queue overrun");
   if (pair.broken) pair.complete(work->wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_RECV, 0);
   else pair.receives.push_back({work->wr_id, *work->sg_list});
-  something_posted.notify_one();
+  work_posted.notify_one();
   return 0;
 }
 
-int poll_queue(ibv_cq *cq, int wanted, ibv_wc *entries) {
+int poll_queue(ibv_cq *cq, int count_max, ibv_wc *entries) {
   std::lock_guard<std::mutex> lock(fabric);
   auto &queue = *static_cast<Queue *>(cq);
   int count = 0;
-  for (; count < wanted && !queue.done.empty(); count++) {
+  for (; count < count_max && !queue.done.empty(); count++) {
     entries[count] = queue.done.front();
     queue.done.pop_front();
     if (entries[count].opcode != IBV_WC_SEND) continue;
     for (Pair *pair : pairs) {
-      auto &places = pair->places;
+      auto &occupied = pair->occupied;
       if (pair->qp_num != entries[count].qp_num) continue;
-      const auto at = std::find(places.begin(), places.end(), entries[count].wr_id);
-      if (at != places.end()) places.erase(places.begin(), at + 1);
+      const auto position = std::find(occupied.begin(), occupied.end(), entries[count].wr_id);
+      if (position != occupied.end()) occupied.erase(occupied.begin(), position + 1);
     }
   }
   return count;
@@ -217,20 +217,20 @@ int poll_queue(ibv_cq *cq, int wanted, ibv_wc *entries) {
 
 int arm_queue(ibv_cq *cq, int) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (fails()) return EIO;
+  if (should_fail()) return EIO;
   auto &queue = *static_cast<Queue *>(cq);
   queue.armed = true;
   return 0;
 }
 
 template <typename T>
-T *made(T *object) {
+T *track(T *object) {
   objects += 1;
   return object;
 }
 
 template <typename T>
-int destroyed(T *object) {
+int destroy(T *object) {
   objects -= 1;
   delete object;
   return 0;
@@ -243,12 +243,12 @@ int destroyed(T *object) {
 
 extern "C" {
 
-/** The n-th call from now on fails, once. */
+/** Makes the nth call from now fail, once. */
 void fake_fail_after(int calls) {
   std::lock_guard<std::mutex> lock(fabric);
   calls_until_failure = calls;
 }
-/** True if the failure that was asked for has happened. */
+/** Whether the injected failure has occurred. */
 bool fake_has_failed() {
   std::lock_guard<std::mutex> lock(fabric);
   return calls_until_failure == 0;
@@ -266,20 +266,21 @@ int ibv_fork_init() { return 0; }
 
 ibv_pd *ibv_alloc_pd(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_gone(context) || fails()) return nullptr;
-  auto *domain = made(new ibv_pd{});
+  if (is_removed(context) || should_fail()) return nullptr;
+  auto *domain = track(new ibv_pd{});
   domain->context = context;
   return domain;
 }
 int ibv_dealloc_pd(ibv_pd *domain) {
   std::lock_guard<std::mutex> lock(fabric);
-  return destroyed_on(domain->context, domain);
+  return destroy_on(domain->context, domain);
 }
 ibv_mr *ibv_reg_mr(ibv_pd *domain, void *memory, size_t length, int access) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (access != IBV_ACCESS_LOCAL_WRITE) misused("others may access memory");
-  if (is_gone(domain->context) || fails(ENOMEM) || lacks("memory", ENOMEM)) return nullptr;
-  auto *region = made(new ibv_mr{});
+  if (access != IBV_ACCESS_LOCAL_WRITE) abort_with("memory registered with remote access");
+  if (is_removed(domain->context) || should_fail(ENOMEM) || is_missing("memory", ENOMEM))
+    return nullptr;
+  auto *region = track(new ibv_mr{});
   region->context = domain->context;
   region->pd = domain;
   region->addr = memory;
@@ -288,12 +289,12 @@ ibv_mr *ibv_reg_mr(ibv_pd *domain, void *memory, size_t length, int access) {
 }
 int ibv_dereg_mr(ibv_mr *region) {
   std::lock_guard<std::mutex> lock(fabric);
-  return destroyed_on(region->context, region);
+  return destroy_on(region->context, region);
 }
 ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_gone(context) || fails()) return nullptr;
-  auto *channel = made(new ibv_comp_channel{});
+  if (is_removed(context) || should_fail()) return nullptr;
+  auto *channel = track(new ibv_comp_channel{});
   channel->context = context;
   channel->fd = eventfd(0, EFD_SEMAPHORE);
   return channel;
@@ -301,18 +302,18 @@ ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
 int ibv_destroy_comp_channel(ibv_comp_channel *channel) {
   std::lock_guard<std::mutex> lock(fabric);
   if (channel->refcnt != 0) {
-    if (!is_gone(channel->context)) misused("a channel is destroyed before its queue");
-    // As the real one: a queue that could not be destroyed holds it, and its descriptor.
+    if (!is_removed(channel->context)) abort_with("completion channel destroyed before its queue");
+    // As in libibverbs, a queue that could not be destroyed keeps the channel and descriptor open.
     leak(channel);
     return EBUSY;
   }
   ::close(channel->fd);
-  return destroyed(channel);
+  return destroy(channel);
 }
 ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channel *channel, int) {
   std::lock_guard<std::mutex> lock(fabric);
-  if (is_gone(context) || fails()) return nullptr;
-  auto *queue = made(new Queue{});
+  if (is_removed(context) || should_fail()) return nullptr;
+  auto *queue = track(new Queue{});
   queue->context = context;
   queue->channel = channel;
   queue->cqe = entries;
@@ -322,15 +323,15 @@ ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channe
 int ibv_destroy_cq(ibv_cq *cq) {
   std::lock_guard<std::mutex> lock(fabric);
   auto *queue = static_cast<Queue *>(cq);
-  if (queue->unacknowledged != 0) misused("events of a queue are not acknowledged: it would hang");
+  if (queue->unacknowledged != 0) abort_with("queue has unacknowledged events; this would hang");
   for (Pair *pair : pairs)
-    if (pair->send_cq == cq) misused("a queue is destroyed before its pairs");
-  if (!is_gone(cq->context)) cq->channel->refcnt -= 1;
-  return destroyed_on(cq->context, queue);
+    if (pair->send_cq == cq) abort_with("completion queue destroyed before its queue pairs");
+  if (!is_removed(cq->context)) cq->channel->refcnt -= 1;
+  return destroy_on(cq->context, queue);
 }
 int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) {
   if (!take_signal(channel->fd)) return -1;
-  // One queue for each channel is all that is needed here.
+  // Each channel has only one queue here, so callers do not need these.
   *queue = nullptr;
   *context = nullptr;
   return 0;
@@ -344,23 +345,23 @@ int ibv_query_device(ibv_context *, ibv_device_attr *attributes) {
   attributes->phys_port_cnt = 1;
   return 0;
 }
-int ibv_query_port(ibv_context *, uint8_t, _compat_ibv_port_attr *given) {
-  auto *attributes = reinterpret_cast<ibv_port_attr *>(given);
-  attributes->state = lacks("cable", 0) ? IBV_PORT_DOWN : IBV_PORT_ACTIVE;
+int ibv_query_port(ibv_context *, uint8_t, _compat_ibv_port_attr *base) {
+  auto *attributes = reinterpret_cast<ibv_port_attr *>(base);
+  attributes->state = is_missing("cable", 0) ? IBV_PORT_DOWN : IBV_PORT_ACTIVE;
   attributes->link_layer = IBV_LINK_LAYER_ETHERNET;
   attributes->gid_tbl_len = 4;
   return 0;
 }
-int ibv_query_gid(ibv_context *, uint8_t, int at, ibv_gid *entry) {
-  // As RoCE has them: one that only this link knows, then its address, once for each version.
+int ibv_query_gid(ibv_context *, uint8_t, int position, ibv_gid *entry) {
+  // As on RoCE: a link-local entry, then the address once per RoCE version.
   const char *table[] = {"fe80::1", "::ffff:127.0.0.1", "::ffff:127.0.0.1", "::"};
-  return inet_pton(AF_INET6, table[at], entry->raw) == 1 ? 0 : -1;
+  return inet_pton(AF_INET6, table[position], entry->raw) == 1 ? 0 : -1;
 }
 ibv_device **ibv_get_device_list(int *count) {
   static ibv_device only = {};
   static ibv_device *all[] = {&only, nullptr}, *none[] = {nullptr};
-  if (lacks("uverbs", ENOSYS)) return nullptr;
-  const bool is_none = lacks("device", 0) || is_away;
+  if (is_missing("uverbs", ENOSYS)) return nullptr;
+  const bool is_none = is_missing("device", 0) || is_unplugged;
   *count = is_none ? 0 : 1;
   return is_none ? none : all;
 }
@@ -368,7 +369,7 @@ void ibv_free_device_list(ibv_device **) {}
 const char *ibv_get_device_name(ibv_device *) { return "fake0"; }
 ibv_context *ibv_open_device(ibv_device *) {
   std::lock_guard<std::mutex> lock(fabric);
-  return lacks("permission", EACCES) ? nullptr : open_device();
+  return is_missing("permission", EACCES) ? nullptr : open_device();
 }
 int ibv_close_device(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric);

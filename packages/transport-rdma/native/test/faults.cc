@@ -1,37 +1,37 @@
-// Two endpoints talk over the fake verbs, and each call of theirs fails once: whatever fails,
-// nothing hangs, leaks, or touches memory that is not its own. To be built with sanitizers; the
-// argument is the folder of the fake libraries. Prints how many calls have failed.
+// Runs a transfer between two endpoints repeatedly, failing a different verbs call each time, and
+// checks for hangs, leaks and memory errors. Build with sanitizers. The argument is the directory
+// of the fake libraries. Prints the number of injected failures.
 #include "two-sides.h"
 
 namespace {
 
 constexpr size_t bytes_to_send = 60'000;
 
-/** True if everything arrived. */
-bool play(const char *folder, bool spins = false) {
-  rsl::Settings settings = rsl::settings_for(folder);
-  if (spins) settings.spin = std::chrono::microseconds(50);
+/** Returns true if all data arrived. */
+bool run_transfer(const char *folder, bool busy_poll = false) {
+  rsl::Settings settings = rsl::make_settings(folder);
+  if (busy_poll) settings.spin = std::chrono::microseconds(50);
   try {
-    rsl::Side one(settings, bytes_to_send), two(settings, bytes_to_send);
+    rsl::TestSide one(settings, bytes_to_send), two(settings, bytes_to_send);
     one.dial(two);
-    int turns_alone = 0;
+    int turns_after_close = 0;
     for (int turns = 0; !one.is_done() || !two.is_done(); turns++) {
-      if (turns > 3'000) rsl::wrong("it hangs");
-      // A side that is gone may be noticed by silence only: the business of who stands above.
-      if ((one.is_over || two.is_over) && ++turns_alone > 10) return false;
+      if (turns > 3'000) rsl::fail_test("the transfer hangs");
+      // The other side may get no event. In production, the ping timeout covers that case.
+      if ((one.is_closed || two.is_closed) && ++turns_after_close > 10) return false;
       one.turn();
       two.turn();
     }
     return one.received == bytes_to_send && two.received == bytes_to_send;
-  } catch (const rsl::Fault &) {
+  } catch (const rsl::Error &) {
     return false;
   }
 }
 
-/** While its receiver stands still, a sender stops at exactly its credits, and goes on after it. */
-void stand_still(const char *folder) {
-  const rsl::Settings settings = rsl::settings_for(folder);
-  rsl::Side one(settings, bytes_to_send), two(settings, 0);
+/** Checks that a sender stops at exactly its credits while the receiver stalls, then resumes. */
+void test_stalled_receiver(const char *folder) {
+  const rsl::Settings settings = rsl::make_settings(folder);
+  rsl::TestSide one(settings, bytes_to_send), two(settings, 0);
   one.dial(two);
   while (!two.is_open) {
     one.turn();
@@ -39,7 +39,8 @@ void stand_still(const char *folder) {
   }
   for (int i = 0; i < 100; i++) one.turn();
   const uint64_t messages = one.endpoint.counts.messages_out;
-  if (messages != rsl::shape.credits) rsl::wrong("sent " + std::to_string(messages) + " messages");
+  if (messages != rsl::layout.credits)
+    rsl::fail_test("sent " + std::to_string(messages) + " messages");
   while (two.received < bytes_to_send) {
     two.turn();
     one.turn();
@@ -54,20 +55,20 @@ int main(int, char **arguments) {
   const auto has_failed = rsl::fake<bool (*)()>(folder, "fake_has_failed");
   const auto objects = rsl::fake<int (*)()>(folder, "fake_objects");
   const auto not_ready = rsl::fake<int (*)()>(folder, "fake_receivers_not_ready");
-  if (!play(folder)) rsl::wrong("without a failure not everything arrived");
-  stand_still(folder);
-  if (not_ready() != 0) rsl::wrong("a message found its receiver without a slot");
+  if (!run_transfer(folder)) rsl::fail_test("data was lost without any injected failure");
+  test_stalled_receiver(folder);
+  if (not_ready() != 0) rsl::fail_test("a message arrived with no receive slot posted");
   int failed = 0;
-  // Calls of opening and connecting one by one, then every seventh of the many alike.
+  // Fail every call during setup, then every seventh of the repetitive data path calls.
   for (int call = 1;; call += call < 150 ? 1 : 7) {
     fail_after(call);
-    play(folder, call % 2 == 0);
-    if (objects() != 0) rsl::wrong("call " + std::to_string(call) + ": something is left");
+    run_transfer(folder, call % 2 == 0);
+    if (objects() != 0) rsl::fail_test("call " + std::to_string(call) + ": objects leaked");
     if (!has_failed()) break;
     failed += 1;
   }
   fail_after(0);
-  if (!play(folder, true)) rsl::wrong("while it spins not everything arrived");
-  if (!play(folder)) rsl::wrong("after all failures not everything arrived");
+  if (!run_transfer(folder, true)) rsl::fail_test("data was lost with busy polling");
+  if (!run_transfer(folder)) rsl::fail_test("data was lost after the injected failures");
   std::printf("%d calls have failed\n", failed);
 }

@@ -1,8 +1,7 @@
-// Somebody who speaks verbs, and not our language, sends an endpoint any bytes, some of which are
-// nearly right: the endpoint hands on nothing but data that lies within one slot, counts credits
-// right, and ends the lane of whoever breaks a rule. Arguments: the folder of the fake libraries,
-// rounds, and a seed; to be built with sanitizers. On a device the folder is "", and the address of
-// the device follows.
+// Sends random and nearly valid messages to an endpoint over raw verbs. The endpoint must deliver
+// only data that lies within one slot, track credits correctly, and close the lane on a violation.
+// Build with sanitizers. Arguments: the directory of the fake libraries, rounds, and a seed. For a
+// real device, pass "" as the directory and append the device's address.
 #include <fcntl.h>
 
 #include <chrono>
@@ -16,20 +15,20 @@ namespace {
 
 using rsl::Event;
 
-std::mt19937 random_bits;
-uint32_t below(uint32_t limit) { return random_bits() % limit; }
+std::mt19937 rng;
+uint32_t random_below(uint32_t limit) { return rng() % limit; }
 
-/** Dials with verbs alone; its messages are what a test writes. */
-class Stranger {
+/** Connects with raw verbs and sends arbitrary messages. */
+class RawClient {
  public:
-  /** `turn` lets the other side do its part. */
-  Stranger(const rsl::Verbs &verbs, const sockaddr_storage &to, const std::function<void()> &turn)
+  /** `turn` runs one event loop turn of the endpoint under test. */
+  RawClient(const rsl::Verbs &verbs, const sockaddr_storage &to, const std::function<void()> &turn)
       : verbs_(verbs), turn_(turn) {
     channel_ = verbs_.rdma_create_event_channel();
     fcntl(channel_->fd, F_SETFL, O_NONBLOCK);
     verbs_.rdma_create_id(channel_, &id_, nullptr, RDMA_PS_TCP);
-    sockaddr_storage target = to;
-    verbs_.rdma_resolve_addr(id_, nullptr, reinterpret_cast<sockaddr *>(&target), 1000);
+    sockaddr_storage address = to;
+    verbs_.rdma_resolve_addr(id_, nullptr, reinterpret_cast<sockaddr *>(&address), 1000);
     await(RDMA_CM_EVENT_ADDR_RESOLVED);
     verbs_.rdma_resolve_route(id_, 1000);
     await(RDMA_CM_EVENT_ROUTE_RESOLVED);
@@ -41,75 +40,75 @@ class Stranger {
     await(RDMA_CM_EVENT_ESTABLISHED);
   }
 
-  ~Stranger() {
+  ~RawClient() {
     rdma_cm_event *event = nullptr;
     while (verbs_.rdma_get_cm_event(channel_, &event) == 0) verbs_.rdma_ack_cm_event(event);
     verbs_.rdma_disconnect(id_);
     verbs_.rdma_destroy_qp(id_);
     verbs_.rdma_destroy_id(id_);
     verbs_.ibv_destroy_cq(completions_);
-    verbs_.ibv_destroy_comp_channel(signals_);
+    verbs_.ibv_destroy_comp_channel(cq_channel_);
     verbs_.ibv_dereg_mr(region_);
     verbs_.ibv_dealloc_pd(domain_);
     verbs_.rdma_destroy_event_channel(channel_);
   }
 
-  void say(const std::vector<uint8_t> &message) {
-    std::copy(message.begin(), message.end(), said_);
-    ibv_sge piece = piece_of(said_, static_cast<uint32_t>(message.size()));
-    ibv_send_wr work = {}, *refused = nullptr;
+  void send(const std::vector<uint8_t> &message) {
+    std::copy(message.begin(), message.end(), buffer_);
+    ibv_sge sge = make_sge(buffer_, static_cast<uint32_t>(message.size()));
+    ibv_send_wr work = {}, *bad_work = nullptr;
     work.wr_id = ++number_;
-    work.sg_list = &piece;
+    work.sg_list = &sge;
     work.num_sge = 1;
     work.opcode = IBV_WR_SEND;
     work.send_flags = IBV_SEND_SIGNALED;
-    ibv_post_send(id_->qp, &work, &refused);
-    // Until it has left, or cannot: the message is ours again.
+    ibv_post_send(id_->qp, &work, &bad_work);
+    // Wait for the completion, successful or not, before reusing the buffer.
     ibv_wc done = {};
-    const auto give_up = std::chrono::steady_clock::now() + patience;
-    while (std::chrono::steady_clock::now() < give_up) {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    while (std::chrono::steady_clock::now() < deadline) {
       if (ibv_poll_cq(completions_, 1, &done) > 0 && done.wr_id == number_) return;
       std::this_thread::sleep_for(std::chrono::microseconds(20));
     }
-    rsl::wrong("a message found its receiver without a slot");
+    rsl::fail_test("a message arrived with no receive slot posted");
   }
 
  private:
-  static constexpr std::chrono::seconds patience{20};
+  static constexpr std::chrono::seconds timeout{20};
 
   void await(rdma_cm_event_type type) {
-    const auto give_up = std::chrono::steady_clock::now() + patience;
-    while (std::chrono::steady_clock::now() < give_up) {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
+    while (std::chrono::steady_clock::now() < deadline) {
       rdma_cm_event *event = nullptr;
       turn_();
       if (verbs_.rdma_get_cm_event(channel_, &event) != 0) continue;
-      const rdma_cm_event_type came = event->event;
+      const rdma_cm_event_type actual = event->event;
       verbs_.rdma_ack_cm_event(event);
-      if (came == type) return;
+      if (actual == type) return;
     }
-    rsl::wrong("a stranger cannot connect");
+    rsl::fail_test("the raw client failed to connect");
   }
 
   void open() {
     domain_ = verbs_.ibv_alloc_pd(id_->verbs);
-    region_ = verbs_.ibv_reg_mr(domain_, said_, sizeof said_, IBV_ACCESS_LOCAL_WRITE);
-    signals_ = verbs_.ibv_create_comp_channel(id_->verbs);
-    completions_ = verbs_.ibv_create_cq(id_->verbs, 4096, nullptr, signals_, 0);
-    ibv_qp_init_attr wanted = {};
-    wanted.send_cq = wanted.recv_cq = completions_;
-    wanted.qp_type = IBV_QPT_RC;
-    wanted.cap = {1024, 1024, 1, 1, 0};
-    verbs_.rdma_create_qp(id_, domain_, &wanted);
+    region_ = verbs_.ibv_reg_mr(domain_, buffer_, sizeof buffer_, IBV_ACCESS_LOCAL_WRITE);
+    cq_channel_ = verbs_.ibv_create_comp_channel(id_->verbs);
+    completions_ = verbs_.ibv_create_cq(id_->verbs, 4096, nullptr, cq_channel_, 0);
+    ibv_qp_init_attr attributes = {};
+    attributes.send_cq = attributes.recv_cq = completions_;
+    attributes.qp_type = IBV_QPT_RC;
+    attributes.cap = {1024, 1024, 1, 1, 0};
+    verbs_.rdma_create_qp(id_, domain_, &attributes);
     for (int i = 0; i < 100; i++) {
-      ibv_sge piece = piece_of(said_ + half, half);
-      ibv_recv_wr work = {}, *refused = nullptr;
-      work.sg_list = &piece;
+      ibv_sge sge = make_sge(buffer_ + half, half);
+      ibv_recv_wr work = {}, *bad_work = nullptr;
+      work.sg_list = &sge;
       work.num_sge = 1;
-      ibv_post_recv(id_->qp, &work, &refused);
+      ibv_post_recv(id_->qp, &work, &bad_work);
     }
   }
 
-  ibv_sge piece_of(uint8_t *from, uint32_t length) const {
+  ibv_sge make_sge(uint8_t *from, uint32_t length) const {
     return {reinterpret_cast<uintptr_t>(from), length, region_->lkey};
   }
 
@@ -121,57 +120,59 @@ class Stranger {
   rdma_cm_id *id_ = nullptr;
   ibv_pd *domain_ = nullptr;
   ibv_mr *region_ = nullptr;
-  ibv_comp_channel *signals_ = nullptr;
+  ibv_comp_channel *cq_channel_ = nullptr;
   ibv_cq *completions_ = nullptr;
   uint64_t number_ = 0;
-  /** What it says, and behind it what it hears. */
-  uint8_t said_[2 * half] = {};
+  /** The first half is for sending and the second for receiving. */
+  uint8_t buffer_[2 * half] = {};
 };
 
-/** Right, nearly right, or anything. */
-std::vector<uint8_t> any_message() {
-  const uint32_t data = below(rsl::shape.slot_bytes - rsl::Header::bytes) + 1;
-  std::vector<uint8_t> message(below(60) == 0 ? below(8) : rsl::Header::bytes + data);
-  for (uint8_t &byte : message) byte = static_cast<uint8_t>(random_bits());
-  if (message.size() >= rsl::Header::bytes && below(50) != 0) {
-    const auto kind = static_cast<rsl::Kind>(below(60) == 0 ? below(5) : 1);
-    rsl::Header{kind, static_cast<uint16_t>(below(60) == 0 ? below(3) : 0)}.write(message.data());
+/** Usually valid, sometimes slightly wrong, and sometimes random. */
+std::vector<uint8_t> random_message() {
+  const uint32_t data = random_below(rsl::layout.slot_bytes - rsl::Header::bytes) + 1;
+  std::vector<uint8_t> message(random_below(60) == 0 ? random_below(8) : rsl::Header::bytes + data);
+  for (uint8_t &byte : message) byte = static_cast<uint8_t>(rng());
+  if (message.size() >= rsl::Header::bytes && random_below(50) != 0) {
+    const auto kind = static_cast<rsl::Kind>(random_below(60) == 0 ? random_below(5) : 1);
+    const auto credits = static_cast<uint16_t>(random_below(60) == 0 ? random_below(3) : 0);
+    rsl::Header{kind, credits}.write(message.data());
   }
   return message;
 }
 
-struct Victim {
+struct Target {
   rsl::Endpoint endpoint;
   uint32_t lane = 0;
-  bool is_over = false;
-  uint64_t heard = 0;
-  std::vector<uint32_t> kept = {};
+  bool is_closed = false;
+  uint64_t received = 0;
+  std::vector<uint32_t> retained = {};
 
   void turn() {
-    endpoint.manager_ready();
-    endpoint.completions_ready();
+    endpoint.on_cm_readable();
+    endpoint.on_cq_readable();
     endpoint.deliver([this](std::vector<Event> &events) {
-      for (Event &event : events) hear(event);
+      for (Event &event : events) on_event(event);
     });
   }
 
-  void hear(Event &event) {
-    if (event.kind == rsl::kAsked) {
+  void on_event(Event &event) {
+    if (event.kind == rsl::kConnectRequest) {
       lane = event.lane;
-      is_over = false;
+      is_closed = false;
       endpoint.accept(lane, {1});
-      endpoint.start(lane, rsl::shape.credits, rsl::shape.slot_bytes);
+      endpoint.start(lane, rsl::layout.credits, rsl::layout.slot_bytes);
     } else if (event.kind == rsl::kClosed) {
-      is_over = true;
+      is_closed = true;
     } else if (event.kind == rsl::kMessage) {
-      const uint32_t within = event.a % rsl::shape.slot_bytes;
-      const bool fits = within == rsl::Header::bytes && event.b > 0;
-      if (!fits || within + event.b > rsl::shape.slot_bytes) rsl::wrong("beyond its slot");
-      heard += 1;
-      // Some readers are slow.
-      if (below(3) != 0) return;
-      event.kind = rsl::kKept;
-      kept.push_back(event.a);
+      const uint32_t slot_offset = event.arg1 % rsl::layout.slot_bytes;
+      const bool fits = slot_offset == rsl::Header::bytes && event.arg2 > 0;
+      if (!fits || slot_offset + event.arg2 > rsl::layout.slot_bytes)
+        rsl::fail_test("a message extends beyond its slot");
+      received += 1;
+      // Retain some messages, as a slow reader would.
+      if (random_below(3) != 0) return;
+      event.kind = rsl::kRetained;
+      retained.push_back(event.arg1);
     }
   }
 };
@@ -182,34 +183,35 @@ int main(int count, char **arguments) {
   const char *folder = arguments[1];
   const bool is_fake = folder[0] != '\0';
   const int rounds = std::atoi(arguments[2]);
-  random_bits.seed(static_cast<uint32_t>(std::atoi(arguments[3])));
-  const rsl::Settings settings = rsl::settings_for(folder, count > 4 ? arguments[4] : "127.0.0.1");
+  rng.seed(static_cast<uint32_t>(std::atoi(arguments[3])));
+  const rsl::Settings settings = rsl::make_settings(folder, count > 4 ? arguments[4] : "127.0.0.1");
   const rsl::Verbs verbs(folder);
-  uint64_t heard = 0;
-  int ended = 0;
+  uint64_t received = 0;
+  int closed = 0;
   {
-    Victim victim{rsl::Endpoint(settings)};
+    Target target{rsl::Endpoint(settings)};
     sockaddr_storage to = settings.listen;
-    reinterpret_cast<sockaddr_in *>(&to)->sin_port = htons(victim.endpoint.port());
+    reinterpret_cast<sockaddr_in *>(&to)->sin_port = htons(target.endpoint.port());
     for (int round = 0; round < rounds; round++) {
-      victim.kept.clear();
-      Stranger stranger(verbs, to, [&victim] { victim.turn(); });
-      for (int i = 0; i < 200 && !victim.is_over; i++) {
-        stranger.say(any_message());
-        if (below(2) == 0) victim.turn();
-        if (victim.kept.empty() || below(2) == 0) continue;
-        victim.endpoint.release(victim.lane, victim.kept.back());
-        victim.kept.pop_back();
+      target.retained.clear();
+      RawClient client(verbs, to, [&target] { target.turn(); });
+      for (int i = 0; i < 200 && !target.is_closed; i++) {
+        client.send(random_message());
+        if (random_below(2) == 0) target.turn();
+        if (target.retained.empty() || random_below(2) == 0) continue;
+        target.endpoint.release(target.lane, target.retained.back());
+        target.retained.pop_back();
       }
-      ended += victim.is_over ? 1 : 0;
-      victim.endpoint.close(victim.lane);
-      victim.is_over = true;
-      victim.turn();
+      closed += target.is_closed ? 1 : 0;
+      target.endpoint.close(target.lane);
+      target.is_closed = true;
+      target.turn();
     }
-    heard = victim.heard;
+    received = target.received;
   }
   if (is_fake && rsl::fake<int (*)()>(folder, "fake_objects")() != 0)
-    rsl::wrong("something was not given back");
-  if (heard == 0 || ended == 0) rsl::wrong("nothing was shown");
-  std::printf("%s messages heard, %d lanes ended\n", std::to_string(heard).c_str(), ended);
+    rsl::fail_test("objects leaked");
+  if (received == 0 || closed == 0)
+    rsl::fail_test("the run delivered no messages or closed no lanes");
+  std::printf("%s messages received, %d lanes closed\n", std::to_string(received).c_str(), closed);
 }

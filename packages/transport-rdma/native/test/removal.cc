@@ -1,21 +1,20 @@
-// The device is removed at any moment of a conversation, and given back: both sides hear of it
-// once, what they had is let go without being touched again, and who opens anew is served. To be
-// built with sanitizers; the argument is the folder of the fake libraries. Prints at how many
-// moments.
+// Removes the device at every step of a transfer, then restores it. Both sides must be notified
+// exactly once and release their resources, and a new endpoint must work. Build with sanitizers.
+// The argument is the directory of the fake libraries. Prints the number of steps tested.
 #include <dirent.h>
 
 #include "two-sides.h"
 
 namespace {
 
-// How many turns a conversation takes is up to the thread of the device. But in one turn a side
-// sends no more than its credits: so each needs 12 turns at least, however fast that thread is.
-constexpr size_t bytes_to_send = 12 * rsl::shape.credits * rsl::shape.slot_bytes;
-constexpr int moments_max = 10'000;
+// The number of turns depends on the device thread's speed. A side sends at most its credits per
+// turn, so this size guarantees at least 12 turns for each side.
+constexpr size_t bytes_to_send = 12 * rsl::layout.credits * rsl::layout.slot_bytes;
+constexpr int steps_max = 10'000;
 
 struct Device {
   void (*remove)();
-  void (*give_back)();
+  void (*restore)();
   int (*objects)();
 };
 
@@ -27,57 +26,57 @@ int open_descriptors() {
   return count;
 }
 
-void finish(rsl::Side &one, rsl::Side &two) {
+void finish(rsl::TestSide &one, rsl::TestSide &two) {
   for (int turns = 0; !one.is_done() || !two.is_done(); turns++) {
-    if (turns > 3'000) rsl::wrong("it hangs");
+    if (turns > 3'000) rsl::fail_test("the transfer hangs");
     one.turn();
     two.turn();
   }
 }
 
-void expect_gone(rsl::Side &side) {
-  for (int turns = 0; side.times_gone == 0; turns++) {
-    if (turns > 100) rsl::wrong("nobody says that the device is gone");
+void expect_removal(rsl::TestSide &side) {
+  for (int turns = 0; side.removal_count == 0; turns++) {
+    if (turns > 100) rsl::fail_test("the device removal was not reported");
     side.turn();
   }
   for (int i = 0; i < 5; i++) side.turn();
-  if (side.times_gone != 1) rsl::wrong("it is said more than once that the device is gone");
-  if (side.has_lane() && side.times_over != 1) rsl::wrong("a lane has not ended once");
-  // Whoever does not know yet asks for more; nothing comes of it.
+  if (side.removal_count != 1) rsl::fail_test("the device removal was reported more than once");
+  if (side.has_lane() && side.close_count != 1) rsl::fail_test("a lane did not close exactly once");
+  // Calls made before the caller has seen the removal must be harmless.
   const uint8_t byte = 0;
   side.endpoint.send(side.lane, &byte, 1);
   side.endpoint.end(side.lane);
   side.endpoint.close(side.lane);
   try {
     side.dial(side);
-    rsl::wrong("it dials on a device that is gone");
-  } catch (const rsl::Fault &) {
+    rsl::fail_test("dial succeeded on a removed device");
+  } catch (const rsl::Error &) {
   }
 }
 
-/** After so many turns; false if the conversation was over before. */
-bool remove_after(int moment, const rsl::Settings &settings, const Device &device) {
-  rsl::Side one(settings, bytes_to_send);
-  auto two = std::make_unique<rsl::Side>(settings, bytes_to_send);
+/** Removes the device after `step` turns. Returns false if the transfer finished first. */
+bool remove_after(int step, const rsl::Settings &settings, const Device &device) {
+  rsl::TestSide one(settings, bytes_to_send);
+  auto two = std::make_unique<rsl::TestSide>(settings, bytes_to_send);
   one.dial(*two);
-  for (int turns = 0; turns < moment; turns++) {
+  for (int turns = 0; turns < step; turns++) {
     if (one.is_done() && two->is_done()) return false;
-    // Also a message, a question or an answer that one side has not heard of yet.
+    // Alternate, so that the removal also hits undelivered messages, requests and replies.
     (turns % 2 == 0 ? one : *two).turn();
   }
   device.remove();
-  // Every third time nobody listens any more when it happens.
-  if (moment % 3 != 0) expect_gone(*two);
+  // In some runs, destroy a side before it has processed the removal.
+  if (step % 3 != 0) expect_removal(*two);
   two.reset();
-  if (moment % 3 != 1) expect_gone(one);
+  if (step % 3 != 1) expect_removal(one);
   return true;
 }
 
-void expect_none(const rsl::Settings &settings) {
+void expect_open_fails(const rsl::Settings &settings) {
   try {
-    rsl::Side side(settings, 0);
-    rsl::wrong("it opens without a device");
-  } catch (const rsl::Fault &) {
+    rsl::TestSide side(settings, 0);
+    rsl::fail_test("an endpoint opened without a device");
+  } catch (const rsl::Error &) {
   }
 }
 
@@ -88,21 +87,21 @@ int main(int, char **arguments) {
   const Device device = {rsl::fake<void (*)()>(folder, "fake_remove_device"),
                          rsl::fake<void (*)()>(folder, "fake_return_device"),
                          rsl::fake<int (*)()>(folder, "fake_objects")};
-  const rsl::Settings settings = rsl::settings_for(folder);
+  const rsl::Settings settings = rsl::make_settings(folder);
   const int descriptors = open_descriptors();
-  int moment = 0;
-  while (moment < moments_max && remove_after(moment, settings, device)) {
-    const std::string when = "after " + std::to_string(moment) + " turns: ";
-    expect_none(settings);
-    if (device.objects() != 0) rsl::wrong(when + "something is left");
-    if (open_descriptors() != descriptors) rsl::wrong(when + "a descriptor is left");
-    device.give_back();
-    moment += 1;
+  int step = 0;
+  while (step < steps_max && remove_after(step, settings, device)) {
+    const std::string when = "after " + std::to_string(step) + " turns: ";
+    expect_open_fails(settings);
+    if (device.objects() != 0) rsl::fail_test(when + "objects leaked");
+    if (open_descriptors() != descriptors) rsl::fail_test(when + "a descriptor leaked");
+    device.restore();
+    step += 1;
   }
-  rsl::Side one(settings, bytes_to_send), two(settings, bytes_to_send);
+  rsl::TestSide one(settings, bytes_to_send), two(settings, bytes_to_send);
   one.dial(two);
   finish(one, two);
   if (one.received != bytes_to_send || two.received != bytes_to_send)
-    rsl::wrong("after all removals not everything arrived");
-  std::printf("removed at %d moments\n", moment);
+    rsl::fail_test("data was lost after the device was restored");
+  std::printf("removed at %d moments\n", step);
 }

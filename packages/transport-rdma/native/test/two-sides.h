@@ -1,4 +1,4 @@
-// Two endpoints in one program, over the fake verbs: what the programs beside this one play with.
+// Shared helpers for the native tests, which run two endpoints over the fake verbs library.
 #pragma once
 
 #include <arpa/inet.h>
@@ -14,26 +14,26 @@
 
 namespace rsl {
 
-[[noreturn]] inline void wrong(const std::string &what) {
-  std::fprintf(stderr, "wrong: %s\n", what.c_str());
+[[noreturn]] inline void fail_test(const std::string &message) {
+  std::fprintf(stderr, "test failed: %s\n", message.c_str());
   std::exit(1);
 }
 
-/** A function of the fake verbs themselves. */
+/** Looks up a test control function in the fake library. */
 template <typename Function>
 Function fake(const char *folder, const char *name) {
   void *library = dlopen((std::string(folder) + "/libibverbs.so.1").c_str(), RTLD_NOW);
-  auto *found = library == nullptr ? nullptr : dlsym(library, name);
-  if (found == nullptr) wrong(std::string("no ") + name);
-  return reinterpret_cast<Function>(found);
+  auto *symbol = library == nullptr ? nullptr : dlsym(library, name);
+  if (symbol == nullptr) fail_test(std::string("missing symbol ") + name);
+  return reinterpret_cast<Function>(symbol);
 }
 
-constexpr Shape shape = {512, 16};
+constexpr Layout layout = {512, 16};
 
-inline Settings settings_for(const char *folder, const char *host = "127.0.0.1") {
+inline Settings make_settings(const char *folder, const char *host = "127.0.0.1") {
   Settings settings;
   settings.library_folder = folder;
-  settings.shape = shape;
+  settings.layout = layout;
   settings.lanes_max = 3;
   auto *address = reinterpret_cast<sockaddr_in *>(&settings.listen);
   address->sin_family = AF_INET;
@@ -41,48 +41,48 @@ inline Settings settings_for(const char *folder, const char *host = "127.0.0.1")
   return settings;
 }
 
-/** Sends so many bytes, then its end; checks those that come. */
-struct Side {
+/** Sends `bytes_to_send` bytes and then ends its stream. Verifies the bytes that it receives. */
+struct TestSide {
   Endpoint endpoint;
   const size_t bytes_to_send;
   uint32_t lane = 0;
-  bool is_open = false, is_over = false, has_ended = false, has_said_end = false;
+  bool is_open = false, is_closed = false, has_remote_end = false, has_sent_end = false;
   size_t sent = 0, received = 0;
-  int times_over = 0, times_gone = 0;
+  int close_count = 0, removal_count = 0;
 
-  Side(const Settings &settings, size_t bytes) : endpoint(settings), bytes_to_send(bytes) {}
+  TestSide(const Settings &settings, size_t bytes) : endpoint(settings), bytes_to_send(bytes) {}
 
-  void dial(const Side &other) {
-    Settings to = settings_for("");
+  void dial(const TestSide &other) {
+    Settings to = make_settings("");
     reinterpret_cast<sockaddr_in *>(&to.listen)->sin_port = htons(other.endpoint.port());
     lane = endpoint.dial(to.listen, {1, 2, 3});
   }
 
   bool has_lane() const { return lane != 0; }
-  bool is_done() const { return is_over || (has_ended && has_said_end); }
+  bool is_done() const { return is_closed || (has_remote_end && has_sent_end); }
 
   void turn() {
-    pollfd readable[] = {{endpoint.manager_descriptor(), POLLIN, 0},
-                         {endpoint.completion_descriptor(), POLLIN, 0}};
+    pollfd readable[] = {{endpoint.cm_descriptor(), POLLIN, 0},
+                         {endpoint.cq_descriptor(), POLLIN, 0}};
     ::poll(readable, 2, endpoint.has_work() ? 0 : 1);
-    if (readable[0].revents != 0) endpoint.manager_ready();
-    if (readable[1].revents != 0) endpoint.completions_ready();
+    if (readable[0].revents != 0) endpoint.on_cm_readable();
+    if (readable[1].revents != 0) endpoint.on_cq_readable();
     else if (endpoint.has_work()) endpoint.poll();
     endpoint.deliver([this](std::vector<Event> &events) {
-      for (const Event &event : events) hear(event);
+      for (const Event &event : events) on_event(event);
     });
-    if (is_open && !is_over && !has_said_end) talk();
+    if (is_open && !is_closed && !has_sent_end) send_data();
   }
 
  private:
-  static uint8_t byte_at(size_t at) { return static_cast<uint8_t>(at * 31 + at / 251); }
+  static uint8_t byte_at(size_t offset) { return static_cast<uint8_t>(offset * 31 + offset / 251); }
 
   void open() {
-    endpoint.start(lane, shape.credits, shape.slot_bytes);
+    endpoint.start(lane, layout.credits, layout.slot_bytes);
     is_open = true;
   }
 
-  void talk() {
+  void send_data() {
     uint8_t bytes[5'000];
     while (sent < bytes_to_send) {
       const size_t length = std::min(sizeof bytes, bytes_to_send - sent);
@@ -91,28 +91,28 @@ struct Side {
       sent += taken;
       if (taken < length) return;
     }
-    has_said_end = true;
+    has_sent_end = true;
     endpoint.end(lane);
   }
 
-  void hear(const Event &event) {
-    if (event.kind == kAsked) {
+  void on_event(const Event &event) {
+    if (event.kind == kConnectRequest) {
       lane = event.lane;
       endpoint.accept(lane, {4, 5});
       open();
-    } else if (event.kind == kOpened && event.lane == lane) {
+    } else if (event.kind == kEstablished && event.lane == lane) {
       open();
     } else if (event.kind == kMessage && event.lane == lane) {
-      for (uint32_t i = 0; i < event.b; i++) {
-        if (endpoint.slab().get()[event.a + i] != byte_at(received++)) wrong("a byte has changed");
+      for (uint32_t i = 0; i < event.arg2; i++) {
+        if (endpoint.slab().get()[event.arg1 + i] != byte_at(received++)) fail_test("corrupt data");
       }
-    } else if (event.kind == kEnded) {
-      has_ended = true;
+    } else if (event.kind == kRemoteEnded) {
+      has_remote_end = true;
     } else if (event.kind == kClosed) {
-      is_over = true;
-      times_over += 1;
-    } else if (event.kind == kGone) {
-      times_gone += 1;
+      is_closed = true;
+      close_count += 1;
+    } else if (event.kind == kDeviceRemoved) {
+      removal_count += 1;
     }
   }
 };

@@ -1,7 +1,7 @@
-// libibverbs and librdmacm for a test that breaks queue pairs: every call goes on to the real
-// libraries, which this one is linked with. `libraryFolder` puts it in their place, and Node loads
-// the same file as a module whose `breakAll` moves all queue pairs that were made through it to the
-// error state, as a device does by itself when it gives one up.
+// A wrapper around libibverbs and librdmacm that lets a test break queue pairs. The transport loads
+// it through `libraryFolder`, and all calls reach the real libraries, which it links against. Node
+// also loads it as an addon whose `breakAll` moves every queue pair created through the wrapper to
+// the error state, as a device does after a fatal error.
 #include <dlfcn.h>
 #include <node_api.h>
 #include <rdma/rdma_cma.h>
@@ -10,20 +10,20 @@
 
 namespace {
 
-std::set<ibv_qp *> pairs;
+std::set<ibv_qp *> queue_pairs;
 
 template <typename Function>
-Function *real(const char *name) {
+Function *real_function(const char *name) {
   static void *library = dlopen("librdmacm.so.1", RTLD_NOW);
   return reinterpret_cast<Function *>(dlsym(library, name));
 }
 
-/** Gives how many have been broken. */
+/** Returns the number of queue pairs that were broken. */
 napi_value break_all(napi_env env, napi_callback_info) {
   ibv_qp_attr attributes = {};
   attributes.qp_state = IBV_QPS_ERR;
   uint32_t broken = 0;
-  for (ibv_qp *pair : pairs) {
+  for (ibv_qp *pair : queue_pairs) {
     if (ibv_modify_qp(pair, &attributes, IBV_QP_STATE) == 0) broken += 1;
   }
   napi_value count = nullptr;
@@ -33,17 +33,18 @@ napi_value break_all(napi_env env, napi_callback_info) {
 
 }  // namespace
 
-#define RSL_SEEN extern "C" __attribute__((visibility("default")))
+#define RSL_EXPORT extern "C" __attribute__((visibility("default")))
 
-RSL_SEEN int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *wanted) {
-  const int result = real<decltype(rdma_create_qp)>("rdma_create_qp")(id, domain, wanted);
-  if (result == 0) pairs.insert(id->qp);
+RSL_EXPORT int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *init_attr) {
+  const auto create_qp = real_function<decltype(rdma_create_qp)>("rdma_create_qp");
+  const int result = create_qp(id, domain, init_attr);
+  if (result == 0) queue_pairs.insert(id->qp);
   return result;
 }
 
-RSL_SEEN void rdma_destroy_qp(rdma_cm_id *id) {
-  pairs.erase(id->qp);
-  real<decltype(rdma_destroy_qp)>("rdma_destroy_qp")(id);
+RSL_EXPORT void rdma_destroy_qp(rdma_cm_id *id) {
+  queue_pairs.erase(id->qp);
+  real_function<decltype(rdma_destroy_qp)>("rdma_destroy_qp")(id);
 }
 
 NAPI_MODULE_INIT() {

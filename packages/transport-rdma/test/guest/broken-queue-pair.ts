@@ -1,3 +1,4 @@
+/** Tests recovery from queue pairs that the device moves to the error state. */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { sharedKey } from '../test-peer.ts';
@@ -6,51 +7,58 @@ import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
 const rounds = 5;
-const framesEach = 200;
+const framesPerRound = 200;
 
 /**
- * In the middle of traffic a device gives up the queue pairs of one side. Both notice, connect
- * anew and go on; frames may be lost, but none comes twice or before its time.
+ * Breaks the queue pairs of one side during traffic. Both sides must notice and reconnect. Frames
+ * may be lost, but never duplicated or reordered.
  */
 export async function testBrokenQueuePair({ host }: Device): Promise<string> {
-  const { breakAll, libraryFolder } = breakableVerbs();
+  const { breakAll, libraryFolder } = loadBreakableVerbs();
   const common = { listen: `${host}:0`, sharedKey };
-  const one = await SequencedPeer.open(1, { ...common, libraryFolder });
-  const two = await SequencedPeer.open(2, common);
-  const [ours, theirs] = [one.peer, two.peer];
-  ours.addPeer(2, theirs.transport.address);
-  await until('both are up', () => ours.up.has(2) && theirs.up.has(1));
+  const sequenced1 = await SequencedPeer.open(1, { ...common, libraryFolder });
+  const sequenced2 = await SequencedPeer.open(2, common);
+  const [peer1, peer2] = [sequenced1.peer, sequenced2.peer];
+  peer1.addPeer(2, peer2.transport.address);
+  await until('both peers are up', () => peer1.up.has(2) && peer2.up.has(1));
   for (let round = 1; round <= rounds; round += 1) {
     const before = [
-      one.received.length,
-      two.received.length,
-      ours.upEvents.length,
-      theirs.upEvents.length,
+      sequenced1.received.length,
+      sequenced2.received.length,
+      peer1.upEvents.length,
+      peer2.upEvents.length,
     ];
-    const isBeyond = (now: readonly number[], from: number): boolean =>
-      now.every((count, i) => count > (before[from + i] ?? 0));
-    one.send(2, framesEach);
-    two.send(1, framesEach);
-    await until('it is under way', () => isBeyond([one.received.length, two.received.length], 0));
-    assert.equal(breakAll(), 2, 'a peer has two queue pairs');
-    await until('both are up again', () =>
-      isBeyond([ours.upEvents.length, theirs.upEvents.length], 2),
+    const haveIncreased = (counts: readonly number[], offset: number): boolean =>
+      counts.every((count, i) => count > (before[offset + i] ?? 0));
+    sequenced1.send(2, framesPerRound);
+    sequenced2.send(1, framesPerRound);
+    await until('traffic is flowing', () =>
+      haveIncreased([sequenced1.received.length, sequenced2.received.length], 0),
     );
-    one.send(2, 1);
-    two.send(1, 1);
-    await until('frames go on', () => one.hasReceivedLastFrom(two) && two.hasReceivedLastFrom(one));
+    assert.equal(breakAll(), 2, 'a peer has two queue pairs');
+    await until('both peers are up again', () =>
+      haveIncreased([peer1.upEvents.length, peer2.upEvents.length], 2),
+    );
+    sequenced1.send(2, 1);
+    sequenced2.send(1, 1);
+    await until(
+      'the last frames have arrived',
+      () =>
+        sequenced1.hasReceivedLastFrom(sequenced2) && sequenced2.hasReceivedLastFrom(sequenced1),
+    );
   }
-  one.assertReceivedInOrder();
-  two.assertReceivedInOrder();
-  const seen = `${ours.lastDownReason(2)}; the other side: ${theirs.lastDownReason(1)}`;
-  await Promise.all([ours.close(), theirs.close()]);
-  const arrived = one.received.length + two.received.length;
-  const frames = `${arrived} of ${one.sentCount + two.sentCount} frames arrived, each once and in order`;
-  return `${rounds} times down and up again: ${seen}; ${frames}`;
+  sequenced1.assertReceivedInOrder();
+  sequenced2.assertReceivedInOrder();
+  const reasons = `${peer1.lastDownReason(2)}; on the other side: ${peer2.lastDownReason(1)}`;
+  await Promise.all([peer1.close(), peer2.close()]);
+  const arrived = sequenced1.received.length + sequenced2.received.length;
+  const total = sequenced1.sentCount + sequenced2.sentCount;
+  const frames = `${arrived} of ${total} frames arrived, in order and without duplicates`;
+  return `reconnected ${rounds} times after: ${reasons}; ${frames}`;
 }
 
-/** breakable-verbs.cc, which is built beside this program. */
-function breakableVerbs(): { breakAll: () => number; libraryFolder: string } {
+/** Loads breakable-verbs.cc, which is compiled into a directory next to this program. */
+function loadBreakableVerbs(): { breakAll: () => number; libraryFolder: string } {
   const [, program = ''] = process.argv;
   const libraryFolder = join(dirname(program), 'breakable');
   const module = { exports: {} as { breakAll: () => number } };

@@ -1,9 +1,10 @@
+/** Runs the transport conformance suite on the device. */
 import { transportCases } from '@rsl/core/conformance';
 import { rdma } from '../../src/index.ts';
 import { createPortContext } from '../context.ts';
 import type { Device } from './device.ts';
 
-/** Every case of the kit, on the device; an error that names those that failed. */
+/** Runs every case, then throws an error that lists the failures, if any. */
 export async function testConformance({ host }: Device): Promise<string> {
   const failed: string[] = [];
   for (const { name, run } of transportCases) {
@@ -17,6 +18,6 @@ export async function testConformance({ host }: Device): Promise<string> {
       failed.push(`${name}: ${String(error)}`);
     }
   }
-  if (failed.length > 0) throw new Error(`cases of the kit have failed:\n${failed.join('\n')}`);
-  return `all ${transportCases.length} cases of the kit of Transport`;
+  if (failed.length > 0) throw new Error(`conformance cases failed:\n${failed.join('\n')}`);
+  return `all ${transportCases.length} transport conformance cases`;
 }

@@ -1,3 +1,4 @@
+/** Tests replacing the device under running transports. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { sharedKey } from '../test-peer.ts';
@@ -6,40 +7,45 @@ import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
 const rounds = 2;
-const framesEach = 200;
+const framesPerRound = 200;
 const run = promisify(execFile);
 
-/** In the middle of traffic the device is removed, and another one gets its address. */
+/** Removes the device during traffic, and adds a new one with the same IP address. */
 export async function testDeviceRemoval(device: Device): Promise<string> {
   const options = { listen: `${device.host}:0`, sharedKey };
-  const one = await SequencedPeer.open(1, options);
-  const two = await SequencedPeer.open(2, options);
-  const areUp = (): boolean => one.isConnectedTo(2) && two.isConnectedTo(1);
-  one.peer.addPeer(2, two.peer.transport.address);
-  await until('both are up', areUp);
+  const peer1 = await SequencedPeer.open(1, options);
+  const peer2 = await SequencedPeer.open(2, options);
+  const areUp = (): boolean => peer1.isConnectedTo(2) && peer2.isConnectedTo(1);
+  peer1.peer.addPeer(2, peer2.peer.transport.address);
+  await until('both peers are up', areUp);
   for (let round = 1; round <= rounds; round += 1) {
-    one.send(2, framesEach);
-    two.send(1, framesEach);
-    // This driver cannot take a device from a process: the command ends once librdmacm has closed
-    // it, which it does when it sees another one.
+    peer1.send(2, framesPerRound);
+    peer2.send(1, framesPerRound);
+    // This driver cannot revoke a device from a process. The command blocks until librdmacm closes
+    // the device, which it does only when it discovers a new one.
     const removed = run('rdma', ['link', 'delete', device.name]);
-    await until('both are down', () => !one.isConnectedTo(2) && !two.isConnectedTo(1));
+    await until('both peers are down', () => !peer1.isConnectedTo(2) && !peer2.isConnectedTo(1));
     await addDevice(device.host, round);
-    await until('both are up again', areUp);
+    await until('both peers are up again', areUp);
     await removed;
-    one.send(2, 1);
-    two.send(1, 1);
-    await until('frames go on', () => one.hasReceivedLastFrom(two) && two.hasReceivedLastFrom(one));
+    peer1.send(2, 1);
+    peer2.send(1, 1);
+    await until(
+      'the last frames have arrived',
+      () => peer1.hasReceivedLastFrom(peer2) && peer2.hasReceivedLastFrom(peer1),
+    );
   }
-  one.assertReceivedInOrder();
-  two.assertReceivedInOrder();
-  const why = one.peer.lastDownReason(2);
-  await Promise.all([one.peer.close(), two.peer.close()]);
-  const arrived = `${one.received.length + two.received.length} of ${one.sentCount + two.sentCount}`;
-  return `${rounds} times: ${why}; up again on the next; ${arrived} frames, each once and in order`;
+  peer1.assertReceivedInOrder();
+  peer2.assertReceivedInOrder();
+  const reason = peer1.peer.lastDownReason(2);
+  await Promise.all([peer1.peer.close(), peer2.peer.close()]);
+  const arrived = peer1.received.length + peer2.received.length;
+  const total = peer1.sentCount + peer2.sentCount;
+  const frames = `${arrived} of ${total} frames arrived, in order and without duplicates`;
+  return `reconnected on a new device ${rounds} times after: ${reason}; ${frames}`;
 }
 
-/** On an interface of its own, as soft-roce.sh has made the first one. */
+/** Moves the address to a new dummy interface and adds a device on it, as soft-roce.sh does. */
 async function addDevice(host: string, number: number): Promise<void> {
   const name = `rd${number}`;
   await run('ip', ['address', 'delete', `${host}/24`, 'dev', `rd${number - 1}`]);

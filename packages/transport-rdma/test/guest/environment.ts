@@ -1,3 +1,4 @@
+/** Checks the device with standard tools. If they fail, the other results are meaningless. */
 import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -8,33 +9,32 @@ const messages = 20;
 const timeout = 300_000;
 const run = promisify(execFile);
 
-/** Programs of others talk over the device: if they cannot, no failure of ours means anything. */
 export async function testEnvironment({ host, name }: Device): Promise<string> {
-  const manager = ['-a', host, '-C', `${messages}`, '-v'];
-  await talk('rping', ['-s', ...manager], ['-c', ...manager]);
-  const verbs = ['-d', name, '-g', '1', '-n', `${messages}`, '-s', '4096'];
-  await talk('ibv_rc_pingpong', verbs, [...verbs, host]);
-  return `rping and ibv_rc_pingpong have exchanged ${messages} messages each`;
+  const rpingArgs = ['-a', host, '-C', `${messages}`, '-v'];
+  await runServerAndClient('rping', ['-s', ...rpingArgs], ['-c', ...rpingArgs]);
+  const pingpongArgs = ['-d', name, '-g', '1', '-n', `${messages}`, '-s', '4096'];
+  await runServerAndClient('ibv_rc_pingpong', pingpongArgs, [...pingpongArgs, host]);
+  return `rping and ibv_rc_pingpong exchanged ${messages} messages each`;
 }
 
-async function talk(
+async function runServerAndClient(
   program: string,
   serverArguments: readonly string[],
   clientArguments: readonly string[],
 ): Promise<void> {
   const server = run(program, serverArguments, { timeout });
-  await Promise.all([server, enter(program, clientArguments)]);
+  await Promise.all([server, runClient(program, clientArguments)]);
 }
 
-/** Nothing says when a server listens, so its client tries until it is let in. */
-async function enter(program: string, clientArguments: readonly string[]): Promise<void> {
-  const giveUpMs = performance.now() + timeout;
+/** The servers do not signal when they are listening, so the client retries until it succeeds. */
+async function runClient(program: string, clientArguments: readonly string[]): Promise<void> {
+  const deadlineMs = performance.now() + timeout;
   for (;;) {
     try {
       await run(program, clientArguments, { timeout });
       return;
     } catch (error) {
-      if (performance.now() > giveUpMs) throw error;
+      if (performance.now() > deadlineMs) throw error;
       await delay(100);
     }
   }

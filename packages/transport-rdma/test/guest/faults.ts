@@ -1,3 +1,4 @@
+/** Tests with a peer process that is stopped, killed or short of locked memory. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RdmaOptions } from '../../src/index.ts';
@@ -8,23 +9,23 @@ import { PeerProcess } from './peer-process.ts';
 
 const MiB = 1024 * 1024;
 
-/** Nothing but what a test sends: no ping comes in between. */
-const quiet = { pingIntervalMs: 300_000, deadAfterMs: 300_000 };
+/** Effectively disables pings, so that the only traffic is what the test sends. */
+const withoutPings = { pingIntervalMs: 300_000, deadAfterMs: 300_000 };
 
-/** Replica 1 here and replica 2 in a process of its own, connected. */
+/** Replica 1 in this process, connected to replica 2 in a child process. */
 class Pair {
-  readonly here: TestPeer;
-  there: PeerProcess;
+  readonly local: TestPeer;
+  remote: PeerProcess;
   readonly #options: RdmaOptions;
 
-  private constructor(here: TestPeer, there: PeerProcess, options: RdmaOptions) {
-    this.here = here;
-    this.there = there;
+  private constructor(local: TestPeer, remote: PeerProcess, options: RdmaOptions) {
+    this.local = local;
+    this.remote = remote;
     this.#options = options;
   }
 
-  static async start({ host }: Device, more: Partial<RdmaOptions>): Promise<Pair> {
-    const options = { listen: `${host}:0`, sharedKey, ...more };
+  static async start({ host }: Device, overrides: Partial<RdmaOptions>): Promise<Pair> {
+    const options = { listen: `${host}:0`, sharedKey, ...overrides };
     const pair = new Pair(
       await TestPeer.open(1, options),
       await PeerProcess.start(options),
@@ -35,86 +36,88 @@ class Pair {
   }
 
   async connect(): Promise<void> {
-    this.here.addPeer(2, this.there.address);
-    await until('replica 2 is up', () => this.here.up.has(2));
+    this.local.addPeer(2, this.remote.address);
+    await until('replica 2 is up', () => this.local.up.has(2));
   }
 
-  /** Another process takes the place of the one that was killed. */
-  async replace(): Promise<void> {
-    this.there = await PeerProcess.start(this.#options);
+  /** Starts a new process in place of one that was killed. */
+  async restartRemote(): Promise<void> {
+    this.remote = await PeerProcess.start(this.#options);
     await this.connect();
   }
 
-  async down(): Promise<string> {
-    await until('replica 2 is down', () => !this.here.up.has(2));
-    return this.here.lastDownReason(2);
+  /** Returns the reason that replica 2 went down. */
+  async waitForDown(): Promise<string> {
+    await until('replica 2 is down', () => !this.local.up.has(2));
+    return this.local.lastDownReason(2);
   }
 
-  async arrived(frames: number): Promise<void> {
-    while ((await this.there.report()).frames < frames);
+  async waitForDelivery(frames: number): Promise<void> {
+    while ((await this.remote.report()).frames < frames);
   }
 
-  async end(): Promise<void> {
-    await this.here.close();
-    await this.there.kill();
+  async close(): Promise<void> {
+    await this.local.close();
+    await this.remote.kill();
   }
 }
 
-/** A receiver that does nothing stops its sender at exactly its credits, and loses nothing. */
+/** A sender stops after using exactly its credits if the receiver stalls, and loses no frames. */
 export async function testStalledReceiver(device: Device): Promise<string> {
   const credits = 16;
   const frames = 200;
-  const standstillMs = 300;
-  const pair = await Pair.start(device, { credits, ...quiet });
-  const { here, there } = pair;
-  // What it says takes back all credits that it still owes.
-  await there.request({ kind: 'flood', frames: 1, bytes: 1 });
-  await until('its word is here', () => here.frames === 1);
-  await there.stop();
-  const before = here.counter('messagesOut');
-  for (let i = 0; i < frames; i++) assert.ok(here.send(2, 4_000), 'a queue has room for them');
-  await until('the sender waits', () => here.counter('stalls') > 0);
-  await delay(standstillMs);
-  const sent = here.counter('messagesOut') - before;
-  assert.equal(sent, credits, 'it sends as many messages as it has credits');
-  there.resume();
-  await pair.arrived(frames);
-  await pair.end();
-  return `${sent} messages for ${credits} credits in ${standstillMs} ms; then all ${frames} frames`;
+  const stallMs = 300;
+  const pair = await Pair.start(device, { credits, ...withoutPings });
+  const { local, remote } = pair;
+  // A message from the receiver returns all outstanding credits to the sender.
+  await remote.request({ kind: 'flood', frames: 1, bytes: 1 });
+  await until('the frame has arrived', () => local.frames === 1);
+  await remote.stop();
+  const before = local.counter('messagesOut');
+  for (let i = 0; i < frames; i++) assert.ok(local.send(2, 4_000), 'the send queue has space');
+  await until('the sender is out of credits', () => local.counter('stalls') > 0);
+  await delay(stallMs);
+  const sent = local.counter('messagesOut') - before;
+  assert.equal(sent, credits, 'the sender sends one message per credit');
+  remote.resume();
+  await pair.waitForDelivery(frames);
+  await pair.close();
+  const whileStalled = `${sent} messages with ${credits} credits in ${stallMs} ms`;
+  return `sent ${whileStalled}, then delivered all ${frames} frames`;
 }
 
-/** The system closes the connections of a process that was killed. */
+/** The kernel closes the connections of a killed process, so no timeout is needed. */
 export async function testKilledPeer(device: Device): Promise<string> {
-  const pair = await Pair.start(device, quiet);
-  await pair.there.kill();
-  const why = await pair.down();
-  await pair.replace();
-  await pair.end();
-  return `down: ${why}; up again with the next process`;
+  const pair = await Pair.start(device, withoutPings);
+  await pair.remote.kill();
+  const reason = await pair.waitForDown();
+  await pair.restartRemote();
+  await pair.close();
+  return `down: ${reason}; up again after a restart`;
 }
 
-/** The device of a process that is stopped acknowledges on; only its silence tells. */
+/** The device still acknowledges messages for a stopped process, so only a timeout detects it. */
 export async function testStoppedPeer(device: Device): Promise<string> {
   // Long enough that a peer which is merely slow under emulation does not count as silent.
   const deadAfterMs = 10_000;
   const pingIntervalMs = 250;
   const pair = await Pair.start(device, { deadAfterMs, pingIntervalMs });
-  const beganMs = performance.now();
-  await pair.there.stop();
-  const why = await pair.down();
-  const silentMs = performance.now() - beganMs;
-  assert.equal(why, `silent for ${deadAfterMs} ms`);
+  const startedMs = performance.now();
+  await pair.remote.stop();
+  const reason = await pair.waitForDown();
+  const silentMs = performance.now() - startedMs;
+  assert.equal(reason, `silent for ${deadAfterMs} ms`);
   assert.ok(silentMs >= deadAfterMs / 2, `after ${silentMs} ms`);
-  pair.there.resume();
-  await until('it is up again', () => pair.here.up.has(2));
-  let report = await pair.there.report();
-  while (report.upCount < 2 || !report.isUp) report = await pair.there.report();
-  await pair.end();
-  const noticed = `${why}, noticed after ${Math.round(silentMs)} ms`;
-  return `down: ${noticed}; up again once it went on, which saw: ${report.lastDownReason}`;
+  pair.remote.resume();
+  await until('replica 2 is up again', () => pair.local.up.has(2));
+  let report = await pair.remote.report();
+  while (report.upCount < 2 || !report.isUp) report = await pair.remote.report();
+  await pair.close();
+  const detection = `${reason}, detected after ${Math.round(silentMs)} ms`;
+  return `down: ${detection}; up again after resuming; on the other side: ${report.lastDownReason}`;
 }
 
-/** Root may lock what it wants; without that power the limit holds. */
+/** A command prefix that limits locked memory. It drops CAP_IPC_LOCK, which exempts root. */
 export const memlockLimitPrefix = (bytes: number): readonly string[] => [
   'prlimit',
   `--memlock=${bytes}`,
@@ -122,12 +125,13 @@ export const memlockLimitPrefix = (bytes: number): readonly string[] => [
   '--bounding-set=-ipc_lock',
 ];
 
-/** The limit that many systems have is enough unless told otherwise; a lower one is named. */
+/** The common limit of 8 MiB suffices for the defaults, and a lower one gives a helpful error. */
 export async function testLockedMemory({ host }: Device): Promise<string> {
   const options = { listen: `${host}:0`, sharedKey };
-  const common = await PeerProcess.start(options, memlockLimitPrefix(8 * MiB));
-  await common.kill();
-  const refusal = /RSL_DEVICE_UNAVAILABLE: .*the limit is 1048576; raise the limit \(ulimit -l/;
-  await assert.rejects(PeerProcess.start(options, memlockLimitPrefix(MiB)), refusal);
-  return 'opens with 8 MiB; with 1 MiB the error names the limit and how to raise it';
+  const peer = await PeerProcess.start(options, memlockLimitPrefix(8 * MiB));
+  await peer.kill();
+  const expectedError =
+    /RSL_DEVICE_UNAVAILABLE: .*the limit is 1048576; raise the limit \(ulimit -l/;
+  await assert.rejects(PeerProcess.start(options, memlockLimitPrefix(MiB)), expectedError);
+  return 'opens with a limit of 8 MiB; with 1 MiB, the error states the limit and how to raise it';
 }

@@ -1,5 +1,7 @@
-// In a machine with an RDMA device (`npm run e2e -- rdma`): parts that each show one thing, all of
-// them or those that are named. A line for each says `passed` or `FAILED`, and what was seen.
+/**
+ * Runs the named tests, or all default ones, on a machine with an RDMA device. Prints a line that
+ * starts with `passed` or `FAILED` for each, which `npm run e2e -- rdma` counts.
+ */
 import type { RdmaOptions } from '../../src/index.ts';
 import { testEnvironment } from './environment.ts';
 import { testBrokenQueuePair } from './broken-queue-pair.ts';
@@ -19,8 +21,8 @@ import { testReplicas } from './replicas.ts';
 import { testFuzz, testSecurity } from './security.ts';
 import { testClose, testFlood } from './traffic.ts';
 
-/** What each throws is its failure; what it returns was seen. */
-const parts: Readonly<Record<string, (device: Device) => Promise<string>>> = {
+/** A test throws if it fails, and otherwise returns a summary of what it observed. */
+const defaultTests: Readonly<Record<string, (device: Device) => Promise<string>>> = {
   environment: testEnvironment,
   probe: testProbe,
   conformance: testConformance,
@@ -37,36 +39,38 @@ const parts: Readonly<Record<string, (device: Device) => Promise<string>>> = {
   removal: testDeviceRemoval,
 };
 
-/** Only if they are named: one wants two machines with a network between them, one takes long. */
-const namedParts: typeof parts = { partition: testPartition, bench: testBench };
+/** These run only when named: `partition` needs two networked machines, and `bench` is slow. */
+const optionalTests: typeof defaultTests = { partition: testPartition, bench: testBench };
 
-const [first, ...more] = process.argv.slice(2);
-if (first === peerRole) await runPeerProcess(JSON.parse(more[0] ?? '{}') as RdmaOptions);
-else await playAll(first === undefined ? Object.keys(parts) : [first, ...more]);
+const [first, ...rest] = process.argv.slice(2);
+if (first === peerRole) await runPeerProcess(JSON.parse(rest[0] ?? '{}') as RdmaOptions);
+else await runTests(first === undefined ? Object.keys(defaultTests) : [first, ...rest]);
 
-async function playAll(names: readonly string[]): Promise<void> {
+async function runTests(names: readonly string[]): Promise<void> {
   const device = new Device();
-  for (const name of names) await play(name, device);
-  // Whatever a part that has failed has left behind.
+  for (const name of names) await runTest(name, device);
+  // A failed test may have left handles open.
   process.exit();
 }
 
-async function play(part: string, device: Device): Promise<void> {
-  const beganMs = performance.now();
-  const seconds = (): string => `${((performance.now() - beganMs) / 1_000).toFixed(1)} s`;
+async function runTest(name: string, device: Device): Promise<void> {
+  const startedMs = performance.now();
+  const elapsed = (): string => `${((performance.now() - startedMs) / 1_000).toFixed(1)} s`;
   try {
-    const run = parts[part] ?? namedParts[part];
-    if (run === undefined)
-      throw new Error(`choose among ${Object.keys({ ...parts, ...namedParts }).join(', ')}`);
+    const run = defaultTests[name] ?? optionalTests[name];
+    if (run === undefined) {
+      const names = Object.keys({ ...defaultTests, ...optionalTests }).join(', ');
+      throw new Error(`unknown test; expected one of ${names}`);
+    }
     const { resources, rnrErrors } = device;
-    const seen = await run(device);
+    const summary = await run(device);
     await device.waitForResources(resources);
-    const notReady = device.rnrErrors - rnrErrors;
-    if (notReady !== 0) throw new Error(`${notReady} messages found their receiver without a slot`);
-    console.log(`passed ${part}: ${seen} (${seconds()})`);
+    const newRnrErrors = device.rnrErrors - rnrErrors;
+    if (newRnrErrors !== 0) throw new Error(`${newRnrErrors} receiver-not-ready errors occurred`);
+    console.log(`passed ${name}: ${summary} (${elapsed()})`);
   } catch (error) {
-    const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    console.log(`FAILED ${part}: ${why} (${seconds()})`);
+    const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    console.log(`FAILED ${name}: ${details} (${elapsed()})`);
     process.exitCode = 1;
   }
 }

@@ -1,3 +1,4 @@
+/** Tests a network partition between two virtual machines, which both run this code. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,111 +8,113 @@ import { TestPeer, sharedKey } from '../test-peer.ts';
 import { until } from '../until.ts';
 import type { Device } from './device.ts';
 
-/** Two machines know each other by these; the first one cuts itself off, the second answers. */
+/** The first machine partitions itself from the second, which only echoes frames. */
 const addresses = ['10.9.0.1:7001', '10.9.0.2:7001'] as const;
 const settings = { sharedKey, pingIntervalMs: 500, deadAfterMs: 3_000 };
 /** A speed target. The host enforces it only with --check-speed. */
-const noticedWithinMs = 2 * settings.deadAfterMs;
-interface Cut {
-  /** Words have numbers: one before it is cut, one after it is healed. */
-  readonly words: readonly [before: number, after: number];
+const detectionTargetMs = 2 * settings.deadAfterMs;
+
+interface Partition {
+  /** The tokens that are exchanged before the partition and after it heals. */
+  readonly tokens: readonly [before: number, after: number];
   readonly name: string;
   readonly options: Partial<RdmaOptions>;
-  readonly why: RegExp;
+  readonly expectedReason: RegExp;
   readonly cut: readonly string[];
   readonly heal: readonly string[];
 }
 
-/** First of all, so that nobody hears how the other one gives up. */
-const deaf = [
+/** Applied first, so that this machine never receives the disconnect of the other. */
+const dropInbound = [
   'tc qdisc add dev eth0 ingress',
   'tc filter add dev eth0 ingress matchall action drop',
 ];
-/** None sets the interface down: Soft-RoCE connects nobody after that; see the README. */
-const cuts: readonly Cut[] = [
+/** None brings the interface down, because Soft-RoCE does not recover from that (see README.md). */
+const partitions: readonly Partition[] = [
   {
-    words: [1, 2],
-    name: 'cut both ways',
-    // The device would go on trying for half a minute: only silence tells.
+    tokens: [1, 2],
+    name: 'two-way partition',
+    // The device would retransmit for half a minute, so the liveness timeout must fire first.
     options: { ackTimeout: 20, retries: 7 },
-    why: /^silent for 3000 ms$/,
-    cut: [...deaf, 'tc qdisc add dev eth0 root netem loss 100%'],
+    expectedReason: /^silent for 3000 ms$/,
+    cut: [...dropInbound, 'tc qdisc add dev eth0 root netem loss 100%'],
     heal: ['tc qdisc del dev eth0 root', 'tc qdisc del dev eth0 ingress'],
   },
   {
-    words: [3, 4],
-    name: 'heard, and hearing nothing',
+    tokens: [3, 4],
+    name: 'inbound-only partition',
     options: {},
-    why: /^(the connection is broken|silent for)/,
-    cut: deaf,
+    expectedReason: /^(the connection is broken|silent for)/,
+    cut: dropInbound,
     heal: ['tc qdisc del dev eth0 ingress'],
   },
 ];
 
-/** Played on two machines at once: each notices that the other is gone, and both find back. */
+/** Both machines must detect each partition, and reconnect after it heals. */
 export async function testPartition({ host }: Device): Promise<string> {
   const isFirst = addresses[0].startsWith(`${host}:`);
-  const seen: string[] = [];
-  for (const cut of cuts) {
+  const results: string[] = [];
+  for (const partition of partitions) {
     const [listen, other] = isFirst ? addresses : [addresses[1], addresses[0]];
     const id = isFirst ? 1 : 2;
-    const member = await TestPeer.open(id, { listen, ...settings, ...cut.options });
-    member.addPeer(3 - id, other);
-    const why = await (isFirst ? cutOff(member, cut) : answer(member, cut));
-    seen.push(`${cut.name}: ${why}`);
-    await member.close();
+    const peer = await TestPeer.open(id, { listen, ...settings, ...partition.options });
+    peer.addPeer(3 - id, other);
+    const reason = await (isFirst ? cutAndHeal(peer, partition) : echoTokens(peer, partition));
+    results.push(`${partition.name}: ${reason}`);
+    await peer.close();
   }
-  return `${seen.join('; ')}; words go there and back again each time`;
+  return `${results.join('; ')}; a round trip succeeded after each`;
 }
 
-/** Gives why the other one was down, as both do. */
-async function cutOff(member: TestPeer, { cut, heal, why, words }: Cut): Promise<string> {
-  await converse(member, words[0]);
+/** Runs on the first machine. Returns the reason that the second machine went down. */
+async function cutAndHeal(peer: TestPeer, partition: Partition): Promise<string> {
+  const { cut, heal, expectedReason, tokens } = partition;
+  await roundTrip(peer, tokens[0]);
   await run(cut);
-  const beganMs = performance.now();
-  await until('the other machine is down', () => !member.up.has(2));
-  const noticedMs = performance.now() - beganMs;
-  const seen = member.lastDownReason(2);
-  assert.match(seen, why);
-  if (noticedMs >= noticedWithinMs) {
-    console.log(`slow partition: noticed after ${noticedMs} ms, target ${noticedWithinMs} ms`);
+  const startedMs = performance.now();
+  await until('the other machine is down', () => !peer.up.has(2));
+  const detectedMs = performance.now() - startedMs;
+  const reason = peer.lastDownReason(2);
+  assert.match(reason, expectedReason);
+  if (detectedMs >= detectionTargetMs) {
+    console.log(`slow partition: detected after ${detectedMs} ms, target ${detectionTargetMs} ms`);
   }
-  // The other one has as long to notice.
-  await delay(Math.max(0, noticedWithinMs - noticedMs));
+  // Give the other machine the same time to detect the partition.
+  await delay(Math.max(0, detectionTargetMs - detectedMs));
   await run(heal);
-  await converse(member, words[1]);
-  return seen;
+  await roundTrip(peer, tokens[1]);
+  return reason;
 }
 
-/** A word goes there and comes back; once more for each time that a connection was lost with it. */
-async function converse(member: TestPeer, number: number): Promise<void> {
-  let heard = 0;
-  let saidAt = 0;
-  member.onFrame = ([word = 0]) => void (heard = word);
-  await until('a word has come back', () => {
-    if (member.up.has(2) && saidAt !== member.upEvents.length) {
-      saidAt = member.upEvents.length;
-      member.sendFrame(2, wordOf(number));
+/** Sends a token and waits for its echo. Resends it after each reconnect, in case it was lost. */
+async function roundTrip(peer: TestPeer, token: number): Promise<void> {
+  let lastToken = 0;
+  let upCountAtSend = 0;
+  peer.onFrame = ([received = 0]) => void (lastToken = received);
+  await until('the token is echoed', () => {
+    if (peer.up.has(2) && upCountAtSend !== peer.upEvents.length) {
+      upCountAtSend = peer.upEvents.length;
+      peer.sendFrame(2, encodeToken(token));
     }
-    return heard === number;
+    return lastToken === token;
   });
 }
 
-/** Says every word back, until the first machine has heard the last one and gone. */
-async function answer(member: TestPeer, { words }: Cut): Promise<string> {
-  let heard = 0;
-  member.onFrame = ([word = 0]) => {
-    heard = word;
-    member.sendFrame(1, wordOf(word));
+/** Runs on the second machine. Returns the reason that the first machine went down. */
+async function echoTokens(peer: TestPeer, { tokens }: Partition): Promise<string> {
+  let lastToken = 0;
+  peer.onFrame = ([token = 0]) => {
+    lastToken = token;
+    peer.sendFrame(1, encodeToken(token));
   };
-  await until('the last word is here', () => heard === words[1]);
-  assert.ok(member.upEvents.length > 1, 'it was down meanwhile');
-  const seen = member.lastDownReason(1);
-  await until('the first machine has gone', () => !member.up.has(1));
-  return seen;
+  await until('the last token has arrived', () => lastToken === tokens[1]);
+  assert.ok(peer.upEvents.length > 1, 'the first machine was down in between');
+  const reason = peer.lastDownReason(1);
+  await until('the first machine has disconnected', () => !peer.up.has(1));
+  return reason;
 }
 
-const wordOf = (number: number): Uint8Array => Uint8Array.of(number);
+const encodeToken = (token: number): Uint8Array => Uint8Array.of(token);
 
 async function run(commands: readonly string[]): Promise<void> {
   for (const command of commands) {

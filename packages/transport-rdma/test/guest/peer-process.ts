@@ -1,3 +1,4 @@
+/** Runs replica 2 in a child process, so that a test can stop or kill it. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -6,15 +7,15 @@ import type { RdmaOptions } from '../../src/index.ts';
 import { TestPeer } from '../test-peer.ts';
 import { until } from '../until.ts';
 
-/** The first argument of this program when it is a peer. */
+/** The first argument that makes the guest program run as the child process. */
 export const peerRole = 'as-peer';
 
-/** What a peer is asked for; it answers each with a report. */
-type Order =
+/** The child answers every request with a report. */
+type PeerRequest =
   | { readonly kind: 'report' }
   | { readonly kind: 'flood'; readonly frames: number; readonly bytes: number };
 
-/** What a peer has seen of replica 1. */
+/** The child's address, and what it has observed of replica 1. */
 export interface PeerReport {
   readonly address: string;
   readonly frames: number;
@@ -23,7 +24,6 @@ export interface PeerReport {
   readonly lastDownReason: string;
 }
 
-/** Replica 2 in a process of its own, which can be stopped and killed. */
 export class PeerProcess {
   readonly address: string;
   readonly #child: ChildProcess;
@@ -33,21 +33,21 @@ export class PeerProcess {
     this.address = address;
   }
 
-  /** `within` are programs that start others with less than we have. */
-  static async start(options: RdmaOptions, within: readonly string[] = []): Promise<PeerProcess> {
+  /** `prefix` is a wrapper command, such as one that lowers resource limits. */
+  static async start(options: RdmaOptions, prefix: readonly string[] = []): Promise<PeerProcess> {
     const [node = '', program = ''] = process.argv;
-    const command = [...within, node, program, peerRole, JSON.stringify(options)];
+    const command = [...prefix, node, program, peerRole, JSON.stringify(options)];
     const child = spawn(command[0] ?? node, command.slice(1), {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
-    const report = await reportOf(child);
+    const report = await receiveReport(child);
     if (typeof report === 'string') throw new Error(report);
     return new PeerProcess(child, report);
   }
 
-  async request(order: Order): Promise<PeerReport> {
-    const report = reportOf(this.#child);
-    this.#child.send(order);
+  async request(request: PeerRequest): Promise<PeerReport> {
+    const report = receiveReport(this.#child);
+    this.#child.send(request);
     return (await report) as PeerReport;
   }
 
@@ -55,11 +55,11 @@ export class PeerProcess {
     return this.request({ kind: 'report' });
   }
 
-  /** From now on it does nothing at all; its device goes on. */
+  /** Suspends the process. The device continues to acknowledge messages. */
   async stop(): Promise<void> {
     this.#child.kill('SIGSTOP');
     const stat = `/proc/${this.#child.pid}/stat`;
-    await until('it has stopped', () => readFileSync(stat, 'utf8').includes(') T '));
+    await until('the process has stopped', () => readFileSync(stat, 'utf8').includes(') T '));
   }
 
   resume(): void {
@@ -67,19 +67,20 @@ export class PeerProcess {
   }
 
   async kill(): Promise<void> {
-    const ended = once(this.#child, 'exit');
+    const exited = once(this.#child, 'exit');
     this.#child.kill('SIGKILL');
-    await ended;
+    await exited;
   }
 }
 
-/** A text is why it could not open. */
-async function reportOf(child: ChildProcess): Promise<PeerReport | string> {
-  const ended = new AbortController();
-  const onExit = (code: number | null): void => ended.abort(new Error(`it ended: ${code}`));
+/** Returns the next report, or an error message if the child failed to open its transport. */
+async function receiveReport(child: ChildProcess): Promise<PeerReport | string> {
+  const exited = new AbortController();
+  const onExit = (code: number | null): void =>
+    exited.abort(new Error(`the peer process exited with code ${code}`));
   child.once('exit', onExit);
   try {
-    const [report] = (await once(child, 'message', { signal: ended.signal })) as [
+    const [report] = (await once(child, 'message', { signal: exited.signal })) as [
       PeerReport | string,
     ];
     return report;
@@ -88,31 +89,31 @@ async function reportOf(child: ChildProcess): Promise<PeerReport | string> {
   }
 }
 
-/** The process itself: does what it is told, until it is killed or its parent has ended. */
+/** The child's entry point. Serves requests until it is killed or its parent exits. */
 export async function runPeerProcess(options: RdmaOptions): Promise<void> {
-  const say = (report: PeerReport | string): Promise<unknown> =>
+  const sendToParent = (report: PeerReport | string): Promise<unknown> =>
     new Promise((resolve) => process.send?.(report, resolve));
-  const member = await TestPeer.open(2, options).catch(async (error: unknown) => {
-    await say(`${(error as RslError).code}: ${(error as RslError).message}`);
+  const peer = await TestPeer.open(2, options).catch(async (error: unknown) => {
+    await sendToParent(`${(error as RslError).code}: ${(error as RslError).message}`);
     process.exit();
   });
-  const report = async (): Promise<void> => {
-    const { frames, upEvents, up, transport } = member;
-    const lastDownReason = member.lastDownReason(1);
-    const seen: PeerReport = {
+  const sendReport = async (): Promise<void> => {
+    const { frames, upEvents, up, transport } = peer;
+    const lastDownReason = peer.lastDownReason(1);
+    const state: PeerReport = {
       address: transport.address,
       frames,
       upCount: upEvents.length,
       isUp: up.has(1),
       lastDownReason,
     };
-    await say(seen);
+    await sendToParent(state);
   };
-  const obey = async (order: Order): Promise<void> => {
-    if (order.kind === 'flood') await member.flood(1, order.frames, order.bytes);
-    await report();
+  const handleRequest = async (request: PeerRequest): Promise<void> => {
+    if (request.kind === 'flood') await peer.flood(1, request.frames, request.bytes);
+    await sendReport();
   };
-  process.on('message', (order: Order) => void obey(order));
+  process.on('message', (request: PeerRequest) => void handleRequest(request));
   process.on('disconnect', () => process.exit());
-  await report();
+  await sendReport();
 }

@@ -1,3 +1,4 @@
+/** Runs the built probe and benchmark programs on the device. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -9,46 +10,57 @@ import { memlockLimitPrefix } from './faults.ts';
 const MiB = 1024 * 1024;
 const run = promisify(execFile);
 
-/** Of this repository, as it is built; this file is in one that is beside them. */
-const built = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+/** Resolves a repository path. At run time, this code is in the package's `prebuilds` directory. */
+const repositoryPath = (path: string): string =>
+  fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 
-/** What `rsl-transport-rdma-probe` says of this machine is true, also where something lacks. */
+/** The probe must describe the device, and diagnose a wrong address and a low memlock limit. */
 export async function testProbe({ host, name }: Device): Promise<string> {
   const listen = `${host}:7001`;
-  const found = await probe(listen);
+  const result = await runProbe(listen);
   const device = { name, port: 1, linkLayer: 'ethernet', state: 'active' };
-  assert.ok(found.ok);
-  const [{ addresses, ...port } = { addresses: [] as string[] }, ...others] = found.devices;
+  assert.ok(result.ok);
+  const [{ addresses, ...port } = { addresses: [] as string[] }, ...others] = result.devices;
   assert.deepEqual([port, others], [device, []]);
-  assert.ok(addresses.includes(host), `${addresses.join()} has ${host}`);
-  const elsewhere = await probe('10.8.0.1:7001');
-  const confined = await probe(listen, memlockLimitPrefix(MiB));
-  const faults = [elsewhere, confined].map((each) => (each.ok ? 'nothing' : each.code));
-  assert.deepEqual(faults, ['wrong-address', 'locked-memory']);
-  return `finds ${name} with ${addresses.join(' and ')}; elsewhere it says ${faults.join(', ')}`;
+  assert.ok(addresses.includes(host), `${addresses.join()} includes ${host}`);
+  const wrongAddress = await runProbe('10.8.0.1:7001');
+  const lowMemlock = await runProbe(listen, memlockLimitPrefix(MiB));
+  const codes = [wrongAddress, lowMemlock].map((outcome) => (outcome.ok ? 'ok' : outcome.code));
+  assert.deepEqual(codes, ['wrong-address', 'locked-memory']);
+  return `found ${name} with ${addresses.join(' and ')}; diagnosed ${codes.join(', ')}`;
 }
 
-/** `within` are programs that start others with less than we have. */
-async function probe(listen: string, within: readonly string[] = []): Promise<RdmaProbeResult> {
-  const program = built('packages/transport-rdma/dist/production/probe-command.js');
-  const [command, ...rest] = [...within, process.execPath, program, listen];
+/** `prefix` is a wrapper command, such as one that lowers resource limits. */
+async function runProbe(listen: string, prefix: readonly string[] = []): Promise<RdmaProbeResult> {
+  const program = repositoryPath('packages/transport-rdma/dist/production/probe-command.js');
+  const [command, ...rest] = [...prefix, process.execPath, program, listen];
   const { code, stdout } = await run(command, rest).then(
     ({ stdout }) => ({ code: 0, stdout }),
     (error: { code: number; stdout: string }) => error,
   );
-  const found = JSON.parse(stdout) as RdmaProbeResult;
-  assert.equal(code, found.ok ? 0 : 1);
-  return found;
+  const result = JSON.parse(stdout) as RdmaProbeResult;
+  assert.equal(code, result.ok ? 0 : 1);
+  return result;
 }
 
-/** Three replicas and their clients, each a process; how fast they are here means nothing. */
+/** Only checks that the benchmark works. Its numbers are meaningless under emulation. */
 export async function testBench({ host }: Device): Promise<string> {
-  const program = built('apps/bench/dist/production/main.js');
-  const over = ['--transport', 'rdma', '--rdma-address', host, '--store', 'memory'];
-  const little = ['--in-flight', '8', '--warm-up', '0', '--seconds', '2', '--runs', '1', '--json'];
-  const { stdout } = await run(process.execPath, [program, ...over, ...little]);
-  const last = stdout.trim().split('\n').at(-1) ?? '';
-  const { commandsPerSecond } = JSON.parse(last) as { commandsPerSecond: number };
+  const program = repositoryPath('apps/bench/dist/production/main.js');
+  const transportArgs = ['--transport', 'rdma', '--rdma-address', host, '--store', 'memory'];
+  const shortRunArgs = [
+    '--in-flight',
+    '8',
+    '--warm-up',
+    '0',
+    '--seconds',
+    '2',
+    '--runs',
+    '1',
+    '--json',
+  ];
+  const { stdout } = await run(process.execPath, [program, ...transportArgs, ...shortRunArgs]);
+  const lastLine = stdout.trim().split('\n').at(-1) ?? '';
+  const { commandsPerSecond } = JSON.parse(lastLine) as { commandsPerSecond: number };
   assert.ok(commandsPerSecond > 0);
-  return 'commands went through three replicas, which were equal at the end';
+  return 'three replicas executed commands and ended in the same state';
 }

@@ -1,3 +1,4 @@
+/** Runs the security cases and the fuzzer on the device. */
 import { execFile } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -6,13 +7,12 @@ import type { Device } from './device.ts';
 
 const rounds = 20;
 
-/** What is refused over fake verbs is refused on the device, and others are let in. */
 export async function testSecurity({ host }: Device): Promise<string> {
-  for (const scene of securityCases) await scene.run({ host });
+  for (const securityCase of securityCases) await securityCase.run({ host });
   return securityCases.map(({ name }) => name).join('; ');
 }
 
-/** native/test/fuzz.cc, which is built beside this program. */
+/** Runs native/test/fuzz.cc, which is compiled next to this program. */
 export async function testFuzz({ host }: Device): Promise<string> {
   const [, program = ''] = process.argv;
   const fuzz = join(dirname(program), 'fuzz');

@@ -1,5 +1,7 @@
-// One file for each program that the guest runs: an emulated processor takes minutes to compile the
-// sources, and a third of a minute to find the files of a server.
+/**
+ * Bundles each guest program into one file. An emulated CPU takes minutes to compile the sources,
+ * and 20 seconds just to resolve the modules of a server.
+ */
 import { defineConfig } from 'tsup';
 
 export default defineConfig({
@@ -7,7 +9,7 @@ export default defineConfig({
     guest: 'test/guest/main.ts',
     servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
-    // Where the log looks for it.
+    // The file log loads this from the directory of its own bundle.
     'writer-thread': '../log-file/src/write/writer-thread.ts',
   },
   splitting: false,
@@ -17,7 +19,7 @@ export default defineConfig({
   silent: true,
   noExternal: [/.*/],
   define: { CONTRACTS: 'false' },
-  // For what is CommonJS among the dependencies.
+  // The CommonJS dependencies need `require`.
   banner: {
     js: [
       "import { createRequire as requireFrom } from 'node:module';",

@@ -1,3 +1,4 @@
+/** Runs the transport conformance suite over the fake verbs, in several configurations. */
 import { transportCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { rdma } from '../../src/index.ts';
@@ -6,16 +7,16 @@ import { buildFakeVerbs } from '../fake-verbs.ts';
 
 const sharedKey = 'known to all members';
 
-for (const [how, security] of [
+for (const [title, overrides] of [
   ['with a shared key', { sharedKey }],
   ['sealed', { sharedKey, seal: true }],
-  ['with few credits for small messages', { sharedKey, credits: 8, slotBytes: 256 }],
+  ['with few credits and small slots', { sharedKey, credits: 8, slotBytes: 256 }],
 ] as const) {
-  describe(how, () => {
-    for (const scene of transportCases) {
-      test(scene.name, () =>
-        scene.run(async (limits = {}) => {
-          const options = { listen: '127.0.0.1:0', ...security, libraryFolder: buildFakeVerbs() };
+  describe(title, () => {
+    for (const testCase of transportCases) {
+      test(testCase.name, () =>
+        testCase.run(async (limits = {}) => {
+          const options = { listen: '127.0.0.1:0', ...overrides, libraryFolder: buildFakeVerbs() };
           const transport = await rdma(options).open(createPortContext({ limits }));
           return { transport, addresses: { rdma: transport.address } };
         }),

@@ -1,3 +1,4 @@
+/** Migrating a running group between TCP and RDMA. */
 import type { Replica } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { buildFakeVerbs } from '../fake-verbs.ts';
@@ -6,10 +7,10 @@ import { ThreeReplicas } from '../three-replicas.ts';
 const callers = 20;
 
 /**
- * Callers of one replica, each with one command after the other, until they are told to stop;
- * gives all that was acknowledged. Rejects if one command is not.
+ * Starts callers that each propose one command at a time. `stop` returns the acknowledged commands,
+ * or rejects if any proposal failed.
  */
-function load(replica: Replica, name: string): { stop(): Promise<readonly string[]> } {
+function startLoad(replica: Replica, name: string): { stop(): Promise<readonly string[]> } {
   const acknowledged: string[] = [];
   let isStopped = false;
   const call = async (caller: number): Promise<void> => {
@@ -29,30 +30,30 @@ function load(replica: Replica, name: string): { stop(): Promise<readonly string
   };
 }
 
-test('a group moves from TCP to RDMA member by member, and back, under load', async () => {
+test('a group migrates from TCP to RDMA and back under load, one member at a time', async () => {
   const options = { sharedKey: 'known to all members', libraryFolder: buildFakeVerbs() };
-  const three = new ThreeReplicas('127.0.0.1', 7_320, options);
+  const replicas = new ThreeReplicas('127.0.0.1', 7_320, options);
   const acknowledged: string[] = [];
   try {
-    await three.bootstrap('tcp');
-    for (const carriers of ['both', 'rdma', 'both', 'tcp'] as const) {
+    await replicas.bootstrap('tcp');
+    for (const transport of ['both', 'rdma', 'both', 'tcp'] as const) {
       for (const id of [1, 2, 3]) {
         const other = (id % 3) + 1;
-        const running = load(three.replica(other), `step ${acknowledged.length}`);
-        await three.stop(id);
-        await three.start(id, carriers);
-        await three.waitForCatchUp(id, other);
+        const running = startLoad(replicas.replica(other), `step ${acknowledged.length}`);
+        await replicas.stop(id);
+        await replicas.start(id, transport);
+        await replicas.waitForCatchUp(id, other);
         acknowledged.push(...(await running.stop()));
       }
     }
-    await three.waitForConvergence();
+    await replicas.waitForConvergence();
     expect(acknowledged.length).toBeGreaterThan(100);
     for (const id of [1, 2, 3]) {
-      const executed = three.executedBy(id);
-      expect(new Set(executed).size, 'none is executed twice').toBe(executed.length);
+      const executed = replicas.executedBy(id);
+      expect(new Set(executed).size, 'no command executes twice').toBe(executed.length);
       expect(executed).toEqual(expect.arrayContaining(acknowledged));
     }
   } finally {
-    await three.close();
+    await replicas.close();
   }
 });

@@ -1,3 +1,4 @@
+/** Runs the C++ tests in native/test under AddressSanitizer and UndefinedBehaviorSanitizer. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,39 +8,39 @@ import { compile } from '@rsl/addon/build';
 import { afterAll, expect, test } from 'vitest';
 import { buildFakeVerbs } from '../fake-verbs.ts';
 
-const sanitized = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
+const sanitizerFlags = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
 const folder = mkdtempSync(join(tmpdir(), 'rsl-rdma-'));
-const native = fileURLToPath(new URL('../../native/', import.meta.url));
+const nativeFolder = fileURLToPath(new URL('../../native/', import.meta.url));
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** What a program of native/test prints; it is built with the endpoint and sanitizers. */
-function output(name: string, ...args: readonly string[]): string {
+/** Compiles and runs a program from native/test, and returns its output. */
+function runNativeTest(name: string, ...args: readonly string[]): string {
   const program = join(folder, name);
   const sources = [`test/${name}.cc`, 'endpoint.cc', 'endpoint-open.cc'];
   compile({
-    sources: sources.map((source) => join(native, source)),
+    sources: sources.map((source) => join(nativeFolder, source)),
     output: program,
-    flags: [...sanitized, '-ldl', '-pthread'],
+    flags: [...sanitizerFlags, '-ldl', '-pthread'],
   });
-  return execFileSync(program, [buildFakeVerbs(sanitized), ...args], { encoding: 'utf8' });
+  return execFileSync(program, [buildFakeVerbs(sanitizerFlags), ...args], { encoding: 'utf8' });
 }
 
-test('whatever call of verbs fails, nothing hangs, leaks or is touched', {
+test('a failure of any verbs call causes no hang, leak or invalid memory access', {
   timeout: 600_000,
 }, () => {
-  const [, failed] = /^(\d+) calls have failed/.exec(output('faults')) ?? [];
-  expect(Number(failed)).toBeGreaterThan(100);
+  const [, failedCalls] = /^(\d+) calls have failed/.exec(runNativeTest('faults')) ?? [];
+  expect(Number(failedCalls)).toBeGreaterThan(100);
 });
 
-test('a device may be removed at any moment, and is used again once it is back', {
+test('the device can be removed at any point, and is used again when it returns', {
   timeout: 600_000,
 }, () => {
-  const [, moments] = /^removed at (\d+) moments/.exec(output('removal')) ?? [];
-  expect(Number(moments)).toBeGreaterThan(20);
+  const [, removalPoints] = /^removed at (\d+) moments/.exec(runNativeTest('removal')) ?? [];
+  expect(Number(removalPoints)).toBeGreaterThan(20);
 });
 
-test('any bytes of a stranger end its lane, or are data', { timeout: 600_000 }, () => {
+test('arbitrary bytes from a peer are delivered or close its lane', { timeout: 600_000 }, () => {
   const seed = process.env['RSL_PROPERTY_SEED'] === 'fresh' ? Date.now() % 1_000_000 : 1;
-  expect(output('fuzz', '200', String(seed))).toMatch(/messages heard, \d+ lanes ended/);
+  expect(runNativeTest('fuzz', '200', String(seed))).toMatch(/messages received, \d+ lanes closed/);
 });

@@ -1,3 +1,4 @@
+/** A peer on a worker thread that stalls or is terminated. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, test } from 'vitest';
@@ -10,13 +11,13 @@ import type { PeerThreadRequest, PeerThreadResponse } from '../fixtures/peer-thr
 const credits = 16;
 const opened: { close(): Promise<unknown> }[] = [];
 afterEach(async () => {
-  await Promise.all(opened.splice(0).map((thing) => thing.close()));
+  await Promise.all(opened.splice(0).map((resource) => resource.close()));
 });
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Replica 1 here, connected with replica 2 on a thread. */
-async function stage() {
+/** Connects replica 1 on this thread to replica 2 on a worker thread. */
+async function setUp() {
   const options = {
     listen: '127.0.0.1:0',
     sharedKey: 'known to all members',
@@ -27,19 +28,19 @@ async function stage() {
     workerData: options,
   });
   opened.push({ close: () => thread.terminate() });
-  const told = async (): Promise<PeerThreadResponse> => {
-    const [report] = (await once(thread, 'message')) as [PeerThreadResponse];
-    return report;
+  const nextResponse = async (): Promise<PeerThreadResponse> => {
+    const [response] = (await once(thread, 'message')) as [PeerThreadResponse];
+    return response;
   };
-  const order = (what: PeerThreadRequest): Promise<PeerThreadResponse> => {
-    thread.postMessage(what);
-    return told();
+  const request = (message: PeerThreadRequest): Promise<PeerThreadResponse> => {
+    thread.postMessage(message);
+    return nextResponse();
   };
-  const started = await told();
+  const started = await nextResponse();
   const transport = await rdma(options).open(createPortContext());
   opened.push(transport);
   let isUp = false;
-  const local = { group: 'stage', id: 1, store: '0000000000000001', instance: 1 };
+  const local = { group: 'test', id: 1, store: '0000000000000001', instance: 1 };
   const endpoint = transport.open(local, {
     frame: () => {},
     peer: (_, up) => {
@@ -49,48 +50,48 @@ async function stage() {
   });
   const address = typeof started === 'object' && 'address' in started ? started.address : '';
   endpoint.setPeers([{ id: 2, addresses: { rdma: address } }]);
-  await until('it is up', () => isUp);
+  await until('replica 2 is up', () => isUp);
   const count = (name: string): number => transport.counters()[name] ?? 0;
   const close = (): Promise<void> => transport.close();
-  return { thread, endpoint, order, told, count, close, isUp: () => isUp };
+  return { thread, endpoint, request, nextResponse, count, close, isUp: () => isUp };
 }
 
-test('a peer that stands still stops its sender at its credits, and loses nothing', async () => {
-  const { endpoint, order, count } = await stage();
-  expect(await order({ stallMs: 300 })).toBe('stalled');
+test('a sender stops at its credit limit if the receiver stalls, and loses no frames', async () => {
+  const { endpoint, request, count } = await setUp();
+  expect(await request({ stallMs: 300 })).toBe('stalled');
   const before = count('messagesOut');
   const frames = 200;
   const frame = new Uint8Array(4_000);
   for (let i = 0; i < frames; i++) expect(endpoint.send(2, 'bulk', [frame])).toBe(true);
-  await until('the sender waits', () => count('stalls') > 0);
-  for (let i = 0; i < 100; i++) await turn();
+  await until('the sender is out of credits', () => count('stalls') > 0);
+  for (let i = 0; i < 100; i++) await nextTurn();
   expect(count('messagesOut') - before).toBeLessThanOrEqual(credits);
-  await until('all frames are there', async () => {
-    const report = await order('count');
-    return typeof report === 'object' && 'frames' in report && report.frames === frames;
+  await until('all frames have arrived', async () => {
+    const response = await request('count');
+    return typeof response === 'object' && 'frames' in response && response.frames === frames;
   });
 });
 
-test('what was counted can be read after it is closed', async () => {
-  const { close, count } = await stage();
+test('counters remain readable after the transport is closed', async () => {
+  const { close, count } = await setUp();
   const before = count('messagesOut');
   expect(before).toBeGreaterThan(0);
   await close();
   expect(count('messagesOut')).toBeGreaterThanOrEqual(before);
 });
 
-test('of a thread that ends without a word its peer hears, and nothing is left', async () => {
-  const { thread, isUp } = await stage();
+test('a peer goes down when its thread is terminated', async () => {
+  const { thread, isUp } = await setUp();
   await thread.terminate();
-  await until('it is down', () => !isUp());
+  await until('replica 2 is down', () => !isUp());
 });
 
-test('a thread that ends while it is told of a message ends nothing else', async () => {
-  const { thread, endpoint, order, told, isUp } = await stage();
-  await order('never return from a frame');
-  const stuck = told();
+test('terminating a thread inside its frame handler does not crash the process', async () => {
+  const { thread, endpoint, request, nextResponse, isUp } = await setUp();
+  await request('hang-on-next-frame');
+  const stuck = nextResponse();
   endpoint.send(2, 'votes', [new Uint8Array(1)]);
   expect(await stuck).toBe('stalled');
   await thread.terminate();
-  await until('it is down', () => !isUp());
+  await until('replica 2 is down', () => !isUp());
 });

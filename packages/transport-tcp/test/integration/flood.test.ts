@@ -1,3 +1,4 @@
+/** A flood of join requests must not exhaust the log or memory. */
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { encodeJoin } from '@rsl/peering';
@@ -5,40 +6,40 @@ import { openTestPeer, closeAll, encodeEnvelope, storeOf, openRawLink } from '..
 
 afterEach(closeAll);
 
-const nobody = { id: 9, store: storeOf(9), instance: 99 };
+const rawIdentity = { id: 9, store: storeOf(9), instance: 99 };
 
-test('joins for a thousand groups in vain are a thousand lines in the log, once', async () => {
-  const one = await openTestPeer(1);
-  const { votes } = await openRawLink(one.address);
+test('logs at most 1,024 warnings for a flood of joins for unknown groups', async () => {
+  const peer = await openTestPeer(1);
+  const { votes } = await openRawLink(peer.address);
   let number = 1;
   for (let round = 0; round < 3; round++) {
-    for (let i = 0; i < 1_500; i++, number += 2) votes.sendJoin({ group: `none ${i}`, number });
+    for (let i = 0; i < 1_500; i++, number += 2) votes.sendJoin({ group: `unknown ${i}`, number });
   }
   await votes.waitForEnvelope('refused', number - 2);
-  expect(one.counter('refused.no-such-group')).toBe(4_500);
-  expect(one.logLines.filter(({ level }) => level === 'warn').length).toBe(1_024);
+  expect(peer.counter('refused.no-such-group')).toBe(4_500);
+  expect(peer.logLines.filter(({ level }) => level === 'warn').length).toBe(1_024);
 });
 
-test('joins whose answers nobody takes end the link', async () => {
-  // Each answer is ten bytes; a join is ten times as long, so our memory is not the one to end.
-  const one = await openTestPeer(1, {
+test('closes the link of a peer that keeps sending joins but never reads the replies', async () => {
+  // Each join causes a 10-byte refusal, which the transport must not queue without limit.
+  const peer = await openTestPeer(1, {
     deadAfterMs: 60_000,
     pingIntervalMs: 60_000,
     handshakeTimeoutMs: 60_000,
   });
-  const { votes } = await openRawLink(one.address);
+  const { votes } = await openRawLink(peer.address);
   votes.socket.pause();
-  const join = encodeEnvelope('join', 1, encodeJoin({ ...nobody, group: 'none' }, 1));
+  const join = encodeEnvelope('join', 1, encodeJoin({ ...rawIdentity, group: 'none' }, 1));
   const joins = Buffer.concat(Array.from({ length: 20_000 }, () => join));
   let number = 1;
   const closed = once(votes.socket, 'close');
-  while (!votes.closed && one.counter('invalid.join') === 0) {
-    for (let at = 0; at < joins.length; at += join.length, number += 2) {
-      joins.writeUIntLE(number, at + 5, 3);
+  while (!votes.closed && peer.counter('invalid.join') === 0) {
+    for (let offset = 0; offset < joins.length; offset += join.length, number += 2) {
+      joins.writeUIntLE(number, offset + 5, 3);
     }
     const written = new Promise((resolve) => votes.socket.write(joins, resolve));
     await Promise.race([written, closed]);
     expect(number).toBeLessThan(2_400_000);
   }
-  expect(one.counter('invalid.join')).toBe(1);
+  expect(peer.counter('invalid.join')).toBe(1);
 });

@@ -1,3 +1,4 @@
+/** A peer in a child process that is killed or suspended. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -11,10 +12,10 @@ afterEach(async () => {
   await closeAll();
 });
 
-/** Replica 2 in a process of its own; it sends every frame back. */
-async function echoProcess(listen: string, knows: TestPeer): Promise<[ChildProcess, string]> {
+/** Starts replica 2 as a child process that echoes every frame. Also returns its address. */
+async function startEchoProcess(listen: string, peer: TestPeer): Promise<[ChildProcess, string]> {
   const file = fileURLToPath(new URL('../fixtures/echo-process.ts', import.meta.url));
-  const child = fork(file, [listen, knows.address], {
+  const child = fork(file, [listen, peer.address], {
     execArgv: [
       '--conditions=@rsl/source',
       '--import',
@@ -26,37 +27,39 @@ async function echoProcess(listen: string, knows: TestPeer): Promise<[ChildProce
   return [child, address];
 }
 
-test('a process that is killed and started again is connected again, each time', async () => {
-  const one = await openTestPeer(1, { reconnectDelayMsMax: 100 });
-  let [child, address] = await echoProcess('127.0.0.1:0', one);
-  one.setPeers({ id: 2, address });
-  for (let life = 1; life <= 3; life++) {
-    await until(() => one.up.has(2), 'it is up');
-    expect(one.send(2, `life ${life}`)).toBe(true);
-    await until(() => one.texts.includes(`life ${life}`), 'the echo comes');
-    // In the middle of a stream of frames.
-    for (let i = 0; i < 1_000; i++) one.send(2, 'x'.repeat(1_000));
+test('reconnects each time a killed process is restarted', async () => {
+  const peer1 = await openTestPeer(1, { reconnectDelayMsMax: 100 });
+  let [child, address] = await startEchoProcess('127.0.0.1:0', peer1);
+  peer1.setPeers({ id: 2, address });
+  for (let round = 1; round <= 3; round++) {
+    await until(() => peer1.up.has(2), 'peer 2 is up');
+    expect(peer1.send(2, `round ${round}`)).toBe(true);
+    await until(() => peer1.texts.includes(`round ${round}`), 'the echo has arrived');
+    // Kill the process in the middle of a stream of frames.
+    for (let i = 0; i < 1_000; i++) peer1.send(2, 'x'.repeat(1_000));
     child.kill('SIGKILL');
-    await until(() => !one.up.has(2), 'it is down');
-    [child, address] = await echoProcess(address, one);
+    await until(() => !peer1.up.has(2), 'peer 2 is down');
+    [child, address] = await startEchoProcess(address, peer1);
   }
-  await until(() => one.up.has(2), 'it is up');
-  expect(one.peerEvents).toEqual(Array.from({ length: 7 }, (_, i) => (i % 2 ? 'down 2' : 'up 2')));
+  await until(() => peer1.up.has(2), 'peer 2 is up');
+  expect(peer1.peerEvents).toEqual(
+    Array.from({ length: 7 }, (_, i) => (i % 2 ? 'down 2' : 'up 2')),
+  );
 });
 
-test('a process that is stopped is down in time, and up again when it goes on', async () => {
-  const one = await openTestPeer(1, {
+test('a suspended process goes down, and comes up again when it resumes', async () => {
+  const peer1 = await openTestPeer(1, {
     pingIntervalMs: 100,
     deadAfterMs: 400,
     reconnectDelayMsMax: 100,
   });
-  const [child, address] = await echoProcess('127.0.0.1:0', one);
-  one.setPeers({ id: 2, address });
-  await until(() => one.up.has(2), 'it is up');
+  const [child, address] = await startEchoProcess('127.0.0.1:0', peer1);
+  peer1.setPeers({ id: 2, address });
+  await until(() => peer1.up.has(2), 'peer 2 is up');
   child.kill('SIGSTOP');
-  await until(() => !one.up.has(2), 'it is down');
+  await until(() => !peer1.up.has(2), 'peer 2 is down');
   child.kill('SIGCONT');
-  await until(() => one.up.has(2), 'it is up again');
-  one.send(2, 'back?');
-  await until(() => one.texts.includes('back?'), 'the echo comes');
+  await until(() => peer1.up.has(2), 'peer 2 is up again');
+  peer1.send(2, 'resumed');
+  await until(() => peer1.texts.includes('resumed'), 'the echo has arrived');
 });

@@ -1,3 +1,4 @@
+/** Random network faults and restarts among three processes with three groups each. */
 import { afterEach, expect, test } from 'vitest';
 import {
   type TestPeer,
@@ -11,9 +12,9 @@ import { seededRandom } from '../context.ts';
 
 afterEach(closeAll);
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const ids = [1, 2, 3];
-const times = {
+const timeouts = {
   pingIntervalMs: 50,
   deadAfterMs: 200,
   probeTimeoutMs: 100,
@@ -22,105 +23,110 @@ const times = {
   reconnectDelayMsMax: 40,
 };
 
-/** Up and down take turns, and no frame comes while a peer is down or from a store that is not. */
-function watch(one: TestPeer): void {
-  one.frame = (from, frame) => {
-    const told = Buffer.from(frame).toString();
-    expect(one.up.get(from.id), 'a frame of a peer that is not up').toEqual(from);
-    expect(told).toBe(`from ${from.id}`);
-    one.frames.push(frame.slice());
+/** Asserts that each frame comes from a peer that is up, with the identity that was reported. */
+function checkIncomingFrames(peer: TestPeer): void {
+  peer.onFrame = (from, frame) => {
+    const text = Buffer.from(frame).toString();
+    expect(peer.up.get(from.id), 'frames come only from peers that are up').toEqual(from);
+    expect(text).toBe(`from ${from.id}`);
+    peer.frames.push(frame.slice());
   };
 }
 
-function checkChanges(one: TestPeer): void {
+function expectAlternatingEvents(peer: TestPeer): void {
   for (const id of ids) {
-    const own = one.peerEvents.filter((change) => change.endsWith(` ${id}`));
-    own.forEach((change, i) => expect(change).toBe(`${i % 2 === 0 ? 'up' : 'down'} ${id}`));
+    const events = peer.peerEvents.filter((event) => event.endsWith(` ${id}`));
+    events.forEach((event, i) => expect(event).toBe(`${i % 2 === 0 ? 'up' : 'down'} ${id}`));
   }
 }
 
-const groupsOf = (first: TestPeer): TestPeer[] => {
-  const all = [
+const openGroups = (first: TestPeer): TestPeer[] => {
+  const groups = [
     first,
     ...['second', 'third'].map((name) => openOnSameTransport(first, first.id, name)),
   ];
-  for (const one of all) watch(one);
-  return all;
+  for (const peer of groups) checkIncomingFrames(peer);
+  return groups;
 };
 
 /**
- * Three processes with three groups; every pair has a wire each way that may be cut, go dead, or be
- * slow. Processes start again, and so do single groups.
+ * Each process dials each other process through a slow proxy, which may drop its connections or
+ * discard all traffic. Whole processes restart, and so do single groups.
  */
-async function storm(seed: number): Promise<void> {
+async function runRandomFaults(seed: number): Promise<void> {
   const random = seededRandom(seed);
-  const slow = () => (random.nextInt(4) === 0 ? random.nextInt(8) : 0);
+  const delayTurns = () => (random.nextInt(4) === 0 ? random.nextInt(8) : 0);
   const processes = new Map<number, TestPeer[]>();
-  const wires = new Map<string, FaultyProxy>();
-  const ways = (id: number) =>
+  const proxies = new Map<string, FaultyProxy>();
+  const peerAddressesOf = (id: number) =>
     ids
       .filter((other) => other !== id)
-      .map((other) => ({ id: other, address: wires.get(`${id} ${other}`)?.address ?? '' }));
-  const at = (id: number): TestPeer[] => processes.get(id) ?? expect.unreachable();
-  const all = (): TestPeer[] => [...processes.values()].flat();
+      .map((other) => ({ id: other, address: proxies.get(`${id} ${other}`)?.address ?? '' }));
+  const peersIn = (id: number): TestPeer[] => processes.get(id) ?? expect.unreachable();
+  const allPeers = (): TestPeer[] => [...processes.values()].flat();
   for (const id of ids) {
-    processes.set(id, groupsOf(await openTestPeer(id, { ...times, seed: seed * 10 + id })));
+    processes.set(id, openGroups(await openTestPeer(id, { ...timeouts, seed: seed * 10 + id })));
   }
   for (const id of ids) {
     for (const to of ids) {
-      const target = at(to)[0]?.address ?? '';
-      if (to !== id) wires.set(`${id} ${to}`, await FaultyProxy.start(target, slow));
+      const target = peersIn(to)[0]?.address ?? '';
+      if (to !== id) proxies.set(`${id} ${to}`, await FaultyProxy.start(target, delayTurns));
     }
   }
-  for (const one of all()) one.setPeers(...ways(one.id));
+  for (const peer of allPeers()) peer.setPeers(...peerAddressesOf(peer.id));
   const retired: TestPeer[] = [];
   const restart = async (id: number, step: number): Promise<void> => {
-    const [first = expect.unreachable()] = at(id);
+    const [first = expect.unreachable()] = peersIn(id);
     await first.transport.close();
-    retired.push(...at(id));
-    const again = await openTestPeer(id, { ...times, listen: first.address, seed: seed + step });
-    processes.set(id, groupsOf(again));
-    for (const one of at(id)) one.setPeers(...ways(id));
+    retired.push(...peersIn(id));
+    const reopened = await openTestPeer(id, {
+      ...timeouts,
+      listen: first.address,
+      seed: seed + step,
+    });
+    processes.set(id, openGroups(reopened));
+    for (const peer of peersIn(id)) peer.setPeers(...peerAddressesOf(id));
   };
-  const reopen = (id: number, which: number): void => {
-    const one = at(id)[which] ?? expect.unreachable();
-    one.endpoint.close();
-    retired.push(one);
-    const again = openOnSameTransport(one, id, one.local.group);
-    watch(again);
-    at(id)[which] = again;
-    again.setPeers(...ways(id));
+  const reopen = (id: number, groupIndex: number): void => {
+    const peer = peersIn(id)[groupIndex] ?? expect.unreachable();
+    peer.endpoint.close();
+    retired.push(peer);
+    const reopened = openOnSameTransport(peer, id, peer.local.group);
+    checkIncomingFrames(reopened);
+    peersIn(id)[groupIndex] = reopened;
+    reopened.setPeers(...peerAddressesOf(id));
   };
   for (let step = 0; step < 30; step++) {
     const id = ids[random.nextInt(3)] ?? 1;
-    const wire = [...wires.values()][random.nextInt(6)];
-    const what = random.nextInt(9);
-    if (what === 0) wire?.dropConnections();
-    else if (what === 1) wire?.blackhole();
-    else if (what === 2) wire?.heal();
-    else if (what === 3) at(id)[random.nextInt(3)]?.setPeers(...ways(id).slice(random.nextInt(3)));
-    else if (what === 4) await restart(id, step);
-    else if (what === 5) reopen(id, random.nextInt(3));
-    else for (const one of at(id)) for (const to of ids) one.send(to, `from ${id}`);
-    for (let i = random.nextInt(200); i > 0; i--) await turn();
+    const proxy = [...proxies.values()][random.nextInt(6)];
+    const action = random.nextInt(9);
+    if (action === 0) proxy?.dropConnections();
+    else if (action === 1) proxy?.blackhole();
+    else if (action === 2) proxy?.heal();
+    else if (action === 3)
+      peersIn(id)[random.nextInt(3)]?.setPeers(...peerAddressesOf(id).slice(random.nextInt(3)));
+    else if (action === 4) await restart(id, step);
+    else if (action === 5) reopen(id, random.nextInt(3));
+    else for (const peer of peersIn(id)) for (const to of ids) peer.send(to, `from ${id}`);
+    for (let i = random.nextInt(200); i > 0; i--) await nextTurn();
   }
-  for (const wire of wires.values()) wire.heal();
-  for (const one of all()) one.setPeers(...ways(one.id));
-  const whole = () => all().every(({ up }) => up.size === 2);
-  await until(whole, `seed ${seed}: everybody is connected again`);
-  for (const one of [...retired, ...all()]) checkChanges(one);
-  for (const one of all()) one.frames.length = 0;
+  for (const proxy of proxies.values()) proxy.heal();
+  for (const peer of allPeers()) peer.setPeers(...peerAddressesOf(peer.id));
+  const areAllConnected = () => allPeers().every(({ up }) => up.size === 2);
+  await until(areAllConnected, `seed ${seed}: all peers are connected again`);
+  for (const peer of [...retired, ...allPeers()]) expectAlternatingEvents(peer);
+  for (const peer of allPeers()) peer.frames.length = 0;
   await until(() => {
-    for (const one of all()) for (const to of ids) one.send(to, `from ${one.id}`);
-    return all().every(({ frames }) => frames.length > 4);
-  }, `seed ${seed}: everybody hears everybody`);
+    for (const peer of allPeers()) for (const to of ids) peer.send(to, `from ${peer.id}`);
+    return allPeers().every(({ frames }) => frames.length > 4);
+  }, `seed ${seed}: every peer receives frames`);
 }
 
 const seeds = Number(process.env['RSL_TCP_FAULT_SEEDS'] ?? 12);
 
-test('whatever breaks, restarts and comes back, everybody is connected in the end', async () => {
+test('all peers reconnect after random faults and restarts', async () => {
   for (let seed = 1; seed <= seeds; seed++) {
-    await storm(seed);
+    await runRandomFaults(seed);
     await closeAll();
   }
 }, 600_000);

@@ -3,25 +3,31 @@ import { join } from 'node:path';
 import { type PeerAddress, type Replica, startReplica, typed } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
-import { LatencyProbe, type BlockCommand, measureThroughput } from './client.ts';
-import type {
-  ThroughputResult,
-  BlockingReplicaStatus,
-  ProbeStats,
-  OpenGroupOptions,
-  BlockingReplicasOptions,
-} from './types.ts';
+import { type BlockCommand, LatencyProbe, measureThroughput, type ProbeStats } from './client.ts';
 
-const nothing = new Int32Array(new SharedArrayBuffer(4));
+export interface BlockingReplicasOptions {
+  readonly id: number;
+  readonly isolation: 'inline' | 'thread';
+}
 
-function sumOfAdds(id: number) {
+export interface BlockingReplicaStatus {
+  readonly leader: number | undefined;
+  readonly round: number;
+  /** The number of log appends. Each makes the votes of one turn durable. */
+  readonly appends: number;
+  readonly framesSent: number;
+  readonly executedThrough: number;
+}
+
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+
+function createCounter(id: number) {
   let total = 0;
   return typed({
     execute: (command: BlockCommand) => {
       if (command.kind === 'add') return (total += 1);
-      // This thread stands still, as in a long call of the operating system, and takes no time of
-      // the others' on a machine with few processors.
-      if (command.id === id) Atomics.wait(nothing, 0, 0, command.ms);
+      // Blocks like a long system call, without taking CPU time from the other processes.
+      if (command.id === id) Atomics.wait(neverNotified, 0, 0, command.ms);
       return total;
     },
     snapshot: () => total,
@@ -34,21 +40,21 @@ function sumOfAdds(id: number) {
 interface Member {
   readonly replica: Replica<BlockCommand, number>;
   readonly encodedAdd: Uint8Array;
-  client?: LatencyProbe;
+  probe?: LatencyProbe;
 }
 
 /** One replica per group. The parent process calls these methods. */
 export class BlockingReplicas {
-  readonly #setup: BlockingReplicasOptions;
+  readonly #options: BlockingReplicasOptions;
   readonly #groups = new Map<string, Member>();
 
-  constructor(setup: BlockingReplicasOptions) {
-    this.#setup = setup;
+  constructor(options: BlockingReplicasOptions) {
+    this.#options = options;
   }
 
-  async open(group: string, { folder, members }: OpenGroupOptions): Promise<void> {
-    const { id, isolation } = this.#setup;
-    const stateMachine = sumOfAdds(id);
+  async open(group: string, folder: string, members: readonly PeerAddress[]): Promise<void> {
+    const { id, isolation } = this.#options;
+    const stateMachine = createCounter(id);
     const replica = await startReplica({
       group,
       self: id,
@@ -63,43 +69,43 @@ export class BlockingReplicas {
   }
 
   async bootstrap(group: string, members: readonly PeerAddress[]): Promise<void> {
-    await this.#in(group).replica.bootstrap(members);
+    await this.#memberOf(group).replica.bootstrap(members);
   }
 
   status(group: string): BlockingReplicaStatus {
-    const { ballot, counters, executedThrough, leader } = this.#in(group).replica.status();
+    const { ballot, counters, executedThrough, leader } = this.#memberOf(group).replica.status();
     const { appends = 0, framesSent = 0 } = counters;
     return { leader, round: ballot.round, appends, framesSent, executedThrough };
   }
 
   startProbe(group: string): void {
-    const member = this.#in(group);
-    member.client = new LatencyProbe(member.replica);
+    const member = this.#memberOf(group);
+    member.probe = new LatencyProbe(member.replica);
   }
 
   stopProbe(group: string): ProbeStats {
-    const { client } = this.#in(group);
-    if (client === undefined) throw new Error(`group ${group} has no client; call begin first`);
-    return client.stop();
+    const { probe } = this.#memberOf(group);
+    if (probe === undefined) throw new Error(`group ${group} has no probe; call startProbe first`);
+    return probe.stop();
   }
 
   async block(group: string, ms: number): Promise<void> {
-    const command = { kind: 'block', id: this.#setup.id, ms } as const;
-    await this.#in(group).replica.propose(command, { timeoutMs: ms + 60_000 });
+    const command = { kind: 'block', id: this.#options.id, ms } as const;
+    await this.#memberOf(group).replica.propose(command, { timeoutMs: ms + 60_000 });
   }
 
-  measureThroughput(group: string, ms: number): Promise<ThroughputResult> {
-    const { encodedAdd, replica } = this.#in(group);
+  measureThroughput(group: string, ms: number): Promise<number> {
+    const { encodedAdd, replica } = this.#memberOf(group);
     return measureThroughput(replica, encodedAdd, ms);
   }
 
   async close(group: string): Promise<void> {
-    const { replica } = this.#in(group);
+    const { replica } = this.#memberOf(group);
     this.#groups.delete(group);
     await replica.close();
   }
 
-  #in(group: string): Member {
+  #memberOf(group: string): Member {
     const member = this.#groups.get(group);
     if (member === undefined) throw new Error(`group ${group} is not open; call open first`);
     return member;

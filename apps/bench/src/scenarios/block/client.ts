@@ -1,35 +1,41 @@
-/** Callers of one replica: a few that wait for each command, and as many as get through. */
+/** The two loads of `block`: a light one that measures latency, and a saturating one. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
-import type { ThroughputResult, ProbeStats } from './types.ts';
+import { roundTo } from '../../math.ts';
 
-/** Commands that wait at a time. */
-const outstanding = 8;
+const probesInFlight = 8;
 const timeoutMs = 60_000;
-
 const commandsPerCall = 1_000;
-const callsAtATime = 20;
+const callsInFlight = 20;
 
 export type BlockCommand =
   | { readonly kind: 'add' }
   | { readonly kind: 'block'; readonly id: number; readonly ms: number };
 
-/** Keeps so many commands waiting, and counts how long each was. */
+export interface ProbeStats {
+  readonly acknowledged: number;
+  readonly errors: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly maxMs: number;
+}
+
+/** Keeps a few commands in flight and records their latency. */
 export class LatencyProbe {
   readonly #replica: Replica<BlockCommand, number>;
-  readonly #tookMs: number[] = [];
+  readonly #latenciesMs: number[] = [];
   #errors = 0;
   #isRunning = true;
 
   constructor(replica: Replica<BlockCommand, number>) {
     this.#replica = replica;
-    for (let i = 0; i < outstanding; i += 1) void this.#run();
+    for (let i = 0; i < probesInFlight; i += 1) void this.#run();
   }
 
   stop(): ProbeStats {
     this.#isRunning = false;
-    const sorted = this.#tookMs.toSorted((a, b) => a - b);
-    const at = (part: number): number =>
-      Number((sorted[Math.floor(part * (sorted.length - 1))] ?? 0).toFixed(1));
+    const sorted = this.#latenciesMs.toSorted((a, b) => a - b);
+    const at = (q: number): number => roundTo(sorted[Math.floor(q * (sorted.length - 1))] ?? 0, 1);
     const acknowledged = sorted.length;
     return { acknowledged, errors: this.#errors, p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) };
   }
@@ -39,38 +45,37 @@ export class LatencyProbe {
       const sentAtMs = performance.now();
       try {
         await this.#replica.propose({ kind: 'add' }, { timeoutMs });
-        if (this.#isRunning) this.#tookMs.push(performance.now() - sentAtMs);
+        if (this.#isRunning) this.#latenciesMs.push(performance.now() - sentAtMs);
       } catch {
         this.#errors += 1;
-        await new Promise((resolve) => setTimeout(resolve, 10));
+        await sleep(10);
       }
     }
   }
 }
 
-/** Small commands, many to a call, as many as get through. */
+/** Saturates the replica with small commands, and returns commands per second. */
 export async function measureThroughput(
   replica: Replica<BlockCommand, number>,
   encoded: Uint8Array,
   ms: number,
-): Promise<ThroughputResult> {
+): Promise<number> {
   const commands = Array.from({ length: commandsPerCall }, () => encoded);
-  let done = 0;
+  let completed = 0;
   let isRunning = true;
-  const run = (): void => {
-    let left = commands.length;
-    const answered = (): void => {
-      done += 1;
-      left -= 1;
-      if (left === 0 && isRunning) run();
+  const proposeBatch = (): void => {
+    let remaining = commands.length;
+    const onSettled = (): void => {
+      completed += 1;
+      remaining -= 1;
+      if (remaining === 0 && isRunning) proposeBatch();
     };
-    replica.proposeMany(commands, { result: answered, error: answered }, { timeoutMs });
+    replica.proposeMany(commands, { result: onSettled, error: onSettled }, { timeoutMs });
   };
-  for (let i = 0; i < callsAtATime; i += 1) run();
-  await new Promise((resolve) => setTimeout(resolve, 1_000));
-  const [before, beganMs] = [done, performance.now()];
-  await new Promise((resolve) => setTimeout(resolve, ms));
-  const commandsPerSecond = Math.round((1_000 * (done - before)) / (performance.now() - beganMs));
+  for (let i = 0; i < callsInFlight; i += 1) proposeBatch();
+  await sleep(1_000);
+  const [before, startMs] = [completed, performance.now()];
+  await sleep(ms);
   isRunning = false;
-  return { commandsPerSecond };
+  return Math.round((1_000 * (completed - before)) / (performance.now() - startMs));
 }

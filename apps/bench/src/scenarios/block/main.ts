@@ -1,173 +1,141 @@
-// `rsl-bench block`: measures how a blocked state machine affects its own group and another one.
-// Three processes each host a replica of both groups, and the state machine blocks in the process
-// that leads both. The scenario runs inline and then with engine threads. With threads, both
-// leaders must stay, and the other replicas must keep acknowledging commands.
+/**
+ * `rsl-bench block`: blocks one group's state machine in the process that leads two groups. With
+ * engine threads, neither leader may change, and the other replicas must keep serving commands.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ChildRpc } from '../../child.ts';
+import { roundTo, sum } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
+import type { BlockingReplicas, BlockingReplicasOptions } from './blocking-replicas.ts';
+import type { ProbeStats } from './client.ts';
 import { MultiProcessGroup, type ProcessesById } from './group.ts';
-import type { BlockingReplicas } from './blocking-replicas.ts';
-import type { BlockingReplicaStatus, ProbeStats, BlockingReplicasOptions } from './types.ts';
 
 const loadMs = 5_000;
-/** How often the second group is formed until the process that leads the first leads it. */
-const formingsMax = 10;
-const catchingUpMsMax = 300_000;
-/** Of each group, at the two replicas that do not stand still. */
+const bootstrapAttemptsMax = 10;
+const catchUpTimeoutMs = 300_000;
+/** The minimum throughput of each group at the two replicas that are not blocked. */
 const perSecondMin = 10;
 
-type Isolation = BlockingReplicasOptions['isolation'];
-
-interface Measured extends ProbeStats {
+interface GroupResult extends ProbeStats {
   readonly leaderWasBlocked: boolean;
   readonly leaderChanges: number;
-  /** At the process that stood still, meanwhile: each answers the votes of a turn. */
+  /** `logAppends` and `framesSent` count the activity of the blocked process during the block. */
   readonly logAppends: number;
   readonly framesSent: number;
-  /** From the end of the block until the replica there had executed everything. */
+  /** The time from the end of the block until the blocked replica had caught up. */
   readonly caughtUpMs: number;
 }
 
-interface Run {
-  /** Of the leader's own callers, before anything blocks and before there is another group. */
-  readonly commandsPerSecond: number;
-  readonly blocked: Measured;
-  readonly bystander: Measured;
-}
-
-async function measure(isolation: Isolation, seconds: number): Promise<Run> {
+async function measure(isolation: BlockingReplicasOptions['isolation'], seconds: number) {
   const folder = mkdtempSync(join(tmpdir(), `rsl-block-${isolation}-`));
   const start = (setup: BlockingReplicasOptions) =>
     new ChildRpc<BlockingReplicas>('block-replicas', { setup, nodeFlags: [] });
   const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
-    const first = await MultiProcessGroup.create('blocked', folder, { processes, at: 1 });
-    const loaded = await first
-      .at(await first.waitForLeader())
-      .measureThroughput(first.name, loadMs);
-    await new Promise((resolve) => setTimeout(resolve, 1_000));
-    const { second, at } = await beside(first, folder, processes);
-    const [blocked, bystander] = await standStill([first, second], at, seconds);
+    const first = await MultiProcessGroup.create('blocked', folder, processes, 1);
+    // Peak throughput is measured on the leader, before the second group exists.
+    const leader = first.rpc(await first.waitForLeader());
+    const commandsPerSecond = await leader.measureThroughput(first.name, loadMs);
+    await sleep(1_000);
+    const { second, leaderId } = await startBystander(first, folder, processes);
+    const [blocked, bystander] = await blockLeader(first, second, leaderId, seconds);
     await Promise.all([first.close(), second.close()]);
-    return { ...loaded, blocked, bystander };
+    return { commandsPerSecond, blocked, bystander };
   } finally {
     await Promise.all([...processes.values()].map((child) => child.kill()));
     rmSync(folder, { recursive: true });
   }
 }
 
-/** Another group, which is led where the first one is: only there the block could be felt. */
-async function beside(
-  first: MultiProcessGroup,
-  folder: string,
-  processes: ProcessesById,
-): Promise<{ readonly second: MultiProcessGroup; readonly at: number }> {
-  for (let forming = 1; forming <= formingsMax; forming += 1) {
-    const at = await first.waitForLeader();
-    const place = join(folder, String(forming));
-    const second = await MultiProcessGroup.create('bystander', place, { processes, at });
-    if ((await second.waitForLeader()) === at && (await first.waitForLeader()) === at)
-      return { second, at };
+/** The block can affect the second group only if the same process leads it, so retry until then. */
+async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
+  for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
+    const leaderId = await first.waitForLeader();
+    const directory = join(folder, String(attempt));
+    const second = await MultiProcessGroup.create('bystander', directory, processes, leaderId);
+    if ((await second.waitForLeader()) === leaderId && (await first.waitForLeader()) === leaderId) {
+      return { second, leaderId };
+    }
     await second.close();
   }
-  throw new Error(`formed ${formingsMax} times, never led by the process that leads the first`);
+  throw new Error(`the two groups had different leaders in ${bootstrapAttemptsMax} attempts`);
 }
 
-async function standStill(
-  [first, second]: readonly [MultiProcessGroup, MultiProcessGroup],
-  at: number,
+async function blockLeader(
+  first: MultiProcessGroup,
+  second: MultiProcessGroup,
+  leaderId: number,
   seconds: number,
-): Promise<[Measured, Measured]> {
-  const groups = [first, second] as const;
-  const before = await Promise.all(groups.map((g) => g.status(at)));
-  const [ofFirst, ofSecond] = before as [BlockingReplicaStatus, BlockingReplicaStatus];
-  const block = first.at(at).block(first.name, 1_000 * seconds);
-  // A failure is reported when `meanwhile` awaits the call.
+): Promise<[GroupResult, GroupResult]> {
+  const initial = await Promise.all([first.status(leaderId), second.status(leaderId)]);
+  const block = first.rpc(leaderId).block(first.name, 1_000 * seconds);
+  // A failure is reported when `observe` awaits the call.
   block.catch(() => {});
-  // It has begun once nobody answers there; the clients begin with it.
-  await new Promise((resolve) => setTimeout(resolve, 100));
-  return Promise.all([
-    meanwhile(first, at, { before: ofFirst, block, seconds }),
-    meanwhile(second, at, { before: ofSecond, block, seconds }),
-  ]);
+  // Let the block begin before the probes start.
+  await sleep(100);
+
+  async function observe(group: MultiProcessGroup, before: (typeof initial)[number]) {
+    const others = group.ids.filter((id) => id !== leaderId);
+    await Promise.all(others.map((id) => group.rpc(id).startProbe(group.name)));
+    await sleep(1_000 * seconds - 200);
+    const probes = await Promise.all(others.map((id) => group.rpc(id).stopProbe(group.name)));
+    const statuses = await Promise.all(others.map((id) => group.status(id)));
+    const after = await group.status(leaderId);
+    await block;
+    const unblockedAtMs = performance.now();
+    await waitForSlot(group, leaderId, Math.max(...statuses.map((s) => s.executedThrough)));
+    const valuesOf = (name: keyof ProbeStats): number[] => probes.map((probe) => probe[name]);
+    return {
+      leaderWasBlocked: before.leader === leaderId,
+      leaderChanges: Math.max(...statuses.map(({ round }) => round)) - before.round,
+      logAppends: after.appends - before.appends,
+      framesSent: after.framesSent - before.framesSent,
+      acknowledged: sum(valuesOf('acknowledged')),
+      errors: sum(valuesOf('errors')),
+      p50Ms: Math.max(...valuesOf('p50Ms')),
+      p99Ms: Math.max(...valuesOf('p99Ms')),
+      maxMs: Math.max(...valuesOf('maxMs')),
+      caughtUpMs: Math.round(performance.now() - unblockedAtMs),
+    };
+  }
+
+  return Promise.all([observe(first, initial[0]), observe(second, initial[1])]);
 }
 
-async function meanwhile(
-  group: MultiProcessGroup,
-  at: number,
-  {
-    before,
-    block,
-    seconds,
-  }: {
-    readonly before: BlockingReplicaStatus;
-    readonly block: Promise<unknown>;
-    readonly seconds: number;
-  },
-): Promise<Measured> {
-  const others = group.ids.filter((id) => id !== at);
-  await Promise.all(others.map((id) => group.at(id).startProbe(group.name)));
-  await new Promise((resolve) => setTimeout(resolve, 1_000 * seconds - 200));
-  const observed = await Promise.all(others.map((id) => group.at(id).stopProbe(group.name)));
-  const moments = await Promise.all(others.map((id) => group.status(id)));
-  const after = await group.status(at);
-  await block;
-  const endedAtMs = performance.now();
-  await executed(group, at, Math.max(...moments.map(({ executedThrough }) => executedThrough)));
-  const caughtUpMs = Math.round(performance.now() - endedAtMs);
-  const of = (name: keyof ProbeStats): number[] => observed.map((one) => one[name]);
-  return {
-    leaderWasBlocked: before.leader === at,
-    leaderChanges: Math.max(...moments.map(({ round }) => round)) - before.round,
-    logAppends: after.appends - before.appends,
-    framesSent: after.framesSent - before.framesSent,
-    acknowledged: of('acknowledged').reduce((sum, one) => sum + one, 0),
-    errors: of('errors').reduce((sum, one) => sum + one, 0),
-    p50Ms: Math.max(...of('p50Ms')),
-    p99Ms: Math.max(...of('p99Ms')),
-    maxMs: Math.max(...of('maxMs')),
-    caughtUpMs,
-  };
-}
-
-async function executed(group: MultiProcessGroup, at: number, through: number): Promise<void> {
+async function waitForSlot(group: MultiProcessGroup, id: number, slot: number): Promise<void> {
   await waitFor(
-    `replica ${at} of group ${group.name} to execute slot ${through}`,
-    async () => (await group.status(at)).executedThrough >= through,
-    { intervalMs: 10, timeoutMs: catchingUpMsMax },
+    `replica ${id} of group ${group.name} to execute slot ${slot}`,
+    async () => (await group.status(id)).executedThrough >= slot,
+    { intervalMs: 10, timeoutMs: catchUpTimeoutMs },
   );
 }
 
-/** Its leader led on, voted, and acknowledged what the other two replicas' callers wanted. */
-function wentOn(group: Measured, seconds: number): boolean {
-  const isUndisturbed = group.leaderChanges === 0 && group.errors === 0;
+/** Whether the blocked process remained the leader, kept voting, and served the other replicas. */
+function stayedAvailable(group: GroupResult, seconds: number): boolean {
+  const isStable = group.leaderChanges === 0 && group.errors === 0;
   const isBusy = group.acknowledged >= perSecondMin * seconds && group.logAppends > 0;
-  return group.leaderWasBlocked && isUndisturbed && isBusy;
+  return group.leaderWasBlocked && isStable && isBusy;
 }
 
 export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {
   const inline = await measure('inline', seconds);
   const thread = await measure('thread', seconds);
-  const rows = Object.entries({ inline, thread }).flatMap(([isolation, result]) => [
-    [`${isolation}, the group that blocks`, result.blocked],
-    [`${isolation}, the other group`, result.bystander],
-  ]) as [string, Measured][];
-  console.table(Object.fromEntries(rows.map(([name, group]) => [name, shown(group)])));
+  console.table({
+    'inline, blocked group': inline.blocked,
+    'inline, other group': inline.bystander,
+    'thread, blocked group': thread.blocked,
+    'thread, other group': thread.bystander,
+  });
+  const groups = [thread.blocked, thread.bystander];
   const verdict = {
-    isCorrect: [thread.blocked, thread.bystander].every(
-      (group) => group.errors === 0 && group.acknowledged > 0 && group.logAppends > 0,
-    ),
-    isFast: wentOn(thread.blocked, seconds) && wentOn(thread.bystander, seconds),
+    isCorrect: groups.every((g) => g.errors === 0 && g.acknowledged > 0 && g.logAppends > 0),
+    isFast: groups.every((g) => stayedAvailable(g, seconds)),
   };
-  const throughput = Number((thread.commandsPerSecond / inline.commandsPerSecond).toFixed(2));
+  const throughput = roundTo(thread.commandsPerSecond / inline.commandsPerSecond, 2);
   console.log(JSON.stringify({ blockedSeconds: seconds, inline, thread, throughput, ...verdict }));
   return verdict;
-}
-
-function shown(group: Measured): Record<string, boolean | number> {
-  const { logAppends, ...rest } = group;
-  return { ...rest, 'votes answered, in writes': logAppends };
 }

@@ -1,10 +1,10 @@
-// Where the groups of the measurement keep their logs and how their replicas talk: the one place
-// to change for another medium or network.
+/** The logs and transports that the replicas of the `groups` scenario use. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   openRuntime,
+  type PeerAddress,
   type Replica,
   type Runtime,
   type StateMachine,
@@ -15,11 +15,6 @@ import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { sharedFileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
 
-export interface BackendMember {
-  readonly id: number;
-  readonly addresses: Readonly<Record<string, string>>;
-}
-
 export interface StartReplicaOptions {
   readonly group: string;
   readonly self: number;
@@ -27,11 +22,11 @@ export interface StartReplicaOptions {
   readonly timings: Partial<Timings>;
 }
 
-/** Three members for any number of groups, in this process. */
+/** Hosts three replicas of any number of groups in this process. */
 export interface GroupBackend {
-  /** Of a new group. */
-  members(): readonly BackendMember[];
-  start(wanted: StartReplicaOptions, members: readonly BackendMember[]): Promise<Replica>;
+  /** Returns the members for a new group. */
+  members(): readonly PeerAddress[];
+  start(options: StartReplicaOptions, members: readonly PeerAddress[]): Promise<Replica>;
   close(): Promise<void>;
 }
 
@@ -39,32 +34,32 @@ export type BackendKind = 'memory' | 'shared';
 
 const ids = [1, 2, 3];
 
-/** These are each replica's own: many in one process need less each. */
+/** These limits are per replica, so they are lowered when one process hosts many replicas. */
 const limits = { cacheBytesMax: 256 * 1024, streamBytesMax: 64 * 1024 };
 
-export const openBackend = (name: BackendKind): Promise<GroupBackend> =>
-  name === 'memory' ? inMemory() : sharing();
+export const openBackend = (kind: BackendKind): Promise<GroupBackend> =>
+  kind === 'memory' ? openMemoryBackend() : openSharedBackend();
 
-/** Each group has a network of its own in memory, and each replica a log there. */
-async function inMemory(): Promise<GroupBackend> {
-  const networks = new Map<readonly BackendMember[], MemoryNetwork>();
+/** Each group has a separate in-memory network, and each replica has an in-memory log. */
+async function openMemoryBackend(): Promise<GroupBackend> {
+  const networks = new Map<readonly PeerAddress[], MemoryNetwork>();
   return {
     members() {
       const members = ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
       networks.set(members, new MemoryNetwork());
       return members;
     },
-    start(wanted, members) {
+    start(options, members) {
       const network = networks.get(members) ?? new MemoryNetwork();
-      const transport = memoryTransport(network, `memory:${wanted.self}`);
-      return startReplica({ ...wanted, log: memoryLog(), transport });
+      const transport = memoryTransport(network, `memory:${options.self}`);
+      return startReplica({ ...options, log: memoryLog(), transport });
     },
     close: async () => {},
   };
 }
 
-/** Three runtimes over TCP, each with one log in files for all its groups. */
-async function sharing(): Promise<GroupBackend> {
+/** Three runtimes connected by TCP, each with one file log that all of its groups share. */
+async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(
     ids.map((id): Promise<Runtime> => {
@@ -72,15 +67,12 @@ async function sharing(): Promise<GroupBackend> {
       return openRuntime({ transport: tcp('127.0.0.1:0'), log });
     }),
   );
-  const members = ids.map((id, i) => ({
-    id,
-    addresses: { tcp: (runtimes[i] as Runtime).address },
-  }));
+  const members = runtimes.map(({ address }, i) => ({ id: i + 1, addresses: { tcp: address } }));
   return {
     members: () => members,
-    start: (wanted) => {
-      const runtime = runtimes[ids.indexOf(wanted.self)] as Runtime;
-      return startReplica({ ...wanted, runtime, limits });
+    start: (options) => {
+      const runtime = runtimes[ids.indexOf(options.self)] as Runtime;
+      return startReplica({ ...options, runtime, limits });
     },
     async close() {
       await Promise.all(runtimes.map((runtime) => runtime.close()));

@@ -1,24 +1,24 @@
+/** Starts and closes groups whose replicas all run in this process. */
 import type { Replica, Timings } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import type { GroupBackend } from './backend.ts';
 
-/** One group with all its replicas. */
 export interface InProcessGroup {
   readonly replicas: readonly Replica[];
   leader(): Replica | undefined;
 }
 
-/** Forms a group and has it execute one command. */
-export async function startGroup(
-  place: GroupBackend,
+/** Bootstraps a group and executes one command on it. */
+async function startGroup(
+  backend: GroupBackend,
   group: string,
   timings: Partial<Timings>,
 ): Promise<InProcessGroup> {
-  const members = place.members();
+  const members = backend.members();
   const replicas = await Promise.all(
     members.map(({ id }) => {
       const stateMachine = new DigestMachine();
-      return place.start({ group, self: id, stateMachine, timings }, members);
+      return backend.start({ group, self: id, stateMachine, timings }, members);
     }),
   );
   await replicas[0]?.bootstrap(members);
@@ -29,23 +29,23 @@ export async function startGroup(
   };
 }
 
-let named = 0;
+let groupCount = 0;
 
-/** So many new groups, a few at a time; `settled` is waited for before the next come. */
+/** Starts groups in batches, and awaits `afterBatch` before starting the next batch. */
 export async function startGroups(
-  place: GroupBackend,
+  backend: GroupBackend,
   count: number,
   timings: Partial<Timings>,
-  settled: (few: readonly InProcessGroup[]) => Promise<void> = async () => {},
+  afterBatch: (batch: readonly InProcessGroup[]) => Promise<void> = async () => {},
 ): Promise<InProcessGroup[]> {
   const groups: InProcessGroup[] = [];
-  const atATime = 50;
-  for (let from = 0; from < count; from += atATime) {
-    const length = Math.min(atATime, count - from);
-    const names = Array.from({ length }, () => `group ${(named += 1)}`);
-    const few = await Promise.all(names.map((i) => startGroup(place, i, timings)));
-    await settled(few);
-    groups.push(...few);
+  const batchSize = 50;
+  for (let from = 0; from < count; from += batchSize) {
+    const length = Math.min(batchSize, count - from);
+    const names = Array.from({ length }, () => `group ${(groupCount += 1)}`);
+    const batch = await Promise.all(names.map((name) => startGroup(backend, name, timings)));
+    await afterBatch(batch);
+    groups.push(...batch);
   }
   return groups;
 }

@@ -1,17 +1,21 @@
+/** Measures the CPU time and memory of idle groups, and how quickly they wake. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { coresUsedSince, sampleCpu } from '../../cpu-usage.ts';
+import { median, roundTo } from '../../math.ts';
 import { waitFor } from '../../wait-for.ts';
-import { closeGroups, type InProcessGroup, startGroups } from './group.ts';
 import type { GroupBackend } from './backend.ts';
+import { closeGroups, type InProcessGroup, startGroups } from './group.ts';
 
 export interface IdleReport {
   readonly groups: number;
-  /** Until all were there and slept. */
+  /** The time until all groups had started and quiesced. */
   readonly startupSeconds: number;
   readonly seconds: number;
-  /** Of one core, while nothing was to be done. */
+  /** The CPU usage of all idle groups together, as a percentage of one core. */
   readonly cpuPercent: number;
-  /** Of one group: three replicas, what they have executed, and their ports. */
+  /** Memory is per group: three replicas with their state and ports. */
   readonly residentBytes: number;
   readonly heapBytes: number;
   readonly wakeMs: { readonly p50: number; readonly max: number };
@@ -21,67 +25,60 @@ const quiesceAfterMs = 1_000;
 const wakesMeasured = 50;
 
 setFlagsFromString('--expose-gc');
-const collect = runInNewContext('gc') as () => void;
+const collectGarbage = runInNewContext('gc') as () => void;
 
-/** What groups cost that have nothing to do, and how soon they answer when they have. */
 export async function measureIdle(
-  place: GroupBackend,
+  backend: GroupBackend,
   count: number,
   seconds: number,
 ): Promise<IdleReport> {
-  // What the first groups bring along is not what each one costs.
-  await closeGroups(await startGroups(place, 10, {}));
-  const before = memory();
-  const beganMs = performance.now();
-  // Only those that are new are awake: starting is not what is measured.
-  const groups = await startGroups(place, count, { quiesceAfterMs }, allAsleep);
-  const startupSeconds = Math.round((performance.now() - beganMs) / 1_000);
-  const after = memory();
-  const cpuPercent = await cpuPercentOver(seconds);
-  const wakeMs = await wakes(groups);
+  // A warm-up keeps one-time allocations out of the cost per group.
+  await closeGroups(await startGroups(backend, 10, {}));
+  const before = measureMemory();
+  const startMs = performance.now();
+  // Each batch quiesces before the next starts, so only a few groups are active at a time.
+  const groups = await startGroups(backend, count, { quiesceAfterMs }, waitForQuiescence);
+  const startupSeconds = Math.round((performance.now() - startMs) / 1_000);
+  const after = measureMemory();
+  const cpu = sampleCpu();
+  await sleep(1_000 * seconds);
+  const cpuPercent = roundTo(100 * coresUsedSince(cpu, 4), 2);
+  const wakeMs = await measureWakeLatency(groups);
   await closeGroups(groups);
-  const each = (what: 'rss' | 'heap'): number => Math.round((after[what] - before[what]) / count);
-  const bytes = { residentBytes: each('rss'), heapBytes: each('heap') };
+  const perGroup = (kind: 'rss' | 'heap'): number =>
+    Math.round((after[kind] - before[kind]) / count);
+  const bytes = { residentBytes: perGroup('rss'), heapBytes: perGroup('heap') };
   return { groups: count, startupSeconds, seconds, cpuPercent, ...bytes, wakeMs };
 }
 
-function memory(): { readonly rss: number; readonly heap: number } {
-  for (let i = 0; i < 3; i += 1) collect();
+function measureMemory(): { readonly rss: number; readonly heap: number } {
+  for (let i = 0; i < 3; i += 1) collectGarbage();
   const { rss, heapUsed, arrayBuffers } = process.memoryUsage();
   return { rss, heap: heapUsed + arrayBuffers };
 }
 
-async function allAsleep(groups: readonly InProcessGroup[]): Promise<void> {
-  const isAwake = ({ replicas }: InProcessGroup): boolean =>
+async function waitForQuiescence(groups: readonly InProcessGroup[]): Promise<void> {
+  const isActive = ({ replicas }: InProcessGroup): boolean =>
     replicas.some((r) => !r.status().isQuiescent);
-  let awake = groups;
-  const areAsleep = (): boolean => {
-    awake = awake.filter(isAwake);
-    return awake.length === 0;
+  let active = groups;
+  const areQuiescent = (): boolean => {
+    active = active.filter(isActive);
+    return active.length === 0;
   };
-  await waitFor(() => `${awake.length} groups to sleep`, areAsleep, { intervalMs: 100 });
+  await waitFor(() => `${active.length} groups to quiesce`, areQuiescent, { intervalMs: 100 });
 }
 
-async function cpuPercentOver(seconds: number): Promise<number> {
-  const beganMs = performance.now();
-  const began = process.cpuUsage();
-  await new Promise((resolve) => setTimeout(resolve, seconds * 1_000));
-  const { user, system } = process.cpuUsage(began);
-  const tookUs = (performance.now() - beganMs) * 1_000;
-  return Number((((user + system) * 100) / tookUs).toFixed(2));
-}
-
-/** A command to a group that sleeps, on a follower: it wakes, and wakes its leader. */
-async function wakes(groups: readonly InProcessGroup[]): Promise<{ p50: number; max: number }> {
-  const tookMs: number[] = [];
+/** Times a command on a follower of a quiescent group, which must wake itself and the leader. */
+async function measureWakeLatency(
+  groups: readonly InProcessGroup[],
+): Promise<{ p50: number; max: number }> {
+  const latenciesMs: number[] = [];
   for (const group of groups.slice(0, wakesMeasured)) {
     const leader = group.leader();
     const follower = group.replicas.find((replica) => replica !== leader);
-    const beganMs = performance.now();
+    const startMs = performance.now();
     await follower?.propose(new Uint8Array(16), { timeoutMs: 60_000 });
-    tookMs.push(performance.now() - beganMs);
+    latenciesMs.push(performance.now() - startMs);
   }
-  tookMs.sort((a, b) => a - b);
-  const rounded = (i: number): number => Number((tookMs[i] ?? 0).toFixed(2));
-  return { p50: rounded(Math.floor(tookMs.length / 2)), max: rounded(tookMs.length - 1) };
+  return { p50: roundTo(median(latenciesMs), 2), max: roundTo(Math.max(...latenciesMs), 2) };
 }

@@ -1,10 +1,9 @@
-// `rsl-bench groups`: runs many groups of three replicas in one process, and measures what idle
-// groups cost and how the throughput of many loaded groups compares with that of one.
+/** `rsl-bench groups`: measures many idle groups and many loaded groups in one process. */
 import { ChildRpc } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
+import { type BackendKind, type GroupBackend, openBackend } from './backend.ts';
 import { measureIdle } from './idle.ts';
 import { measureLoaded } from './loaded.ts';
-import { openBackend, type GroupBackend, type BackendKind } from './backend.ts';
 
 interface Options {
   readonly groups: number;
@@ -15,17 +14,17 @@ interface Options {
 }
 
 const cpuPercentMax = 5;
-/** Of a group, which is three replicas here. */
+/** Per group of three replicas. */
 const residentBytesMax = 3 * 128 * 1024;
 const wakeMsMax = 100;
 const ratioMin = 0.8;
 
-/** What waits in a hundred groups outlives a small nursery, and is copied again and again. */
-const nursery = '--max-semi-space-size=64';
+/** With a small young generation, the scavenger copies the many pending commands repeatedly. */
+const largeYoungSpace = '--max-semi-space-size=64';
 
 export async function run(options: Options): Promise<Verdict> {
-  const idle = await inChild([], ({ rpc }) => rpc.idle(options));
-  const loaded = await inChild([nursery], ({ rpc }) => rpc.loaded(options));
+  const idle = await runInChild([], ({ rpc }) => rpc.idle(options));
+  const loaded = await runInChild([largeYoungSpace], ({ rpc }) => rpc.loaded(options));
   const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
     isCorrect: idle.residentBytes <= residentBytesMax,
@@ -36,8 +35,8 @@ export async function run(options: Options): Promise<Verdict> {
   return verdict;
 }
 
-/** Each measurement gets a new process: the heap that idle groups leave slows down loaded ones. */
-async function inChild<T>(
+/** Each measurement gets a new process, because the heap of idle groups slows down loaded ones. */
+async function runInChild<T>(
   nodeFlags: readonly string[],
   call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,
 ): Promise<T> {
@@ -51,19 +50,19 @@ async function inChild<T>(
 
 export const childFunctions = {
   idle: ({ groups, backend, seconds }: Options) =>
-    withPlace(backend, (opened) => measureIdle(opened, groups, seconds)),
+    withBackend(backend, (opened) => measureIdle(opened, groups, seconds)),
   loaded: ({ loaded, backend, rounds }: Options) =>
-    withPlace(backend, (opened) => measureLoaded(opened, loaded, rounds)),
+    withBackend(backend, (opened) => measureLoaded(opened, loaded, rounds)),
 };
 
-async function withPlace<T>(
-  name: BackendKind,
-  measure: (place: GroupBackend) => Promise<T>,
+async function withBackend<T>(
+  kind: BackendKind,
+  measure: (backend: GroupBackend) => Promise<T>,
 ): Promise<T> {
-  const place = await openBackend(name);
+  const backend = await openBackend(kind);
   try {
-    return await measure(place);
+    return await measure(backend);
   } finally {
-    await place.close();
+    await backend.close();
   }
 }

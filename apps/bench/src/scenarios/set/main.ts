@@ -1,12 +1,13 @@
-// `rsl-bench set`: runs SET from redis-benchmark, pipelined 64 deep on 50 connections, alternately
-// against three durable replicas of rsl-server and one redis-server that syncs every write. Needs
-// redis-server, redis-cli and redis-benchmark.
+/**
+ * `rsl-bench set`: runs pipelined SET from redis-benchmark, alternately against three durable
+ * rsl-server replicas and one redis-server that syncs every write.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { median, roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
-import { median } from '../shared/median.ts';
-import { waitForLeaderPort, redisBenchmark, redisCli, ServerProcesses } from './servers.ts';
+import { redisBenchmark, redisCli, ServerProcesses, waitForLeaderPort } from './servers.ts';
 
 /** A multiple of 64, because redis-benchmark always sends a full pipeline. */
 const increments = 64_000;
@@ -37,26 +38,26 @@ async function measure(
   const load = ['-t', 'set', '-P', '64', '-d', '64', '-r', '100000', '-n', String(requests)];
   const redisPort = await servers.startRedis();
   const ports = await servers.startReplicas();
-  const seen: { rsl: number; redis: number }[] = [];
+  const results: { rsl: number; redis: number }[] = [];
   for (let i = 0; i <= rounds; i += 1) {
     const rsl = await redisBenchmark(await waitForLeaderPort(ports), load, signal);
     const redis = await redisBenchmark(redisPort, load, signal);
     // The first round is the warm-up.
-    if (i > 0) seen.push({ rsl, redis });
+    if (i > 0) results.push({ rsl, redis });
   }
-  console.table(seen);
-  const perSecond = median(seen.map(({ rsl }) => rsl));
-  const ratio = Number(median(seen.map((round) => round.rsl / round.redis)).toFixed(2));
+  console.table(results);
+  const perSecond = median(results.map(({ rsl }) => rsl));
+  const ratio = roundTo(median(results.map(({ redis, rsl }) => rsl / redis)), 2);
   const verdict = {
-    isCorrect: await keepsEveryWrite(ports, signal),
+    isCorrect: await checkNoLostWrites(ports, signal),
     isFast: small || (perSecond >= perSecondMin && ratio >= ratioMin),
   };
   console.log(JSON.stringify({ perSecond, perSecondMin, ratio, ratioMin, ...verdict }));
   return verdict;
 }
 
-/** A lost SET would go unnoticed, so this sends INCR the same way and checks the sum everywhere. */
-async function keepsEveryWrite(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
+/** A lost SET would go unnoticed, so send INCR the same way and check the sum on each replica. */
+async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const load = ['-t', 'incr', '-P', '64', '-n', String(increments)];
   await redisBenchmark(await waitForLeaderPort(ports), load, signal);
   const sums = await Promise.all(

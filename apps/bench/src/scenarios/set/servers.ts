@@ -22,13 +22,13 @@ export class ServerProcesses {
   /** Starts a redis-server that syncs every write before it replies. Returns its port. */
   async startRedis(): Promise<number> {
     const [port] = (await freePorts(1)) as [number];
-    const place = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
+    const location = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
     const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
-    await this.#start('redis-server', [...place, ...durable], 'Ready to accept');
+    await this.#start('redis-server', [...location, ...durable], 'Ready to accept');
     return port;
   }
 
-  /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of id. */
+  /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of ID. */
   async startReplicas(): Promise<number[]> {
     const ports = await freePorts(3);
     const [peers, sessions] = [await freeAddresses(3), await freeAddresses(3)];

@@ -1,9 +1,9 @@
-/** How fast a link and a disk are by themselves, used as copies of snapshots use them. */
+/** Measures raw link and disk bandwidth, with the access pattern of a snapshot transfer. */
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultLimits, type ProcessContext, silentLogger } from '@rsl/core';
 import { waitFor } from '../../wait-for.ts';
+import { portContext } from './port-context.ts';
 import { routedTcp } from './routed-tcp.ts';
 import type { LargeStateReplicaOptions } from './types.ts';
 
@@ -11,34 +11,19 @@ const MiB = 1024 * 1024;
 const frameBytes = 256 * 1024;
 const syncEveryBytes = 8 * MiB;
 
-const context: ProcessContext = {
-  limits: defaultLimits,
-  clock: {
-    nowMs: () => performance.now(),
-    wallMs: () => Date.now(),
-    everyMs: (periodMs, tick) => {
-      const timer = setInterval(tick, periodMs);
-      return () => clearInterval(timer);
-    },
-    defer: (run) => void setImmediate(run),
-  },
-  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
-  logger: silentLogger,
-};
-
 export interface LinkBandwidthOptions {
   readonly from: number;
   readonly to: number;
   readonly ms: number;
 }
 
-/** Bytes per second over one bulk lane, as fast as it takes them; called at both of its ends. */
+/** Saturates one bulk lane and returns bytes per second. Both ends must call it. */
 export async function measureLinkBandwidth(
-  setup: LargeStateReplicaOptions,
+  options: LargeStateReplicaOptions,
   { from, ms, to }: LinkBandwidthOptions,
 ): Promise<number> {
-  const { id, listen, members, routes } = setup;
-  const transport = await routedTcp({ listen, routes }).open(context);
+  const { id, listen, members, routes } = options;
+  const transport = await routedTcp({ listen, routes }).open(portContext);
   const frame = new Uint8Array(frameBytes);
   let [bytes, isUp, isOver] = [0, false, false];
   const send = (): void => {
@@ -55,33 +40,33 @@ export async function measureLinkBandwidth(
   try {
     endpoint.setPeers(members.filter((member) => member.id === (id === from ? to : from)));
     await waitFor(`replicas ${from} and ${to} to connect`, () => isUp, { intervalMs: 2 });
-    const fromMs = performance.now();
+    const startMs = performance.now();
     send();
     await sleep(ms);
     isOver = true;
-    return (1_000 * bytes) / (performance.now() - fromMs);
+    return (1_000 * bytes) / (performance.now() - startMs);
   } finally {
-    // The other end counts as long as this one does.
+    // Keep the connection open until the other end has finished measuring.
     await sleep(200);
     await transport.close();
   }
 }
 
-/** Bytes per second to a new file, made durable in steps. */
+/** Writes a new file with periodic fsyncs and returns bytes per second. */
 export async function measureDiskBandwidth(folder: string, bytes: number): Promise<number> {
-  const name = join(folder, 'speed');
-  const file = await open(name, 'wx');
+  const path = join(folder, 'bandwidth');
+  const file = await open(path, 'wx');
   try {
-    const part = Buffer.alloc(frameBytes, 1);
-    const fromMs = performance.now();
-    for (let at = 0; at < bytes; at += frameBytes) {
-      await file.write(part, 0, frameBytes, at);
-      if ((at + frameBytes) % syncEveryBytes === 0) await file.sync();
+    const chunk = Buffer.alloc(frameBytes, 1);
+    const startMs = performance.now();
+    for (let offset = 0; offset < bytes; offset += frameBytes) {
+      await file.write(chunk, 0, frameBytes, offset);
+      if ((offset + frameBytes) % syncEveryBytes === 0) await file.sync();
     }
     await file.sync();
-    return (1_000 * bytes) / (performance.now() - fromMs);
+    return (1_000 * bytes) / (performance.now() - startMs);
   } finally {
     await file.close();
-    await rm(name);
+    await rm(path);
   }
 }

@@ -1,19 +1,18 @@
-/** A state machine of so many values by number: the state that is saved, copied and loaded. */
+/** A state machine that maps integer keys to fixed-size values, for the snapshot scenarios. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import {
   type ValueStore,
-  valueStores,
   type ValueStoreKind,
   type ValueWriter,
+  valueStores,
 } from './value-stores.ts';
-import type { LargeStateReplicaOptions } from './types.ts';
 
 const kinds = { fill: 1, patch: 2 } as const;
-const numberBytes = 4;
-const pieceBytes = 64 * 1024;
-const nothing = new Uint8Array(0);
+const keyBytes = 4;
+const chunkBytes = 64 * 1024;
+const emptyResult = new Uint8Array(0);
 
-/** Values `from` to `from + count - 1`, each as long as all. Not a byte of them is in the log. */
+/** Encodes a command that generates `count` values from key `from`, without logging them. */
 export function encodeFill(from: number, count: number): Uint8Array {
   const command = Buffer.alloc(9);
   command.writeUInt8(kinds.fill, 0);
@@ -22,7 +21,7 @@ export function encodeFill(from: number, count: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/** Puts new bytes in front of one value; `bytes` with what says which, 5 at least. */
+/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
   command.writeUInt8(kinds.patch, 0);
@@ -33,19 +32,16 @@ export function encodePatch(key: number, bytes: number): Uint8Array {
 export class LargeStateMachine implements StateMachine {
   readonly #valueBytes: number;
   readonly #valueStoreKind: ValueStoreKind;
-  #holder: ValueStore;
+  #store: ValueStore;
 
-  constructor({
-    valueStoreKind,
-    valueBytes,
-  }: Pick<LargeStateReplicaOptions, 'valueStoreKind' | 'valueBytes'>) {
-    this.#valueBytes = valueBytes;
-    this.#valueStoreKind = valueStoreKind;
-    this.#holder = new valueStores[valueStoreKind](valueBytes);
+  constructor(options: { readonly valueStoreKind: ValueStoreKind; readonly valueBytes: number }) {
+    this.#valueBytes = options.valueBytes;
+    this.#valueStoreKind = options.valueStoreKind;
+    this.#store = new valueStores[options.valueStoreKind](options.valueBytes);
   }
 
   get count(): number {
-    return this.#holder.size;
+    return this.#store.size;
   }
 
   execute(batch: Batch, results: BatchResults): void {
@@ -53,56 +49,56 @@ export class LargeStateMachine implements StateMachine {
     for (let i = 0; i < batch.count; i += 1) {
       const at = batch.start(i);
       const key = bytes.readUInt32LE(at + 1);
-      if (bytes[at] === kinds.patch) this.#holder.patch(key, bytes.subarray(at + 5, batch.end(i)));
+      if (bytes[at] === kinds.patch) this.#store.patch(key, bytes.subarray(at + 5, batch.end(i)));
       else this.#fill(key, bytes.readUInt32LE(at + 5));
-      results.push(nothing);
+      results.push(emptyResult);
     }
   }
 
   save(): Iterable<Uint8Array> {
-    return this.#pieces(this.#holder.freeze());
+    return this.#encodeChunks(this.#store.freeze());
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#holder = new valueStores[this.#valueStoreKind](this.#valueBytes);
-    const entryBytes = numberBytes + this.#valueBytes;
-    const take = (bytes: Buffer, at: number): void => {
-      this.#holder.patch(bytes.readUInt32LE(at), bytes.subarray(at + numberBytes, at + entryBytes));
+    this.#store = new valueStores[this.#valueStoreKind](this.#valueBytes);
+    const entryBytes = keyBytes + this.#valueBytes;
+    const loadEntry = (bytes: Buffer, at: number): void => {
+      this.#store.patch(bytes.readUInt32LE(at), bytes.subarray(at + keyBytes, at + entryBytes));
     };
-    // Only an entry that lies in several chunks is put together.
-    const begun = Buffer.alloc(entryBytes);
-    let begunBytes = 0;
+    // Holds the first entry of each chunk, which may have started in an earlier chunk.
+    const partial = Buffer.alloc(entryBytes);
+    let partialBytes = 0;
     for await (const chunk of chunks) {
       const bytes = bufferOf(chunk);
-      let at = bytes.copy(begun, begunBytes);
-      begunBytes += at;
-      if (begunBytes < entryBytes) continue;
-      take(begun, 0);
-      for (; at + entryBytes <= bytes.length; at += entryBytes) take(bytes, at);
-      begunBytes = bytes.copy(begun, 0, at);
+      let at = bytes.copy(partial, partialBytes);
+      partialBytes += at;
+      if (partialBytes < entryBytes) continue;
+      loadEntry(partial, 0);
+      for (; at + entryBytes <= bytes.length; at += entryBytes) loadEntry(bytes, at);
+      partialBytes = bytes.copy(partial, 0, at);
     }
   }
 
-  *#pieces(frozen: Iterable<[number, ValueWriter]>): Generator<Uint8Array> {
-    const entryBytes = numberBytes + this.#valueBytes;
-    let [piece, at] = [Buffer.allocUnsafeSlow(pieceBytes), 0];
-    for (const [key, put] of frozen) {
-      if (at + entryBytes > pieceBytes) {
-        yield piece.subarray(0, at);
-        [piece, at] = [Buffer.allocUnsafeSlow(pieceBytes), 0];
+  *#encodeChunks(frozen: Iterable<[number, ValueWriter]>): Generator<Uint8Array> {
+    const entryBytes = keyBytes + this.#valueBytes;
+    let [chunk, at] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
+    for (const [key, write] of frozen) {
+      if (at + entryBytes > chunkBytes) {
+        yield chunk.subarray(0, at);
+        [chunk, at] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
       }
-      piece.writeUInt32LE(key, at);
-      put(piece, at + numberBytes);
+      chunk.writeUInt32LE(key, at);
+      write(chunk, at + keyBytes);
       at += entryBytes;
     }
-    yield piece.subarray(0, at);
+    yield chunk.subarray(0, at);
   }
 
   #fill(from: number, count: number): void {
     const value = Buffer.alloc(this.#valueBytes, 1);
     for (let key = from; key < from + count; key += 1) {
       value.writeUInt32LE(key, 0);
-      this.#holder.patch(key, value);
+      this.#store.patch(key, value);
     }
   }
 }

@@ -3,121 +3,121 @@ import { join } from 'node:path';
 import { type Replica, silentLogger, startReplica } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
-import { measureMaxThroughput, OpenLoopLoad } from './open-loop.ts';
-import { routedTcp } from './routed-tcp.ts';
 import {
-  measureDiskBandwidth,
   type LinkBandwidthOptions,
+  measureDiskBandwidth,
   measureLinkBandwidth,
 } from './bandwidth.ts';
 import { encodeFill, LargeStateMachine } from './large-state-machine.ts';
+import { measureMaxThroughput, OpenLoopLoad } from './open-loop.ts';
+import { routedTcp } from './routed-tcp.ts';
 import type {
-  LoadOptions,
+  LargeStateReplicaOptions,
   LargeStateReplicaStatus,
+  LoadOptions,
   PhaseStats,
   SaveResult,
-  LargeStateReplicaOptions,
 } from './types.ts';
 
-/** Values that one command makes: a turn of a few milliseconds. */
+/** Small enough that one fill command executes in a few milliseconds. */
 const valuesPerFill = 1_024;
 const timeoutMs = 60_000;
 
 export class LargeStateReplica {
-  readonly #setup: LargeStateReplicaOptions;
-  readonly #values: LargeStateMachine;
+  readonly #options: LargeStateReplicaOptions;
+  readonly #machine: LargeStateMachine;
   readonly #snapshots: Snapshots;
   #replica: Replica | undefined;
   #load: OpenLoopLoad | undefined;
 
-  constructor(setup: LargeStateReplicaOptions) {
-    this.#setup = setup;
-    this.#values = new LargeStateMachine(setup);
-    const store = fileSnapshots(join(setup.folder, 'snapshots'), setup.store);
-    this.#snapshots = snapshots({ ...setup.snapshots, store });
+  constructor(options: LargeStateReplicaOptions) {
+    this.#options = options;
+    this.#machine = new LargeStateMachine(options);
+    const store = fileSnapshots(join(options.folder, 'snapshots'), options.store);
+    this.#snapshots = snapshots({ ...options.snapshots, store });
   }
 
   async open(): Promise<void> {
-    const { folder, id, limits = {}, listen, members, routes } = this.#setup;
+    const { folder, id, limits = {}, listen, members, routes } = this.#options;
     this.#replica = await startReplica({
       group: 'measured',
       self: id,
       isolation: 'thread',
-      stateMachine: this.#values,
-      log: fileLog(join(folder, 'log'), this.#setup.log),
+      stateMachine: this.#machine,
+      log: fileLog(join(folder, 'log'), this.#options.log),
       transport: routedTcp({ listen, routes }),
       peers: members.filter((member) => member.id !== id),
       limits,
-      logger: { ...silentLogger, error: (...what) => console.error(`replica ${id}`, ...what) },
+      logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
       layers: [this.#snapshots],
     });
   }
 
   async fill(from: number, count: number): Promise<void> {
-    for (let at = from; at < from + count; at += valuesPerFill) {
-      const some = Math.min(valuesPerFill, from + count - at);
-      await this.#opened.propose(encodeFill(at, some), { timeoutMs });
+    for (let key = from; key < from + count; key += valuesPerFill) {
+      const batchSize = Math.min(valuesPerFill, from + count - key);
+      await this.#openReplica.propose(encodeFill(key, batchSize), { timeoutMs });
     }
   }
 
   async save(): Promise<SaveResult> {
-    const fromMs = performance.now();
+    const startMs = performance.now();
     const { meta } = await this.#snapshots.saveNow();
     const { bytes, digest, slot } = meta;
-    return { slot, digest, bytes, ms: Math.round(performance.now() - fromMs) };
+    return { slot, digest, bytes, ms: Math.round(performance.now() - startMs) };
   }
 
   status(): LargeStateReplicaStatus {
-    const { executedThrough, firstSlot, leader, state } = this.#opened.status();
+    const { executedThrough, firstSlot, leader, state } = this.#openReplica.status();
     const isLeader = state === 'leader';
-    return { isLeader, leader, executedThrough, firstSlot, valueCount: this.#values.count };
+    return { isLeader, leader, executedThrough, firstSlot, valueCount: this.#machine.count };
   }
 
   async bootstrap(): Promise<void> {
-    await this.#opened.bootstrap(this.#setup.members);
+    await this.#openReplica.bootstrap(this.#options.members);
   }
 
   /** Bytes per second over the transport alone. Call it at both ends, before `open`. */
   measureLinkBandwidth(link: LinkBandwidthOptions): Promise<number> {
-    return measureLinkBandwidth(this.#setup, link);
+    return measureLinkBandwidth(this.#options, link);
   }
 
   measureDiskBandwidth(bytes: number): Promise<number> {
-    return measureDiskBandwidth(this.#setup.folder, bytes);
+    return measureDiskBandwidth(this.#options.folder, bytes);
   }
 
   /** The maximum throughput, in commands per second. */
   measureMaxThroughput(load: LoadOptions, ms: number): Promise<number> {
-    return measureMaxThroughput(this.#opened, load, ms);
+    return measureMaxThroughput(this.#openReplica, load, ms);
   }
 
   startLoad(load: LoadOptions): void {
-    this.#load = new OpenLoopLoad(this.#opened, load);
+    this.#load = new OpenLoopLoad(this.#openReplica, load);
   }
 
   startPhase(name: string): void {
-    this.#started.startPhase(name);
+    this.#runningLoad.startPhase(name);
   }
 
   stopLoad(): Promise<Record<string, PhaseStats>> {
-    return this.#started.stop();
+    return this.#runningLoad.stop();
   }
 
   /** The p99 latency in milliseconds over these phases. Call it after `stopLoad`. */
   p99Ms(phases: readonly string[]): number {
-    return this.#started.p99Ms(phases);
+    return this.#runningLoad.p99Ms(phases);
   }
 
   async close(): Promise<void> {
     await this.#replica?.close();
   }
 
-  get #opened(): Replica {
+  get #openReplica(): Replica {
     if (this.#replica === undefined) throw new Error('the replica is not open; call open first');
     return this.#replica;
   }
 
-  get #started(): OpenLoopLoad {
+  get #runningLoad(): OpenLoopLoad {
     if (this.#load === undefined) throw new Error('there is no load; call startLoad first');
     return this.#load;
   }

@@ -1,59 +1,53 @@
-/** Commands at a steady rate, whatever becomes of them: each has a time at which it is due. */
-import {
-  createHistogram,
-  type IntervalHistogram,
-  monitorEventLoopDelay,
-  type RecordableHistogram,
-} from 'node:perf_hooks';
+/** Generates load directly on a replica: at a fixed rate in named phases, or at saturation. */
+import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
+import { roundTo } from '../../math.ts';
 import { encodePatch } from './large-state-machine.ts';
 import type { LoadOptions, PhaseStats } from './types.ts';
 
-/** Commands to a call. */
-const callMax = 1_000;
-const drawn = 16_384;
+const commandsPerCall = 1_000;
+const commandCount = 16_384;
 const timeoutMs = 60_000;
 
-class Counted {
-  readonly #fromMs = performance.now();
-  readonly tookUs: RecordableHistogram = createHistogram();
-  readonly #turns: IntervalHistogram = monitorEventLoopDelay({ resolution: 1 });
-  due = 0;
+class PhaseRecorder {
+  readonly #startMs = performance.now();
+  readonly latencyUs = createHistogram();
+  readonly #eventLoopDelay = monitorEventLoopDelay({ resolution: 1 });
+  offered = 0;
   errors = 0;
   acknowledged = 0;
   #ms = 0;
 
   constructor() {
-    this.#turns.enable();
+    this.#eventLoopDelay.enable();
   }
 
   end(): void {
-    this.#turns.disable();
-    this.#ms = performance.now() - this.#fromMs;
+    this.#eventLoopDelay.disable();
+    this.#ms = performance.now() - this.#startMs;
   }
 
-  get told(): PhaseStats {
-    const ms = (percent: number): number => rounded(this.tookUs.percentile(percent) / 1_000);
+  get stats(): PhaseStats {
+    const ms = (percent: number): number => roundTo(this.latencyUs.percentile(percent) / 1_000, 1);
     return {
       ms: Math.round(this.#ms),
-      offered: this.due,
+      offered: this.offered,
       errors: this.errors,
       acknowledgedPerSecond: Math.round((1_000 * this.acknowledged) / this.#ms),
       p50Ms: ms(50),
       p99Ms: ms(99),
       p999Ms: ms(99.9),
-      maxMs: rounded(this.tookUs.max / 1_000),
-      eventLoopDelayMsMax: rounded(this.#turns.max / 1e6),
+      maxMs: roundTo(this.latencyUs.max / 1_000, 1),
+      eventLoopDelayMsMax: roundTo(this.#eventLoopDelay.max / 1e6, 1),
     };
   }
 }
 
-const rounded = (ms: number): number => Number(ms.toFixed(1));
-
-/** Random values, always the same ones. */
-export function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
+/** Generates patches to pseudo-random keys from a fixed seed. */
+function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
-  return Array.from({ length: drawn }, () => {
+  return Array.from({ length: commandCount }, () => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
     return encodePatch((state >>> 4) % keys, commandBytes);
   });
@@ -63,48 +57,48 @@ export class OpenLoopLoad {
   readonly #replica: Replica;
   readonly #commands: readonly Uint8Array[];
   readonly #perMs: number;
-  readonly #fromMs = performance.now();
+  readonly #startMs = performance.now();
   readonly #timer: NodeJS.Timeout;
-  readonly #phases = new Map<string, Counted>();
-  #phase = new Counted();
+  readonly #phases = new Map<string, PhaseRecorder>();
+  #phase = new PhaseRecorder();
   #sent = 0;
-  #open = 0;
-  #drained: (() => void) | undefined;
+  #inFlight = 0;
+  #onDrained: (() => void) | undefined;
 
   constructor(replica: Replica, load: LoadOptions) {
     this.#replica = replica;
     this.#commands = generateCommands(load);
     this.#perMs = load.perSecond / 1_000;
-    this.startPhase('begin');
+    this.startPhase('initial');
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
-  /** What is due from now on counts under this name. */
+  /** Ends the current phase. Commands that become due after this call belong to the new one. */
   startPhase(name: string): void {
     this.#phase.end();
-    this.#phase = new Counted();
+    this.#phase = new PhaseRecorder();
     this.#phases.set(name, this.#phase);
   }
 
-  /** Resolves once nothing is on its way any more. */
+  /** Resolves once no command is in flight. */
   async stop(): Promise<Record<string, PhaseStats>> {
     clearInterval(this.#timer);
     this.#phase.end();
-    if (this.#open > 0) await new Promise<void>((resolve) => (this.#drained = resolve));
-    return Object.fromEntries([...this.#phases].map(([name, one]) => [name, one.told]));
+    if (this.#inFlight > 0) await new Promise<void>((resolve) => (this.#onDrained = resolve));
+    return Object.fromEntries([...this.#phases].map(([name, phase]) => [name, phase.stats]));
   }
 
-  /** Of the commands of several phases together. */
+  /** Returns the p99 latency over the commands of all these phases. */
   p99Ms(names: readonly string[]): number {
-    const tookUs = createHistogram();
-    for (const name of names) tookUs.add((this.#phases.get(name) as Counted).tookUs);
-    return rounded(tookUs.percentile(99) / 1_000);
+    const latencyUs = createHistogram();
+    for (const name of names) latencyUs.add((this.#phases.get(name) as PhaseRecorder).latencyUs);
+    return roundTo(latencyUs.percentile(99) / 1_000, 1);
   }
 
-  /** All that have become due since the last time, however long ago that was. */
+  /** Sends all commands that have become due, no matter how late the timer is. */
   #tick(): void {
-    const due = Math.floor((performance.now() - this.#fromMs) * this.#perMs);
-    while (this.#sent < due) this.#send(Math.min(callMax, due - this.#sent));
+    const due = Math.floor((performance.now() - this.#startMs) * this.#perMs);
+    while (this.#sent < due) this.#send(Math.min(commandsPerCall, due - this.#sent));
   }
 
   #send(count: number): void {
@@ -113,34 +107,34 @@ export class OpenLoopLoad {
     const from = first % this.#commands.length;
     const commands = this.#commands.slice(from, from + count);
     this.#sent += commands.length;
-    this.#open += commands.length;
-    phase.due += commands.length;
+    this.#inFlight += commands.length;
+    phase.offered += commands.length;
     const result = (i: number): void => {
-      const dueMs = this.#fromMs + (first + i) / this.#perMs;
-      const tookUs = 1_000 * (performance.now() - dueMs);
-      phase.tookUs.record(Math.max(1, Math.round(tookUs)));
+      const dueMs = this.#startMs + (first + i) / this.#perMs;
+      const latencyUs = 1_000 * (performance.now() - dueMs);
+      phase.latencyUs.record(Math.max(1, Math.round(latencyUs)));
       this.#phase.acknowledged += 1;
-      this.#ended(1);
+      this.#onSettled(1);
     };
     const error = (): void => {
       phase.errors += 1;
-      this.#ended(1);
+      this.#onSettled(1);
     };
     try {
       this.#replica.proposeMany(commands, { result, error }, { timeoutMs });
     } catch {
       phase.errors += commands.length;
-      this.#ended(commands.length);
+      this.#onSettled(commands.length);
     }
   }
 
-  #ended(count: number): void {
-    this.#open -= count;
-    if (this.#open === 0) this.#drained?.();
+  #onSettled(count: number): void {
+    this.#inFlight -= count;
+    if (this.#inFlight === 0) this.#onDrained?.();
   }
 }
 
-/** As many as get through, with so many on their way at any time. */
+/** Saturates the replica with a closed loop, and returns commands per second. */
 export async function measureMaxThroughput(
   replica: Replica,
   load: LoadOptions,
@@ -148,22 +142,22 @@ export async function measureMaxThroughput(
 ): Promise<number> {
   const commands = generateCommands(load);
   const calls = 10;
-  let [done, isRunning] = [0, true];
-  const run = (number: number): void => {
-    const from = (number * callMax) % (drawn - callMax);
-    let left = callMax;
-    const answered = (): void => {
-      done += 1;
-      left -= 1;
-      if (left === 0 && isRunning) run(number + calls);
+  let [completed, isRunning] = [0, true];
+  const propose = (call: number): void => {
+    const from = (call * commandsPerCall) % (commandCount - commandsPerCall);
+    let remaining = commandsPerCall;
+    const onSettled = (): void => {
+      completed += 1;
+      remaining -= 1;
+      if (remaining === 0 && isRunning) propose(call + calls);
     };
-    const results = { result: answered, error: answered };
-    replica.proposeMany(commands.slice(from, from + callMax), results, { timeoutMs });
+    const results = { result: onSettled, error: onSettled };
+    replica.proposeMany(commands.slice(from, from + commandsPerCall), results, { timeoutMs });
   };
-  for (let i = 0; i < calls; i += 1) run(i);
-  await new Promise((resolve) => setTimeout(resolve, ms / 4));
-  const [before, fromMs] = [done, performance.now()];
-  await new Promise((resolve) => setTimeout(resolve, ms));
+  for (let i = 0; i < calls; i += 1) propose(i);
+  await sleep(ms / 4);
+  const [before, startMs] = [completed, performance.now()];
+  await sleep(ms);
   isRunning = false;
-  return Math.round((1_000 * (done - before)) / (performance.now() - fromMs));
+  return Math.round((1_000 * (completed - before)) / (performance.now() - startMs));
 }

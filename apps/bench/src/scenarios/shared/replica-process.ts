@@ -1,4 +1,4 @@
-/** Starts and observes the child processes of `saving` and `behind`, one replica in each. */
+/** Starts and observes the replica processes of `snapshot-save` and `snapshot-transfer`. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { ChildRpc } from '../../child.ts';
 import { waitFor } from '../../wait-for.ts';
@@ -7,7 +7,7 @@ import type { LargeStateReplicaOptions } from './types.ts';
 
 const sampleEveryMs = 20;
 
-/** Recommended for large states in docs/guide/operations.md. The caller's environment overrides it. */
+/** Recommended for large states in docs/guide/operations.md. The environment can override them. */
 const tunables = [
   'glibc.malloc.hugetlb=1',
   'glibc.malloc.mmap_threshold=33554432',
@@ -17,7 +17,7 @@ const env = { GLIBC_TUNABLES: tunables.join(':'), ...process.env };
 
 export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   readonly id: number;
-  #isWatched = true;
+  #isAlive = true;
 
   constructor(setup: LargeStateReplicaOptions) {
     mkdirSync(setup.folder, { recursive: true });
@@ -31,20 +31,20 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
     return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
   }
 
-  /** Samples the resident set size until the returned function is called, which gives the peak. */
+  /** Samples the resident set size. The returned function stops sampling and returns the peak. */
   trackPeakMemory(): () => number {
-    let most = this.memoryBytes;
+    let peak = this.memoryBytes;
     const timer = setInterval(() => {
-      if (this.#isWatched) most = Math.max(most, this.memoryBytes);
+      if (this.#isAlive) peak = Math.max(peak, this.memoryBytes);
     }, sampleEveryMs);
     return () => {
       clearInterval(timer);
-      return most;
+      return peak;
     };
   }
 
   override kill(): Promise<void> {
-    this.#isWatched = false;
+    this.#isAlive = false;
     return super.kill();
   }
 }
@@ -52,10 +52,10 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
 /** Waits until all replicas agree on a leader, and returns it. */
 export function waitForLeader(replicas: readonly ReplicaProcess[]): Promise<ReplicaProcess> {
   return waitFor('the replicas to agree on a leader', async () => {
-    const moments = await Promise.all(replicas.map(({ rpc }) => rpc.status()));
-    const leaders = new Set(moments.map(({ leader }) => leader));
+    const statuses = await Promise.all(replicas.map(({ rpc }) => rpc.status()));
+    const leaders = new Set(statuses.map(({ leader }) => leader));
     if (leaders.size !== 1) return undefined;
-    return replicas.find(({ id }, i) => leaders.has(id) && moments[i]?.isLeader === true);
+    return replicas.find(({ id }, i) => leaders.has(id) && statuses[i]?.isLeader === true);
   });
 }
 

@@ -1,34 +1,13 @@
 /** Runs `rsl-bench` in a new process, for scenarios that measure several workloads. */
 import { spawnSync } from 'node:child_process';
 import { programPath } from '../../child.ts';
+import type { WorkloadSummary } from '../../summary.ts';
 
-export interface StatsJson {
-  readonly commandsPerSecond: number;
-  readonly p50Us: number;
-  readonly p99Us: number;
-}
-
-interface Run extends StatsJson {
-  readonly clientCores: number;
-  readonly cores: readonly number[];
-  readonly memoryMiB: readonly number[];
-}
-
-/** Of its last line, what is looked at here. */
-export interface SummaryJson extends StatsJson {
-  readonly errors: number;
-  readonly firstError?: string;
-  readonly runs: readonly Run[];
-  readonly baseline: readonly StatsJson[];
-  readonly baselineRatio: number;
-  readonly machine: object;
-}
-
-/** What `--small` appends to the options of each workload. */
+/** The flags that `--small` appends to each workload. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
-/** One call; its tables are shown. Commands that failed are in `errors`; anything else throws. */
-export function runBenchProcess(options: string): SummaryJson {
+/** Prints the run's tables. Failed commands are counted in `errors`; any other failure throws. */
+export function runBenchProcess(options: string): WorkloadSummary {
   console.log(`\nrsl-bench ${options}`);
   const { signal, status, stdout } = spawnSync(
     process.execPath,
@@ -38,8 +17,8 @@ export function runBenchProcess(options: string): SummaryJson {
   const lines = stdout.trim().split('\n');
   const last = lines.pop() ?? '';
   console.log(lines.join('\n'));
-  if (!last.startsWith('{')) throw new Error(`rsl-bench ended with ${signal ?? status}`);
-  return JSON.parse(last) as SummaryJson;
+  if (!last.startsWith('{')) throw new Error(`rsl-bench exited with ${signal ?? `code ${status}`}`);
+  return JSON.parse(last) as WorkloadSummary;
 }
 
 /** The entries of `all` with these names, or every entry if there are no names. */

@@ -1,17 +1,15 @@
-/** The data that `saving` and `behind` exchange with their replica processes. */
+/** The data that `snapshot-save` and `snapshot-transfer` exchange with their replica processes. */
 import type { Limits, PeerAddress } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
 import type { ValueStoreKind } from './value-stores.ts';
 
-/** Of a process, which has one replica. */
 export interface LargeStateReplicaOptions {
   readonly id: number;
   readonly folder: string;
   readonly members: readonly PeerAddress[];
-  /** Where it listens; its address may be that of something in between. */
   readonly listen: string;
-  /** Where it dials others, if not at their addresses. */
+  /** Maps a peer's ID to a proxy address to dial instead of the peer's own. */
   readonly routes: Readonly<Record<number, string>>;
   readonly valueBytes: number;
   readonly valueStoreKind: ValueStoreKind;
@@ -29,27 +27,25 @@ export interface LargeStateReplicaStatus {
   readonly valueCount: number;
 }
 
-/** What became of the commands that were due while a phase of this name was on. */
+/** Statistics for the commands that became due during one phase of the load. */
 export interface PhaseStats {
   readonly ms: number;
-  /** Of those that were due in it. */
   readonly offered: number;
   readonly errors: number;
-  /** Acknowledged while it was on, whenever they were due. */
+  /** Counts all commands acknowledged during the phase, even those that were due earlier. */
   readonly acknowledgedPerSecond: number;
-  /** From when it was due, not from when it was sent. */
+  /** Latency is measured from when a command was due, not from when it was sent. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;
   readonly maxMs: number;
-  /** The longest that this thread did nothing else. */
   readonly eventLoopDelayMsMax: number;
 }
 
 export interface LoadOptions {
   readonly perSecond: number;
   readonly commandBytes: number;
-  /** Of so many values one is patched by each command. */
+  /** The size of the key space. Each command patches one key. */
   readonly keys: number;
 }
 

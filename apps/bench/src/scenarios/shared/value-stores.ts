@@ -1,27 +1,24 @@
-/** Two ways to hold many values of one length. What is saved of them is the same. */
+/** Two in-memory layouts for many fixed-size values. Both produce the same snapshot. */
 import { SnapshotMap } from '@rsl/snapshot';
 
-/** Writes one value, as it was when it was frozen. */
+/** Writes one value as it was when the view was frozen. */
 export type ValueWriter = (into: Buffer, at: number) => void;
 
 export interface ValueStore {
   readonly size: number;
-  /** The value begins with these bytes from now on; of a new one, the rest is zeros. */
+  /** Overwrites the start of a value. A new value is padded with zeros. */
   patch(key: number, bytes: Buffer): void;
-  /** To be walked once; each value is put before the next one is asked for. */
-  freeze(): Iterable<[key: number, put: ValueWriter]>;
+  /** Iterate the view once, and call each writer before requesting the next entry. */
+  freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/**
- * Strings of one byte a character: the simple way. A GiB of them that change keeps V8's collector
- * busy for longer than any save, whether there is one or not.
- */
-class Strings implements ValueStore {
+/** The simple layout. With 1 GiB of changing strings, GC costs more than any save does. */
+class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
-  readonly #patched: Buffer;
+  readonly #scratch: Buffer;
 
   constructor(valueBytes: number) {
-    this.#patched = Buffer.alloc(valueBytes);
+    this.#scratch = Buffer.alloc(valueBytes);
   }
 
   get size(): number {
@@ -29,7 +26,8 @@ class Strings implements ValueStore {
   }
 
   patch(key: number, bytes: Buffer): void {
-    const value = bytes.length === this.#patched.length ? bytes : this.#withRest(key, bytes);
+    const value =
+      bytes.length === this.#scratch.length ? bytes : this.#mergeWithExisting(key, bytes);
     this.#map.set(key, value.toString('latin1'));
   }
 
@@ -41,32 +39,32 @@ class Strings implements ValueStore {
     for (const [key, value] of frozen) yield [key, (into, at) => into.write(value, at, 'latin1')];
   }
 
-  #withRest(key: number, bytes: Buffer): Buffer {
-    const before = this.#map.get(key);
-    if (before === undefined) this.#patched.fill(0);
-    else this.#patched.write(before, 'latin1');
-    this.#patched.set(bytes);
-    return this.#patched;
+  #mergeWithExisting(key: number, bytes: Buffer): Buffer {
+    const previous = this.#map.get(key);
+    if (previous === undefined) this.#scratch.fill(0);
+    else this.#scratch.write(previous, 'latin1');
+    this.#scratch.set(bytes);
+    return this.#scratch;
   }
 }
 
-const placesPerPage = 65_536;
+const cellsPerPage = 65_536;
 
 /**
- * A few large buffers, which V8 never looks into; the map says at which place a value is. One that
- * a view may still want moves to another place before it changes (copy on write).
+ * Stores values in cells of a few large buffers, which the GC does not scan. A value that a frozen
+ * view may still read is moved to another cell before it changes (copy-on-write).
  */
-class Pages implements ValueStore {
+class PagedStore implements ValueStore {
   readonly #valueBytes: number;
   readonly #map = new SnapshotMap<number, number>();
   readonly #pages: Buffer[] = [];
-  #places = 0;
+  #cellCount = 0;
   #free: number[] = [];
-  #views = 0;
-  /** By page, 1 for places that were taken since the last view began: none has them. */
-  readonly #unseen: Uint8Array[] = [];
-  /** Places that only views have. */
-  readonly #left: number[] = [];
+  #viewCount = 0;
+  /** Per page, 1 for each cell allocated since the last freeze, to which no view refers. */
+  readonly #unshared: Uint8Array[] = [];
+  /** Cells to which only views refer. They are freed when the last view ends. */
+  readonly #retired: number[] = [];
 
   constructor(valueBytes: number) {
     this.#valueBytes = valueBytes;
@@ -77,70 +75,70 @@ class Pages implements ValueStore {
   }
 
   patch(key: number, bytes: Buffer): void {
-    const before = this.#map.get(key);
-    const stays = before !== undefined && (this.#views === 0 || this.#isUnseen(before));
-    const place = stays ? before : this.#move(key, before);
-    this.#pageOf(place).set(bytes, this.#startOf(place));
+    const previous = this.#map.get(key);
+    const isInPlace =
+      previous !== undefined && (this.#viewCount === 0 || this.#isUnshared(previous));
+    const cell = isInPlace ? previous : this.#move(key, previous);
+    this.#pageOf(cell).set(bytes, this.#startOf(cell));
   }
 
   freeze(): Iterable<[number, ValueWriter]> {
-    this.#views += 1;
-    for (const page of this.#unseen) page.fill(0);
+    this.#viewCount += 1;
+    for (const page of this.#unshared) page.fill(0);
     return this.#walk(this.#map.freeze());
   }
 
   *#walk(frozen: Iterable<[number, number]>): Generator<[number, ValueWriter]> {
     try {
-      for (const [key, place] of frozen) yield [key, (into, at) => this.#copy(place, into, at)];
+      for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
     } finally {
-      this.#views -= 1;
-      if (this.#views === 0) this.#free = this.#free.concat(this.#left.splice(0));
+      this.#viewCount -= 1;
+      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#retired.splice(0));
     }
   }
 
-  #move(key: number, before: number | undefined): number {
-    // A new value gets a place that nothing was ever in: zeros.
-    const place = (before === undefined ? undefined : this.#free.pop()) ?? this.#newPlace();
-    if (before !== undefined) {
-      this.#copy(before, this.#pageOf(place), this.#startOf(place));
-      this.#left.push(before);
+  #move(key: number, previous: number | undefined): number {
+    // A new value needs a cell that has never been used, because it must be all zeros.
+    const cell = (previous === undefined ? undefined : this.#free.pop()) ?? this.#allocateCell();
+    if (previous !== undefined) {
+      this.#copy(previous, this.#pageOf(cell), this.#startOf(cell));
+      this.#retired.push(previous);
     }
-    this.#unseenOf(place)[place % placesPerPage] = 1;
-    this.#map.set(key, place);
-    return place;
+    this.#unsharedFlagsOf(cell)[cell % cellsPerPage] = 1;
+    this.#map.set(key, cell);
+    return cell;
   }
 
-  #newPlace(): number {
-    const isFull = this.#places % placesPerPage === 0;
-    if (isFull) {
-      this.#pages.push(Buffer.alloc(placesPerPage * this.#valueBytes));
-      this.#unseen.push(new Uint8Array(placesPerPage));
+  #allocateCell(): number {
+    if (this.#cellCount % cellsPerPage === 0) {
+      this.#pages.push(Buffer.alloc(cellsPerPage * this.#valueBytes));
+      this.#unshared.push(new Uint8Array(cellsPerPage));
     }
-    this.#places += 1;
-    return this.#places - 1;
+    this.#cellCount += 1;
+    return this.#cellCount - 1;
   }
 
-  #copy(place: number, into: Buffer, at: number): void {
-    const start = this.#startOf(place);
-    this.#pageOf(place).copy(into, at, start, start + this.#valueBytes);
+  #copy(cell: number, into: Buffer, at: number): void {
+    const start = this.#startOf(cell);
+    this.#pageOf(cell).copy(into, at, start, start + this.#valueBytes);
   }
 
-  #isUnseen(place: number): boolean {
-    return this.#unseenOf(place)[place % placesPerPage] === 1;
+  #isUnshared(cell: number): boolean {
+    return this.#unsharedFlagsOf(cell)[cell % cellsPerPage] === 1;
   }
 
-  #unseenOf(place: number): Uint8Array {
-    return this.#unseen[Math.floor(place / placesPerPage)] as Uint8Array;
+  #unsharedFlagsOf(cell: number): Uint8Array {
+    return this.#unshared[Math.floor(cell / cellsPerPage)] as Uint8Array;
   }
 
-  #pageOf(place: number): Buffer {
-    return this.#pages[Math.floor(place / placesPerPage)] as Buffer;
+  #pageOf(cell: number): Buffer {
+    return this.#pages[Math.floor(cell / cellsPerPage)] as Buffer;
   }
 
-  #startOf(place: number): number {
-    return (place % placesPerPage) * this.#valueBytes;
+  #startOf(cell: number): number {
+    return (cell % cellsPerPage) * this.#valueBytes;
   }
 }
 
-export const valueStores = { pages: Pages, strings: Strings } as const;
+export const valueStores = { pages: PagedStore, strings: StringStore } as const;
 export type ValueStoreKind = keyof typeof valueStores;

@@ -1,9 +1,9 @@
-/** The three replica processes of `behind`, with proxies between the follower and the others. */
+/** Three replica processes, with proxies between the lagging follower and the other two. */
 import { join } from 'node:path';
 import { freeAddresses } from '../../free-ports.ts';
-import type { ValueStoreKind } from '../shared/value-stores.ts';
 import { ReplicaProcess } from '../shared/replica-process.ts';
 import type { LargeStateReplicaOptions } from '../shared/types.ts';
+import type { ValueStoreKind } from '../shared/value-stores.ts';
 import { CountingProxy } from './proxy.ts';
 
 export const followerId = 3;
@@ -12,13 +12,13 @@ export const valueBytes = 1_024;
 
 const ids = [...sourceIds, followerId];
 const cacheBytesMax = 64 * 1024;
-/** Replicas save only on request, without a rate limit: saves end before the measurement. */
+/** Replicas save only on request. No rate limit is needed, as saves precede the measurement. */
 const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 
-/** Either side may dial: the follower through `out`, the other replica through `back`. */
+/** Either side may dial, so there is a proxy for each direction. */
 interface Link {
-  readonly out: CountingProxy;
-  readonly back: CountingProxy;
+  readonly toSource: CountingProxy;
+  readonly toFollower: CountingProxy;
 }
 
 export class ProxiedCluster {
@@ -37,15 +37,15 @@ export class ProxiedCluster {
   async open(): Promise<void> {
     this.#addresses = await freeAddresses(ids.length);
     for (const id of sourceIds) {
-      const out = await CountingProxy.open(this.#addressOf(id));
-      const back = await CountingProxy.open(this.#addressOf(followerId));
-      this.#links.set(id, { out, back });
+      const toSource = await CountingProxy.open(this.#addressOf(id));
+      const toFollower = await CountingProxy.open(this.#addressOf(followerId));
+      this.#links.set(id, { toSource, toFollower });
     }
     for (const id of ids) this.start(id);
   }
 
   start(id: number): ReplicaProcess {
-    const replica = new ReplicaProcess(this.#setupOf(id));
+    const replica = new ReplicaProcess(this.#optionsFor(id));
     this.#replicas.set(id, replica);
     return replica;
   }
@@ -56,8 +56,8 @@ export class ProxiedCluster {
 
   /** The bytes that the follower has received from replica `id`. */
   bytesReceivedFrom(id: number): number {
-    const { back, out } = this.#links.get(id) as Link;
-    return out.bytes.downstream + back.bytes.upstream;
+    const { toFollower, toSource } = this.#links.get(id) as Link;
+    return toSource.bytes.downstream + toFollower.bytes.upstream;
   }
 
   /** The bytes that the follower has received in total. */
@@ -66,29 +66,32 @@ export class ProxiedCluster {
   }
 
   resetConnections(): void {
-    for (const { back, out } of this.#links.values())
-      for (const one of [back, out]) one.resetConnections();
+    for (const proxy of this.#proxies) proxy.resetConnections();
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.#replicas.values()].map((replica) => replica.kill()));
-    for (const { back, out } of this.#links.values()) for (const one of [back, out]) one.close();
+    for (const proxy of this.#proxies) proxy.close();
+  }
+
+  get #proxies(): CountingProxy[] {
+    return [...this.#links.values()].flatMap((link) => [link.toFollower, link.toSource]);
   }
 
   #addressOf(id: number): string {
     return this.#addresses[ids.indexOf(id)] as string;
   }
 
-  #setupOf(id: number): LargeStateReplicaOptions {
+  #optionsFor(id: number): LargeStateReplicaOptions {
     const link = this.#links.get(id);
     const routes =
       link === undefined
-        ? Object.fromEntries([...this.#links].map(([other, { out }]) => [other, out.address]))
-        : { [followerId]: link.back.address };
+        ? Object.fromEntries([...this.#links].map(([peer, l]) => [peer, l.toSource.address]))
+        : { [followerId]: link.toFollower.address };
     return {
       id,
       folder: join(this.#folder, String(id)),
-      members: ids.map((each) => ({ id: each, addresses: { tcp: this.#addressOf(each) } })),
+      members: ids.map((peer) => ({ id: peer, addresses: { tcp: this.#addressOf(peer) } })),
       listen: this.#addressOf(id),
       routes,
       valueBytes,

@@ -1,17 +1,19 @@
-// `rsl-bench snapshot-transfer`: measures how fast a replica catches up once the log it needs is gone. It
-// copies a snapshot under load while its connections are cut three times and its source is killed.
-// The time is compared with the raw speed of the link, measured in the same run.
+/**
+ * `rsl-bench snapshot-transfer`: measures how fast a follower catches up from a snapshot under load
+ * while its connections are reset and its source is killed, relative to the raw link bandwidth.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ChildRpc } from '../../child.ts';
+import { roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
 import { waitFor } from '../../wait-for.ts';
-import type { ValueStoreKind } from '../shared/value-stores.ts';
-import { waitForLeader, type ReplicaProcess, waitForCatchUp } from '../shared/replica-process.ts';
+import { type ReplicaProcess, waitForCatchUp, waitForLeader } from '../shared/replica-process.ts';
 import type { LoadOptions, SaveResult } from '../shared/types.ts';
-import { ProxiedCluster, followerId, sourceIds, valueBytes } from './cluster.ts';
+import type { ValueStoreKind } from '../shared/value-stores.ts';
+import { followerId, ProxiedCluster, sourceIds, valueBytes } from './cluster.ts';
 
 interface Options {
   readonly small?: boolean;
@@ -22,23 +24,24 @@ interface Options {
 
 const MiB = 1024 * 1024;
 const commandBytes = 100;
-/** Parts of the snapshot that are there when something happens. */
-const cutsAt = [0.2, 0.5, 0.8];
-const killAt = 0.35;
-/** To find out that it is behind, to ask around, to dial again, to find another source. */
+/** Each fault is injected once this fraction of the snapshot has been transferred. */
+const resetPoints = [0.2, 0.5, 0.8];
+const killPoint = 0.35;
+/** The time allowed for detecting the lag, finding a source, reconnecting and switching sources. */
 const overheadSeconds = 10;
-const timesMax = 3;
+/** The transfer may take this many times as long as it would at the raw link bandwidth. */
+const slowdownMax = 3;
 /**
- * Of who gives, beyond what it had: what is queued for two peers in two lanes, chunks that are
- * read, and the garbage of two threads. Of who is back, beyond a process without a replica and the
- * bytes of the state: the same, what each value costs beside its bytes, and pieces that were loaded
- * and are not yet collected.
+ * A source may grow by its send queues (two peers, two lanes), the chunks being read, and the
+ * garbage of two threads. The follower is compared with an empty process plus the snapshot size,
+ * and also needs per-value overhead and loaded chunks that are not yet collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
-const forgettingMs = 1_000;
-const followerLag = 200;
-/** Whoever asks more often takes from what is measured. */
-const lookEveryMs = 50;
+const cacheEvictionMs = 1_000;
+/** The follower has caught up once it is within this many slots of the surviving source. */
+const lagSlotsMax = 200;
+/** More frequent polling would slow down the follower. */
+const pollIntervalMs = 50;
 
 /** The proxies forward the whole snapshot, so they run in a child with a large old space. */
 export async function run(options: Options): Promise<Verdict> {
@@ -52,7 +55,7 @@ export async function run(options: Options): Promise<Verdict> {
 
 export const childFunctions = {
   async run(options: Options): Promise<Verdict> {
-    const folder = mkdtempSync(join(tmpdir(), 'rsl-behind-'));
+    const folder = mkdtempSync(join(tmpdir(), 'rsl-snapshot-transfer-'));
     const cluster = new ProxiedCluster(folder, options.values);
     try {
       await cluster.open();
@@ -66,12 +69,8 @@ export const childFunctions = {
   },
 };
 
-/** Before anybody has anything else to do. */
-async function speeds(
-  cluster: ProxiedCluster,
-  stateMiB: number,
-  ms: number,
-): Promise<{ link: number; disk: number }> {
+/** Must run before the replicas are opened, while the machine is otherwise idle. */
+async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: number) {
   const [from, to] = [sourceIds[0] as number, followerId];
   const [, link] = await Promise.all(
     [from, to].map((id) => cluster.replica(id).rpc.measureLinkBandwidth({ from, to, ms })),
@@ -81,25 +80,24 @@ async function speeds(
   return { link: link as number, disk };
 }
 
-/** Two have a state and a snapshot of it, and no log; the third was never there. */
+/** Stops the follower, then fills, saves and truncates the sources. Returns the snapshot size. */
 async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
-  const { keys } = load;
-  const there = sourceIds.map((id) => cluster.replica(id));
-  const all = [...there, cluster.replica(followerId)];
+  const sources = sourceIds.map((id) => cluster.replica(id));
+  const all = [...sources, cluster.replica(followerId)];
   await Promise.all(all.map((replica) => replica.rpc.open()));
-  await there[0]?.rpc.bootstrap();
+  await sources[0]?.rpc.bootstrap();
   await waitForCatchUp([await waitForLeader(all), cluster.replica(followerId)]);
   const through = (await cluster.replica(followerId).rpc.status()).executedThrough;
   await cluster.replica(followerId).rpc.close();
   await cluster.replica(followerId).kill();
-  const leader = await waitForLeader(there);
-  await leader.rpc.fill(0, keys);
-  // A leader teaches from memory what its log has lost: it is given other things to remember.
-  await leader.rpc.measureMaxThroughput(load, forgettingMs);
-  await waitForCatchUp([leader, ...there]);
-  const saved = await saveAlike(there);
+  const leader = await waitForLeader(sources);
+  await leader.rpc.fill(0, load.keys);
+  // A leader can serve truncated slots from its cache, so evict them with more commands.
+  await leader.rpc.measureMaxThroughput(load, cacheEvictionMs);
+  await waitForCatchUp([leader, ...sources]);
+  const saved = await saveSameSlot(sources);
   await Promise.all(
-    there.map((replica) =>
+    sources.map((replica) =>
       waitFor(`replica ${replica.id} to truncate its log`, async () => {
         const { firstSlot } = await replica.rpc.status();
         return firstSlot > through + 1;
@@ -109,113 +107,96 @@ async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<numb
   return saved[0]?.bytes ?? 0;
 }
 
-/** Of the same slot, so that one can be gone on with from the other. */
-async function saveAlike(there: readonly ReplicaProcess[]): Promise<readonly SaveResult[]> {
+/** Retries until the snapshots are identical, so that a transfer can resume from either source. */
+async function saveSameSlot(sources: readonly ReplicaProcess[]): Promise<readonly SaveResult[]> {
   for (;;) {
-    const saved = await Promise.all(there.map((replica) => replica.rpc.save()));
+    const saved = await Promise.all(sources.map((replica) => replica.rpc.save()));
     if (saved.every(({ digest }) => digest === saved[0]?.digest)) return saved;
-    await waitForCatchUp(there);
+    await waitForCatchUp(sources);
   }
 }
 
-interface Disturbed {
-  readonly connectionResets: number;
-  readonly killed: number;
-}
-
-/** Cuts and kills at their time, which is when so much has come. */
-async function disturb(
-  cluster: ProxiedCluster,
-  bytes: number,
-  beganAt: number,
-): Promise<Disturbed> {
-  const share = (): number => (cluster.bytesReceived - beganAt) / bytes;
-  const events = [...cutsAt.map((part) => ({ part, kills: false })), { part: killAt, kills: true }];
+/** Resets connections and kills a source as the transfer proceeds. Returns the killed source. */
+async function injectFaults(cluster: ProxiedCluster, snapshotBytes: number): Promise<number> {
+  const initialBytes = cluster.bytesReceived;
+  const progress = (): number => (cluster.bytesReceived - initialBytes) / snapshotBytes;
   let killed = 0;
-  for (const { kills, part } of events.sort((a, b) => a.part - b.part)) {
-    await waitFor(`${100 * part} % of the snapshot`, () => share() >= part, { intervalMs: 2 });
-    if (kills) killed = await killGiver(cluster);
+  for (const point of [...resetPoints, killPoint].sort((a, b) => a - b)) {
+    await waitFor(`${100 * point}% of the snapshot`, () => progress() >= point, { intervalMs: 2 });
+    if (point === killPoint) killed = await killActiveSource(cluster);
     else cluster.resetConnections();
   }
-  return { connectionResets: cutsAt.length, killed };
+  return killed;
 }
 
-/** Whoever has given most of late. */
-async function killGiver(cluster: ProxiedCluster): Promise<number> {
+/** Kills the source that is currently sending the most. */
+async function killActiveSource(cluster: ProxiedCluster): Promise<number> {
   const before = sourceIds.map((id) => cluster.bytesReceivedFrom(id));
   await sleep(20);
-  const gave = sourceIds.map((id, i) => cluster.bytesReceivedFrom(id) - (before[i] as number));
-  const id = sourceIds[gave.indexOf(Math.max(...gave))] as number;
+  const sent = sourceIds.map((id, i) => cluster.bytesReceivedFrom(id) - (before[i] as number));
+  const id = sourceIds[sent.indexOf(Math.max(...sent))] as number;
   await cluster.replica(id).kill();
   return id;
 }
 
-async function comeBack(
-  cluster: ProxiedCluster,
-  { keys, perSecond }: LoadOptions,
-  snapshotBytes: number,
-) {
+async function catchUp(cluster: ProxiedCluster, workload: LoadOptions, snapshotBytes: number) {
+  const { keys, perSecond } = workload;
   const survivor = (killed: number) =>
     cluster.replica(sourceIds.find((id) => id !== killed) as number);
-  // At both, for one of them will not be there at the end.
+  // Both sources generate load, because one of them will be killed.
   const load = { perSecond: perSecond / sourceIds.length, commandBytes, keys };
   await Promise.all(sourceIds.map((id) => cluster.replica(id).rpc.startLoad(load)));
-  const beganAt = cluster.bytesReceived;
   const before = sourceIds.map((id) => cluster.replica(id).memoryBytes);
-  const watches = sourceIds.map((id) => cluster.replica(id).trackPeakMemory());
+  const sourcePeaks = sourceIds.map((id) => cluster.replica(id).trackPeakMemory());
   const follower = cluster.start(followerId);
-  const mostBytes = follower.trackPeakMemory();
-  const fromMs = performance.now();
-  const disturbed = disturb(cluster, snapshotBytes, beganAt);
-  disturbed.catch(() => {});
+  const followerPeak = follower.trackPeakMemory();
+  const startMs = performance.now();
+  const faults = injectFaults(cluster, snapshotBytes);
+  faults.catch(() => {});
   await follower.rpc.open();
-  let copiedMs = 0;
-  const isBack = async (): Promise<boolean> => {
-    const mine = await follower.rpc.status();
-    if (mine.valueCount > 0) copiedMs ||= performance.now() - fromMs;
-    if (mine.valueCount < keys) return false;
-    const { killed } = await disturbed;
-    const theirs = await survivor(killed).rpc.status();
-    return mine.executedThrough + followerLag >= theirs.executedThrough;
+  let transferMs = 0;
+  const hasCaughtUp = async (): Promise<boolean> => {
+    const status = await follower.rpc.status();
+    if (status.valueCount > 0) transferMs ||= performance.now() - startMs;
+    if (status.valueCount < keys) return false;
+    const source = await survivor(await faults).rpc.status();
+    return status.executedThrough + lagSlotsMax >= source.executedThrough;
   };
-  await waitFor('the follower to catch up', isBack, { intervalMs: lookEveryMs });
-  const seconds = (performance.now() - fromMs) / 1_000;
-  const growthBytes = watches.map((most, i) => most() - (before[i] as number));
-  const { connectionResets, killed } = await disturbed;
+  await waitFor('the follower to catch up', hasCaughtUp, { intervalMs: pollIntervalMs });
+  const seconds = (performance.now() - startMs) / 1_000;
+  const growthBytes = sourcePeaks.map((peak, i) => peak() - (before[i] as number));
+  const killed = await faults;
   return {
-    connectionResets,
+    connectionResets: resetPoints.length,
     killed,
-    transferSeconds: rounded(copiedMs / 1_000),
-    seconds: rounded(seconds),
+    transferSeconds: roundTo(transferMs / 1_000, 1),
+    seconds: roundTo(seconds, 1),
     sourceGrowthMiB: Math.round(Math.max(...growthBytes) / MiB),
-    followerMiB: Math.round(mostBytes() / MiB),
+    followerMiB: Math.round(followerPeak() / MiB),
     load: await survivor(killed).rpc.stopLoad(),
   };
 }
-
-const rounded = (of: number): number => Number(of.toFixed(1));
-const mibPerSecond = (of: number): number => Math.round(of / MiB);
 
 async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdict> {
   const { perSecond, small = false, values: valueStoreKind } = options;
   const stateMiB = options.stateMib ?? (small ? 48 : 1_024);
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
-  const { disk, link } = await speeds(cluster, stateMiB, small ? 1_000 : 2_000);
+  const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
   const baseMiB = Math.round(cluster.replica(followerId).memoryBytes / MiB);
   const snapshotBytes = await prepare(cluster, workload);
-  const back = await comeBack(cluster, workload, snapshotBytes);
-  const secondsMax = rounded((timesMax * snapshotBytes) / link + overheadSeconds);
-  const followerGrowthMiB = back.followerMiB - baseMiB - Math.round(snapshotBytes / MiB);
-  const isSmall =
-    back.sourceGrowthMiB <= growthMiBMax.source && followerGrowthMiB <= growthMiBMax.follower;
-  const verdict = { isCorrect: isSmall, isFast: back.seconds <= secondsMax };
+  const result = await catchUp(cluster, workload, snapshotBytes);
+  const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);
+  const followerGrowthMiB = result.followerMiB - baseMiB - Math.round(snapshotBytes / MiB);
+  const isBounded =
+    result.sourceGrowthMiB <= growthMiBMax.source && followerGrowthMiB <= growthMiBMax.follower;
+  const verdict = { isCorrect: isBounded, isFast: result.seconds <= secondsMax };
   const report = {
     stateMiB,
     valueStoreKind,
     snapshotMiB: Math.round(snapshotBytes / MiB),
-    linkMiBPerSecond: mibPerSecond(link),
-    diskMiBPerSecond: mibPerSecond(disk),
-    ...back,
+    linkMiBPerSecond: Math.round(link / MiB),
+    diskMiBPerSecond: Math.round(disk / MiB),
+    ...result,
     secondsMax,
     followerGrowthMiB,
     growthMiBMax,

@@ -1,19 +1,19 @@
+/** A TCP proxy that counts the bytes it forwards and can reset its connections. */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 
-/** One direction of dialling between two replicas: what goes through is counted, and can be cut. */
 export class CountingProxy {
   readonly address: string;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** To who was dialled, and back to who dialled. */
+  /** `upstream` is from the dialer to the target, and `downstream` is the reverse. */
   bytes = { upstream: 0, downstream: 0 };
 
   private constructor(server: Server, to: string) {
     this.#server = server;
     const address = server.address();
     this.address = `127.0.0.1:${typeof address === 'object' ? address?.port : 0}`;
-    server.on('connection', (socket) => this.#join(socket, to));
+    server.on('connection', (socket) => this.#connectUpstream(socket, to));
   }
 
   static async open(to: string): Promise<CountingProxy> {
@@ -22,7 +22,7 @@ export class CountingProxy {
     return new CountingProxy(server, to);
   }
 
-  /** Every connection is broken; who dials again gets through. */
+  /** The proxy still accepts new connections afterwards. */
   resetConnections(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }
@@ -32,14 +32,14 @@ export class CountingProxy {
     this.resetConnections();
   }
 
-  #join(near: Socket, to: string): void {
+  #connectUpstream(client: Socket, to: string): void {
     const [host = '', port] = to.split(':');
-    const far = connect({ host, port: Number(port), noDelay: true });
-    this.#pass(near, far, (bytes) => (this.bytes.upstream += bytes));
-    this.#pass(far, near, (bytes) => (this.bytes.downstream += bytes));
+    const upstream = connect({ host, port: Number(port), noDelay: true });
+    this.#forward(client, upstream, (bytes) => (this.bytes.upstream += bytes));
+    this.#forward(upstream, client, (bytes) => (this.bytes.downstream += bytes));
   }
 
-  #pass(from: Socket, to: Socket, count: (bytes: number) => void): void {
+  #forward(from: Socket, to: Socket, count: (bytes: number) => void): void {
     this.#sockets.add(from);
     from.on('error', () => {});
     from.on('close', () => {

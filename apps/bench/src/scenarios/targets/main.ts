@@ -1,24 +1,24 @@
-// `rsl-bench targets`: runs the standard workloads one after another and checks each against its
-// targets. All of them together take about ten minutes.
+/** `rsl-bench targets`: runs the standard workloads and checks each against its targets. */
 import type { Verdict } from '../../verdict.ts';
-import { selectByName, runBenchProcess, smallRunFlags } from '../shared/run-workload.ts';
+import { runBenchProcess, selectByName, smallRunFlags } from '../shared/run-workload.ts';
 import { checkTargets, standardWorkloads } from './targets.ts';
 
-export async function run(
-  { small }: { readonly small?: boolean },
-  names: string[],
-): Promise<Verdict> {
-  const found = selectByName(standardWorkloads, names).map(([name, row]) => {
-    const summary = runBenchProcess(small ? `${row.options} ${smallRunFlags}` : row.options);
+export async function run(flags: { readonly small?: boolean }, names: string[]): Promise<Verdict> {
+  const results = selectByName(standardWorkloads, names).map(([name, spec]) => {
+    const summary = runBenchProcess(
+      flags.small ? `${spec.options} ${smallRunFlags}` : spec.options,
+    );
     const { commandsPerSecond, errors, machine, p50Us, p99Us, baselineRatio } = summary;
-    const figures = { commandsPerSecond, p50Us, p99Us, baselineRatio, errors };
-    return { name, ...figures, targets: checkTargets(row, summary), machine };
+    const stats = { commandsPerSecond, p50Us, p99Us, baselineRatio, errors };
+    return { name, ...stats, targets: checkTargets(spec, summary), machine };
   });
-  const bars = found.flatMap(({ targets: its, name }) => its.map((bar) => ({ name, ...bar })));
-  console.table(bars);
-  console.log(JSON.stringify(found));
+  const rows = results.flatMap(({ name, targets }) =>
+    targets.map((target) => ({ name, ...target })),
+  );
+  console.table(rows);
+  console.log(JSON.stringify(results));
   return {
-    isCorrect: found.every(({ errors }) => errors === 0),
-    isFast: bars.every(({ isMet }) => isMet),
+    isCorrect: results.every(({ errors }) => errors === 0),
+    isFast: rows.every(({ isMet }) => isMet),
   };
 }

@@ -1,6 +1,6 @@
-/** What is wanted of three replicas and their client on two cores: see docs/guide/performance.md. */
-import { median } from '../shared/median.ts';
-import type { SummaryJson } from '../shared/run-workload.ts';
+/** The targets for three replicas and a client on two cores. See docs/guide/performance.md. */
+import { mean, median, roundTo } from '../../math.ts';
+import type { WorkloadSummary } from '../../summary.ts';
 
 export interface TargetResult {
   readonly metric: string;
@@ -10,33 +10,32 @@ export interface TargetResult {
 }
 
 export interface StandardWorkload {
-  /** Of `rsl-bench`. */
+  /** The command-line options for `rsl-bench`. */
   readonly options: string;
-  evaluate(this: void, summary: SummaryJson): readonly TargetResult[];
+  evaluate(this: void, summary: WorkloadSummary): readonly TargetResult[];
 }
 
-const bar = (metric: string, measured: number, target: string, isMet: boolean): TargetResult => {
-  return { metric, measured: Number(measured.toFixed(3)), target, isMet };
-};
-const atLeast = (what: string, is: number, min: number): TargetResult =>
-  bar(what, is, `≥ ${min}`, is >= min);
-const atMost = (what: string, is: number, max: number): TargetResult =>
-  bar(what, is, `≤ ${max}`, is <= max);
+function toResult(metric: string, value: number, target: string, isMet: boolean): TargetResult {
+  return { metric, measured: roundTo(value, 3), target, isMet };
+}
 
-const perSecond = ({ commandsPerSecond }: SummaryJson, min: number): TargetResult =>
-  atLeast('a second', commandsPerSecond, min);
+const atLeast = (metric: string, value: number, min: number): TargetResult =>
+  toResult(metric, value, `≥ ${min}`, value >= min);
 
-// Latencies have a median of their own: at a rate, which run has the middle throughput is chance.
+const perSecond = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
+  atLeast('commands/s', commandsPerSecond, min);
 
-function p99Below({ runs }: SummaryJson, ms: number): TargetResult {
+// Latency targets take the median over all runs, because at a fixed rate the run with the median
+// throughput is arbitrary.
+
+function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
   const p99Ms = median(runs.map(({ p99Us }) => p99Us)) / 1_000;
-  return bar('p99, ms', p99Ms, `< ${ms}`, p99Ms < ms);
+  return toResult('p99 (ms)', p99Ms, `< ${ms}`, p99Ms < ms);
 }
 
-function p50Against({ runs, baseline }: SummaryJson, timesMax: number): TargetResult {
-  const p50Us = median(runs.map((one) => one.p50Us));
-  const bareUs = baseline.reduce((sum, one) => sum + one.p50Us, 0) / baseline.length;
-  return atMost('p50, times the bare pipeline’s', p50Us / bareUs, timesMax);
+function p50RatioAtMost({ runs, baseline }: WorkloadSummary, max: number): TargetResult {
+  const ratio = median(runs.map(({ p50Us }) => p50Us)) / mean(baseline.map(({ p50Us }) => p50Us));
+  return toResult('p50 / baseline', ratio, `≤ ${max}`, ratio <= max);
 }
 
 const inMemory = '--store memory --in-flight 8192';
@@ -44,35 +43,37 @@ const inMemory = '--store memory --in-flight 8192';
 export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
   headline: {
     options: '--preset headline',
-    evaluate: (seen) => [perSecond(seen, 1_000_000), p99Below(seen, 10)],
+    evaluate: (summary) => [perSecond(summary, 1_000_000), p99Below(summary, 10)],
   },
-  thousand: {
+  'in-flight-1024': {
     options: '--in-flight 1024',
-    evaluate: (seen) => [atLeast('of the bare pipeline', seen.baselineRatio, 0.4)],
+    evaluate: (summary) => [atLeast('throughput / baseline', summary.baselineRatio ?? NaN, 0.4)],
   },
-  one: { options: '--in-flight 1', evaluate: (seen) => [p50Against(seen, 1.3)] },
+  'in-flight-1': {
+    options: '--in-flight 1',
+    evaluate: (summary) => [p50RatioAtMost(summary, 1.3)],
+  },
   rate: {
     options: '--rate 100000',
-    evaluate: (seen) => [p50Against(seen, 1.5), p99Below(seen, 5)],
+    evaluate: (summary) => [p50RatioAtMost(summary, 1.5), p99Below(summary, 5)],
   },
-  memory: { options: inMemory, evaluate: (seen) => [perSecond(seen, 3_000_000)] },
-  kibibyte: {
+  memory: { options: inMemory, evaluate: (summary) => [perSecond(summary, 3_000_000)] },
+  'payload-1kib': {
     options: '--payload 1024 --in-flight 2048',
-    evaluate: (seen) => [atLeast('MB a second', (1_024 * seen.commandsPerSecond) / 1e6, 250)],
+    evaluate: (summary) => [atLeast('MB/s', (1_024 * summary.commandsPerSecond) / 1e6, 250)],
   },
   linearizable: {
     options: `--reads linearizable ${inMemory}`,
-    evaluate: (seen) => [perSecond(seen, 1_000_000)],
+    evaluate: (summary) => [perSecond(summary, 1_000_000)],
   },
   'at-least': {
     options: `--reads at-least ${inMemory}`,
-    evaluate: (seen) => [perSecond(seen, 1_500_000)],
+    evaluate: (summary) => [perSecond(summary, 1_500_000)],
   },
 };
 
-/** What was refused or has failed is in no latency: such a run meets nothing. */
-export const checkTargets = (
-  { evaluate }: StandardWorkload,
-  summary: SummaryJson,
-): TargetResult[] =>
-  evaluate(summary).map((one) => ({ ...one, isMet: one.isMet && summary.errors === 0 }));
+/** Failed commands are missing from the latencies, so a run with errors meets no target. */
+export function checkTargets(workload: StandardWorkload, summary: WorkloadSummary): TargetResult[] {
+  const results = workload.evaluate(summary);
+  return results.map((result) => ({ ...result, isMet: result.isMet && summary.errors === 0 }));
+}

@@ -1,10 +1,11 @@
+/** A server whose log is a fixed-size file for persistent memory (`--log nvm:PATH`). */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasLog, computeSnapshotLimits } from '../../../src/cli/log-store.ts';
-import { withAdminClient } from '../../../src/cli/admin-client.ts';
+import { withAdminClient } from '../../../src/cli-common/admin-client.ts';
 import { freePort } from '../../free-port.ts';
 import { ServerProcess } from '../../server-process.ts';
 
@@ -16,30 +17,30 @@ function temporaryFolder(): string {
   return folder;
 }
 
-test('a server with its log in a file for persistent memory goes on after kill -9', async () => {
+test('a server with a persistent-memory log retains its data after SIGKILL', async () => {
   const folder = temporaryFolder();
   const file = path.join(folder, 'log.nvm');
   const members = `1=127.0.0.1:${await freePort()}`;
   const start = () => {
-    const where = ['--members', members, '--client', '127.0.0.1:0', '--data', folder];
-    const log = ['--log', `nvm:${file}`, '--log-bytes', `${32 * MiB}`];
-    const server = new ServerProcess('start', '--id', '1', '--bootstrap', ...where, ...log);
+    const args = ['--members', members, '--client', '127.0.0.1:0', '--data', folder];
+    const logArgs = ['--log', `nvm:${file}`, '--log-bytes', `${32 * MiB}`];
+    const server = new ServerProcess('start', '--id', '1', '--bootstrap', ...args, ...logArgs);
     onTestFinished(() => server.signal('SIGKILL'));
     return server;
   };
-  const ask = async (server: ServerProcess, ...words: string[]): Promise<string> => {
+  const request = async (server: ServerProcess, ...words: string[]): Promise<string> => {
     const port = await server.clientPort();
-    return withAdminClient({ host: '127.0.0.1', port }, async (it) =>
-      String(await it.request(...words)),
+    return withAdminClient({ host: '127.0.0.1', port }, async (client) =>
+      String(await client.request(...words)),
     );
   };
 
   const first = start();
-  expect(await ask(first, 'SET', 'key', 'kept')).toBe('OK');
-  const status = JSON.parse(await ask(first, 'RSL.STATUS')) as ReplicaStatus;
+  expect(await request(first, 'SET', 'key', 'kept')).toBe('OK');
+  const status = JSON.parse(await request(first, 'RSL.STATUS')) as ReplicaStatus;
   expect(status.log.mode).toMatch(/^nvm, /);
   expect(status.log.bytesFree).toBeLessThan(32 * MiB);
-  // Nothing of the log is in --data: who looks there finds none.
+  // The log is in the given file, not under --data.
   expect(hasLog({ data: folder })).toBe(false);
   expect(hasLog({ data: folder, log: file })).toBe(true);
   first.signal('SIGKILL');
@@ -47,10 +48,10 @@ test('a server with its log in a file for persistent memory goes on after kill -
 
   const second = start();
   expect((await second.waitForEvent('open'))['log']).toMatch(/^nvm, /);
-  expect(await ask(second, 'GET', 'key')).toBe('kept');
+  expect(await request(second, 'GET', 'key')).toBe('kept');
 });
 
-test('snapshots come before a log of a fixed size is full', () => {
+test('snapshot limits are capped so that a fixed-size log does not fill up', () => {
   const settings = {
     data: 'data',
     logBytes: 64 * MiB,

@@ -1,3 +1,4 @@
+/** Reruns the membership change scenarios with each engine on an in-process worker. */
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;

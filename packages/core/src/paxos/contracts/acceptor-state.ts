@@ -1,3 +1,4 @@
+/** Helpers that let contracts inspect an acceptor's state and the effects of a step. */
 import type { Ballot } from '../ballot.ts';
 import type { Effect, Send } from '../effect.ts';
 import type { Learner } from '../learner.ts';
@@ -6,14 +7,14 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 import type { Vote } from '../vote.ts';
 
-/** One moment of an acceptor, kept while a handler changes it. */
+/** A copy of an acceptor's state, taken before or after a handler runs. */
 export interface AcceptorState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly dispatchedThrough: Slot;
-  /** Decided values above `dispatchedThrough`. */
+  /** The decided values above `dispatchedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
 }
 
@@ -32,7 +33,7 @@ export function captureAcceptorState(
   };
 }
 
-/** What a handler of the acceptor did. */
+/** One call of an acceptor's message handler. */
 export interface AcceptorStep<M> {
   readonly message: M;
   readonly before: AcceptorState;

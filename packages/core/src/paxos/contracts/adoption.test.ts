@@ -1,3 +1,4 @@
+/** Shows that each adoption clause passes for a valid adoption and fails for an invalid one. */
 import { type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import { ballot, batch } from '../../../test/paxos/fixture.ts';
@@ -6,71 +7,76 @@ import type { Adoption } from '../election/adoption.ts';
 import { noOp, type Value } from '../value.ts';
 import { adoptionClauses, type AdoptionStep } from './adoption.ts';
 
-// Each clause of the table is shown to fail: an adoption that breaks it, and a right one.
-
 const low = ballot(2, 1);
 const high = ballot(3, 2);
 const [x, y, z] = [batch('x'), batch('y'), batch('z')];
 
-const voted = (slot: number, of: typeof low, value: Value): SlotReport => ({
+const voted = (slot: number, voteBallot: typeof low, value: Value): SlotReport => ({
   slot,
   state: 'voted',
-  ballot: of,
+  ballot: voteBallot,
   value,
 });
-const lost = (slot: number, of: typeof low): SlotReport => ({ slot, state: 'lost', ballot: of });
+const lost = (slot: number, voteBallot: typeof low): SlotReport => ({
+  slot,
+  state: 'lost',
+  ballot: voteBallot,
+});
 const decided = (slot: number, value: Value): SlotReport => ({ slot, state: 'decided', value });
 
-/** Slot 1 voted twice, slot 2 a hole, slot 3 decided, slot 4 lost and covered. */
+/** Slot 1 has two votes, slot 2 is a gap, slot 3 is decided, slot 4 has a covered lost vote. */
 const promises = new Map([
   [1, [voted(1, low, x), decided(3, z), voted(4, high, z)]],
   [2, [voted(1, high, y), lost(4, low)]],
 ]);
-const right: Adoption = { base: 1, values: [y, noOp, z, z], decided: new Map([[3, z]]) };
+const valid: Adoption = { base: 1, values: [y, noOp, z, z], decided: new Map([[3, z]]) };
 
-const step = (adoption: Partial<Adoption>, change: Partial<AdoptionStep> = {}): AdoptionStep => ({
-  adoption: { ...right, ...adoption },
+const step = (
+  adoption: Partial<Adoption>,
+  overrides: Partial<AdoptionStep> = {},
+): AdoptionStep => ({
+  adoption: { ...valid, ...adoption },
   promises,
   quorumSize: 2,
   knownDecidedThrough: 0,
   dispatchedThrough: 0,
-  ...change,
+  ...overrides,
 });
 
-test('an adoption as it should be breaks nothing', () => {
+test('a valid adoption satisfies every clause', () => {
   for (const [name, clause] of Object.entries(adoptionClauses as Clauses<AdoptionStep>)) {
     expect(clauseHolds(clause, step({})), name).toBe(true);
   }
 });
 
-const torn = new Map([
+const conflicting = new Map([
   [1, [voted(1, low, x)]],
   [2, [voted(1, low, y)]],
 ]);
 
 const broken = {
-  'adopt-1 whole promises of a quorum came first (P4)': step({}, { quorumSize: 3 }),
-  'adopt-2 nothing is proposed below what anybody truncated or decided (R7)': step(
+  'adopt-1 a quorum has sent complete promises (P4)': step({}, { quorumSize: 3 }),
+  'adopt-2 the base is above every truncated or dispatched slot reported (R7)': step(
     {},
     { knownDecidedThrough: 1 },
   ),
-  'adopt-3 nothing is proposed over what is released here (P8)': step({}, { dispatchedThrough: 1 }),
-  'adopt-4 every slot that somebody reported is adopted or a no-op, up to the highest (P4)': step({
+  'adopt-3 the base is above the locally dispatched slots (P8)': step({}, { dispatchedThrough: 1 }),
+  'adopt-4 every reported slot gets a value (P4)': step({
     values: [y, noOp, z],
   }),
-  'adopt-5 nothing is adopted above the highest slot reported (P4)': step({
+  'adopt-5 nothing is adopted above the highest reported slot (P4)': step({
     values: [y, noOp, z, z, noOp],
   }),
-  'adopt-6 a decided value is adopted whatever was voted (P4)': step({ values: [y, noOp, x, z] }),
-  'adopt-7 of the votes in a slot the one of the highest ballot is adopted (P4)': step({
+  'adopt-6 a decided value outranks any vote (P4)': step({ values: [y, noOp, x, z] }),
+  'adopt-7 the vote with the highest ballot is adopted (P4)': step({
     values: [x, noOp, z, z],
   }),
-  'adopt-8 one ballot has one value in a slot, whoever reports it (P3)': step(
+  'adopt-8 all votes for a slot in one ballot agree (P3)': step(
     { values: [x], decided: new Map() },
-    { promises: torn },
+    { promises: conflicting },
   ),
-  'adopt-9 a hole is filled with a no-op (P4)': step({ values: [y, x, z, z] }),
-  'adopt-10 a member that lost a vote counts for its slot only if that vote is covered (S3)': step(
+  'adopt-9 a gap is filled with a no-op (P4)': step({ values: [y, x, z, z] }),
+  'adopt-10 a promise with a lost vote counts only if that vote is covered (S3)': step(
     { values: [noOp], decided: new Map() },
     {
       promises: new Map([
@@ -79,7 +85,7 @@ const broken = {
       ]),
     },
   ),
-  'adopt-11 only what somebody reported as decided is learned as decided': step({
+  'adopt-11 only slots reported as decided are marked as decided': step({
     decided: new Map([
       [1, y],
       [3, z],
@@ -87,7 +93,7 @@ const broken = {
   }),
 } satisfies Record<keyof typeof adoptionClauses, AdoptionStep>;
 
-test.each(Object.entries<AdoptionStep>(broken))('%s', (name, each) => {
+test.each(Object.entries<AdoptionStep>(broken))('%s', (name, violation) => {
   const clauses: Clauses<AdoptionStep> = adoptionClauses;
-  expect(clauseHolds(clauses[name] as never, each)).toBe(false);
+  expect(clauseHolds(clauses[name] as never, violation)).toBe(false);
 });

@@ -1,3 +1,4 @@
+/** Postconditions of phase 1, checked against a naive restatement of the adoption rule. */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -6,106 +7,110 @@ import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 import { valueKindOf, sameValue, type Value } from '../value.ts';
 
-/** Whole promises and what was made of them. */
+/** The complete promises, and the adoption computed from them. */
 export interface AdoptionStep {
   readonly adoption: Adoption;
   readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
   readonly quorumSize: number;
-  /** The highest slot that anybody said to have truncated below, or to have decided through. */
+  /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
   readonly knownDecidedThrough: Slot;
   readonly dispatchedThrough: Slot;
 }
 
-type Of<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
+type ReportIn<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
-const all = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
+const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
   [...promises.values()].flat().filter(({ slot }) => slot >= adoption.base);
 
-const of = <S extends SlotReport['state']>(step: AdoptionStep, state: S): readonly Of<S>[] =>
-  all(step).filter((one): one is Of<S> => one.state === state);
+const inState = <S extends SlotReport['state']>(
+  step: AdoptionStep,
+  state: S,
+): readonly ReportIn<S>[] =>
+  reportsOf(step).filter((report): report is ReportIn<S> => report.state === state);
 
 const slotsOf = ({ adoption }: AdoptionStep): readonly Slot[] =>
   adoption.values.map((_, i) => adoption.base + i);
 
-const adopted = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
+const adoptedAt = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
   adoption.values[slot - adoption.base];
 
 const isDecided = (step: AdoptionStep, slot: Slot): boolean =>
-  of(step, 'decided').some((one) => one.slot === slot);
+  inState(step, 'decided').some((report) => report.slot === slot);
 
-/** True if some vote or decision at `slot` stands at or above `ballot`. */
+/** True if `slot` is reported as decided, or as voted in `ballot` or higher. */
 const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
   isDecided(step, slot) ||
-  of(step, 'voted').some((one) => one.slot === slot && compareBallots(one.ballot, ballot) >= 0);
+  inState(step, 'voted').some(
+    (report) => report.slot === slot && compareBallots(report.ballot, ballot) >= 0,
+  );
 
-/** The promises that count for a slot: not of a member that lost more than anybody knows there. */
-const countingFor = (step: AdoptionStep, slot: Slot): number =>
-  [...step.promises.values()].filter((reported) =>
-    reported.every(
-      (one) => one.slot !== slot || one.state !== 'lost' || isCovered(step, slot, one.ballot),
-    ),
+/** Counts the promises that are valid for `slot`: those without an uncovered lost vote there. */
+const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
+  [...step.promises.values()].filter((reports) =>
+    reports.every((r) => r.slot !== slot || r.state !== 'lost' || isCovered(step, slot, r.ballot)),
   ).length;
 
-/** What a proposer may take from phase 1, checked against a plain reading of the rule (P4). */
 export const adoptionClauses = {
-  'adopt-1 whole promises of a quorum came first (P4)': ({ promises, quorumSize }) =>
+  'adopt-1 a quorum has sent complete promises (P4)': ({ promises, quorumSize }) =>
     promises.size >= quorumSize,
-  'adopt-2 nothing is proposed below what anybody truncated or decided (R7)': ({
-    adoption,
-    knownDecidedThrough,
-  }) => adoption.base > knownDecidedThrough,
-  'adopt-3 nothing is proposed over what is released here (P8)': ({
-    adoption,
-    dispatchedThrough,
-  }) => adoption.base > dispatchedThrough,
-  'adopt-4 every slot that somebody reported is adopted or a no-op, up to the highest (P4)': (
-    step,
-  ) => all(step).every(({ slot }) => adopted(step, slot) !== undefined),
-  'adopt-5 nothing is adopted above the highest slot reported (P4)': (step) =>
+  'adopt-2 the base is above every truncated or dispatched slot reported (R7)': (step) =>
+    step.adoption.base > step.knownDecidedThrough,
+  'adopt-3 the base is above the locally dispatched slots (P8)': (step) =>
+    step.adoption.base > step.dispatchedThrough,
+  'adopt-4 every reported slot gets a value (P4)': (step) =>
+    reportsOf(step).every(({ slot }) => adoptedAt(step, slot) !== undefined),
+  'adopt-5 nothing is adopted above the highest reported slot (P4)': (step) =>
     step.adoption.values.length === 0 ||
-    all(step).some(({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1),
-  'adopt-6 a decided value is adopted whatever was voted (P4)': {
-    when: (step) => of(step, 'decided').length > 0,
+    reportsOf(step).some(
+      ({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1,
+    ),
+  'adopt-6 a decided value outranks any vote (P4)': {
+    when: (step) => inState(step, 'decided').length > 0,
     holds: (step) =>
-      of(step, 'decided').every(({ slot, value }) => {
-        const taken = adopted(step, slot);
-        return taken !== undefined && sameValue(taken, value) && step.adoption.decided.has(slot);
+      inState(step, 'decided').every(({ slot, value }) => {
+        const proposal = adoptedAt(step, slot);
+        return (
+          proposal !== undefined && sameValue(proposal, value) && step.adoption.decided.has(slot)
+        );
       }),
   },
-  'adopt-7 of the votes in a slot the one of the highest ballot is adopted (P4)': {
-    when: (step) => of(step, 'voted').length > 0,
+  'adopt-7 the vote with the highest ballot is adopted (P4)': {
+    when: (step) => inState(step, 'voted').length > 0,
     holds: (step) =>
-      of(step, 'voted').every((one) => {
-        if (isDecided(step, one.slot)) return true;
-        const rivals = of(step, 'voted').filter(({ slot }) => slot === one.slot);
-        if (rivals.some(({ ballot }) => compareBallots(ballot, one.ballot) > 0)) return true;
-        const taken = adopted(step, one.slot);
-        return taken !== undefined && sameValue(taken, one.value);
+      inState(step, 'voted').every((report) => {
+        if (isDecided(step, report.slot)) return true;
+        const rivals = inState(step, 'voted').filter(({ slot }) => slot === report.slot);
+        if (rivals.some(({ ballot }) => compareBallots(ballot, report.ballot) > 0)) return true;
+        const proposal = adoptedAt(step, report.slot);
+        return proposal !== undefined && sameValue(proposal, report.value);
       }),
   },
-  'adopt-8 one ballot has one value in a slot, whoever reports it (P3)': {
-    when: (step) => of(step, 'voted').length > 1,
+  'adopt-8 all votes for a slot in one ballot agree (P3)': {
+    when: (step) => inState(step, 'voted').length > 1,
     holds: (step) =>
-      of(step, 'voted').every((a) =>
-        of(step, 'voted').every(
+      inState(step, 'voted').every((a) =>
+        inState(step, 'voted').every(
           (b) =>
             a.slot !== b.slot || !sameBallot(a.ballot, b.ballot) || sameValue(a.value, b.value),
         ),
       ),
   },
-  'adopt-9 a hole is filled with a no-op (P4)': {
-    when: (step) => slotsOf(step).some((slot) => !all(step).some((one) => one.slot === slot)),
+  'adopt-9 a gap is filled with a no-op (P4)': {
+    when: (step) =>
+      slotsOf(step).some((slot) => !reportsOf(step).some((report) => report.slot === slot)),
     holds: (step) =>
       slotsOf(step).every((slot) => {
-        const taken = adopted(step, slot);
-        const known = all(step).some((one) => one.slot === slot && one.state !== 'lost');
-        return known || (taken !== undefined && valueKindOf(taken) === 'no-op');
+        const proposal = adoptedAt(step, slot);
+        const hasValue = reportsOf(step).some(
+          (report) => report.slot === slot && report.state !== 'lost',
+        );
+        return hasValue || (proposal !== undefined && valueKindOf(proposal) === 'no-op');
       }),
   },
-  'adopt-10 a member that lost a vote counts for its slot only if that vote is covered (S3)': {
-    when: (step) => of(step, 'lost').length > 0,
-    holds: (step) => slotsOf(step).every((slot) => countingFor(step, slot) >= step.quorumSize),
+  'adopt-10 a promise with a lost vote counts only if that vote is covered (S3)': {
+    when: (step) => inState(step, 'lost').length > 0,
+    holds: (step) => slotsOf(step).every((slot) => countPromisesFor(step, slot) >= step.quorumSize),
   },
-  'adopt-11 only what somebody reported as decided is learned as decided': (step) =>
+  'adopt-11 only slots reported as decided are marked as decided': (step) =>
     [...step.adoption.decided.keys()].every((slot) => isDecided(step, slot)),
 } satisfies Clauses<AdoptionStep>;

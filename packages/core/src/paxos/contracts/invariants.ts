@@ -1,7 +1,6 @@
 /**
- * What is true of every replica after every step, and of every step. Checked by `Replica.step` when
- * contracts are on, so in every unit test, script, property and simulation. Nobody switches one
- * off. The names are what a failure prints and what docs/internals/invariants.md lists.
+ * The invariants of a replica's state and of each step. `MultiPaxos.step` checks all of them when
+ * contracts are enabled. A failure prints the name, as listed in docs/internals/invariants.md.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -15,7 +14,7 @@ import type { ReplicaView } from '../protocol.ts';
 import type { Slot } from '../slot.ts';
 import type { Vote } from '../vote.ts';
 
-/** A replica, as far as the invariants speak of it. */
+/** The parts of a replica that the invariants inspect. */
 export interface PaxosComponents {
   readonly acceptor: Acceptor;
   readonly executor: Executor;
@@ -26,7 +25,7 @@ export interface PaxosComponents {
   readonly view: ReplicaView;
 }
 
-/** One moment of a replica, as far as the invariants speak of it. */
+/** A copy of the state that the step invariants compare. */
 export interface PaxosState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;
@@ -41,17 +40,16 @@ export interface PaxosState {
   readonly lease: GrantedLease;
 }
 
-/** What a replica has granted to leaders (Q2). */
+/** The lease that a replica has granted. */
 export type GrantedLease = Pick<LeaseGrantor, 'ballot' | 'untilMs' | 'persistedLeaseMs'>;
 
-/** Two moments, one step apart. */
 export interface StateTransition {
   readonly before: PaxosState;
   readonly after: PaxosState;
 }
 
-export function capturePaxosState(r: PaxosComponents): PaxosState {
-  const { acceptor, executor, leaseGrantor, proposer } = r;
+export function capturePaxosState(paxos: PaxosComponents): PaxosState {
+  const { acceptor, executor, leaseGrantor, proposer } = paxos;
   const { ballot, persistedLeaseMs, untilMs } = leaseGrantor;
   return {
     promised: acceptor.promised,
@@ -79,19 +77,19 @@ export const stateInvariants = {
   'I2 log pointers are in order': ({ acceptor, executor }) =>
     acceptor.firstSlot <= executor.executedThrough + 1 &&
     executor.executedThrough <= executor.dispatchedThrough,
-  'I3 votes are kept only for slots that are not released': ({ acceptor, executor }) =>
+  'I3 votes are retained only for undispatched slots': ({ acceptor, executor }) =>
     all(acceptor.votes.keys(), (slot) => slot > executor.dispatchedThrough),
-  'I4 what is decided and at hand waits only for an earlier slot': {
+  'I4 a known decided value waits only for an earlier slot': {
     when: ({ executor }) => executor.stoppedAt === undefined,
     holds: ({ learner, executor }) => !learner.undispatched.has(executor.dispatchedThrough + 1),
   },
   'I5 votes belong to this configuration': ({ acceptor, membership }) =>
     all(acceptor.votes.values(), (v) => v.ballot.configuration === membership.number),
-  'I6 whoever leads or stands has promised its own ballot, or a higher one': {
+  'I6 a leader or candidate has promised at least its own ballot': {
     when: isActive,
     holds: ({ acceptor, proposer }) => compareBallots(acceptor.promised, proposer.ballot) >= 0,
   },
-  'I7 only a store that the configuration names leads or stands': {
+  'I7 only a voter leads or campaigns': {
     when: isActive,
     holds: ({ view }) => view.isVoter,
   },
@@ -99,47 +97,46 @@ export const stateInvariants = {
     when: isLeading,
     holds: ({ proposer }) => proposer.proposedThrough >= proposer.base - 1,
   },
-  'I9 the barrier of a leader lies between its base and its last proposal': {
+  'I9 a leader’s barrier is between its base and its last proposal': {
     when: isLeading,
     holds: ({ proposer }) =>
       proposer.barrier >= proposer.base - 1 && proposer.barrier <= proposer.proposedThrough,
   },
-  'I10 nothing is released past a stop': {
+  'I10 nothing is dispatched after a stop': {
     when: hasStopped,
     holds: ({ executor }) => executor.dispatchedThrough === executor.stoppedAt,
   },
 } satisfies Clauses<PaxosComponents>;
 
 export const stepInvariants = {
-  'I11 the promise never goes back': ({ before, after }) =>
+  'I11 the promise never decreases': ({ before, after }) =>
     compareBallots(before.promised, after.promised) <= 0,
-  'I12 firstSlot never goes back': ({ before, after }) => before.firstSlot <= after.firstSlot,
-  'I13 the released prefix never shrinks': ({ before, after }) =>
+  'I12 firstSlot never decreases': ({ before, after }) => before.firstSlot <= after.firstSlot,
+  'I13 the dispatched prefix never shrinks': ({ before, after }) =>
     before.dispatchedThrough <= after.dispatchedThrough,
   'I14 the executed prefix never shrinks': ({ before, after }) =>
     before.executedThrough <= after.executedThrough,
-  'I15 base and barrier are fixed while a ballot leads': {
+  'I15 a leader’s base and barrier are fixed within a ballot': {
     when: sameLeader,
     holds: ({ before, after }) => before.base === after.base && before.barrier === after.barrier,
   },
-  'I16 a leader never takes a proposal back': {
+  'I16 a leader never retracts a proposal': {
     when: sameLeader,
     holds: ({ before, after }) => before.proposedThrough <= after.proposedThrough,
   },
-  'I17 a vote gives way only to one of a higher ballot, or to a decision': {
+  'I17 a vote is replaced only by a higher ballot or a decision': {
     when: ({ before }) => before.votes.size > 0,
     holds: ({ before, after }) =>
       all(before.votes, ([slot, { ballot, value }]) => {
-        const now = after.votes.get(slot);
-        if (now === undefined) return true;
-        const order = compareBallots(now.ballot, ballot);
-        return order > 0 || (order === 0 && now.value === value);
+        const current = after.votes.get(slot);
+        if (current === undefined) return true;
+        const order = compareBallots(current.ballot, ballot);
+        return order > 0 || (order === 0 && current.value === value);
       }),
   },
-  'I18 what was granted goes only to higher ballots, and is remembered ever longer': ({
-    before: { lease: a },
-    after: { lease: b },
-  }) => compareBallots(a.ballot, b.ballot) <= 0 && a.persistedLeaseMs <= b.persistedLeaseMs,
+  'I18 the ballot and recorded duration of granted leases never decrease': (step) =>
+    compareBallots(step.before.lease.ballot, step.after.lease.ballot) <= 0 &&
+    step.before.lease.persistedLeaseMs <= step.after.lease.persistedLeaseMs,
 } satisfies Clauses<StateTransition>;
 
 function sameLeader({ before: { leading: a }, after: { leading: b } }: StateTransition): boolean {

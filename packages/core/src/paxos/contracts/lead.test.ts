@@ -1,13 +1,12 @@
+/** Shows that each clause on becoming leader passes for a valid step and fails for a bad one. */
 import { type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import { batch } from '../../../test/paxos/fixture.ts';
 import { leadClauses, type LeadStep } from './lead.ts';
 
-// Each clause of the table is shown to fail: a beginning that breaks it, and a right one.
-
 const adoption = { base: 5, values: [batch('x'), batch('y')], decided: new Map() };
 
-const step = (change: Partial<LeadStep> = {}): LeadStep => ({
+const step = (overrides: Partial<LeadStep> = {}): LeadStep => ({
   adoption,
   dispatchedThrough: 4,
   nextSlot: 7,
@@ -15,32 +14,32 @@ const step = (change: Partial<LeadStep> = {}): LeadStep => ({
   inFlight: 2,
   stopProposed: false,
   followerWatermarks: [4, 4],
-  ...change,
+  ...overrides,
 });
 
-test('a beginning as it should be breaks nothing', () => {
+test('a valid start of leadership satisfies every clause', () => {
   const withStop = step({ nextSlot: 6, barrier: 5, inFlight: 1, stopProposed: true });
-  for (const each of [step(), withStop]) {
+  for (const sample of [step(), withStop]) {
     for (const [name, clause] of Object.entries(leadClauses as Clauses<LeadStep>)) {
-      expect(clauseHolds(clause, each), name).toBe(true);
+      expect(clauseHolds(clause, sample), name).toBe(true);
     }
   }
 });
 
 const broken = {
-  'lead-1 nothing decided is proposed over (P8)': step({ dispatchedThrough: 5 }),
-  'lead-2 everything adopted is proposed first, and only that (P4)': step({ nextSlot: 8 }),
-  'lead-3 whatever is adopted is proposed, but for what lies past a stop (P4, R9)': step({
+  'lead-1 no dispatched slot is proposed again (P8)': step({ dispatchedThrough: 5 }),
+  'lead-2 only adopted values are proposed at first (P4)': step({ nextSlot: 8 }),
+  'lead-3 every adopted value up to a stop is proposed (P4, R9)': step({
     nextSlot: 6,
   }),
-  'lead-4 reads wait for all that was adopted (Q1)': step({ barrier: 4 }),
-  'lead-5 all that was adopted is in flight (P4)': step({ inFlight: 1 }),
-  'lead-6 nobody is believed to hold anything in a ballot before it says so (P6)': step({
+  'lead-4 the barrier is the last adopted slot (Q1)': step({ barrier: 4 }),
+  'lead-5 all adopted values are in flight (P4)': step({ inFlight: 1 }),
+  'lead-6 follower watermarks start just below the base (P6)': step({
     followerWatermarks: [4, 5],
   }),
 } satisfies Record<keyof typeof leadClauses, LeadStep>;
 
-test.each(Object.entries<LeadStep>(broken))('%s', (name, each) => {
+test.each(Object.entries<LeadStep>(broken))('%s', (name, sample) => {
   const clauses: Clauses<LeadStep> = leadClauses;
-  expect(clauseHolds(clauses[name] as never, each)).toBe(false);
+  expect(clauseHolds(clauses[name] as never, sample)).toBe(false);
 });

@@ -1,3 +1,4 @@
+/** Postconditions of the acceptor's 1a handler, which hold for any input. */
 import type { Clauses } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
 import type { Phase1a, SlotReport } from '../messages.ts';
@@ -22,10 +23,10 @@ const isRepeated = ({ message, before }: Step1a): boolean =>
   sameBallot(message.ballot, before.promised);
 const isPromised = (step: Step1a): boolean => !isBelow(step);
 
-const reportedIn = (step: Step1a): readonly SlotReport[] =>
+const reportsIn = (step: Step1a): readonly SlotReport[] =>
   promisesIn(step.effects).flatMap(({ reports }) => reports);
 
-/** The slots that a promise has to speak of. */
+/** The slots that a complete promise must report. */
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
@@ -34,29 +35,32 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
-const isTold = (step: Step1a): ((slot: Slot) => boolean) => {
-  const nextSlot = nextSlotOf(step) ?? Infinity;
-  return (slot) => slot < nextSlot;
-};
+const isInThisPart = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
-/** What an acceptor has to say of one slot (P4, S3). */
-function isTrue(one: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
-  const vote = votes.get(one.slot);
-  const lostIn = lost.get(one.slot);
-  if (decided.has(one.slot)) {
-    return one.state === 'decided' && one.value === decided.get(one.slot);
+/** True if the report matches the acceptor's state for that slot. */
+function isAccurate(report: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
+  const vote = votes.get(report.slot);
+  const lostBallot = lost.get(report.slot);
+  if (decided.has(report.slot)) {
+    return report.state === 'decided' && report.value === decided.get(report.slot);
   }
-  if (lostIn !== undefined && (vote === undefined || compareBallots(vote.ballot, lostIn) < 0)) {
-    return one.state === 'lost' && sameBallot(one.ballot, lostIn);
+  if (
+    lostBallot !== undefined &&
+    (vote === undefined || compareBallots(vote.ballot, lostBallot) < 0)
+  ) {
+    return report.state === 'lost' && sameBallot(report.ballot, lostBallot);
   }
-  return one.state === 'voted' && one.value === vote?.value && sameBallot(one.ballot, vote.ballot);
+  return (
+    report.state === 'voted' &&
+    report.value === vote?.value &&
+    sameBallot(report.ballot, vote.ballot)
+  );
 }
 
-/** What the handler of 1a guarantees, whatever comes in. */
 export const on1aClauses = {
-  '1a-1 the promise never goes back (P1)': ({ before, after }) =>
+  '1a-1 the promise never decreases (P1)': ({ before, after }) =>
     compareBallots(after.promised, before.promised) >= 0,
-  '1a-2 a ballot below the promise is told the promise, and changes nothing (P1)': {
+  '1a-2 a ballot below the promise gets a nack and changes nothing (P1)': {
     when: isBelow,
     holds: ({ after, before, effects }) => {
       const [nack] = immediateSendsOf(effects);
@@ -70,7 +74,7 @@ export const on1aClauses = {
     when: isNew,
     holds: ({ after, message }) => sameBallot(after.promised, message.ballot),
   },
-  '1a-4 the promise is one record, and every 1b waits for that very record (P2)': {
+  '1a-4 a new promise is one record, and the 1b waits for it (P2)': {
     when: isNew,
     holds: ({ effects, message }) => {
       const [persist] = persistsOf(effects);
@@ -79,44 +83,46 @@ export const on1aClauses = {
       return record?.kind === 'promise' && sameBallot(record.ballot, message.ballot);
     },
   },
-  '1a-5 the ballot already promised is answered again, behind a barrier, and writes nothing (P1)': {
+  '1a-5 a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': {
     when: isRepeated,
     holds: ({ effects }) => effects.length === 1 && persistsOf(effects)[0]?.records.length === 0,
   },
-  '1a-6 a promise changes no vote and forgets no slot': ({ before, after }) =>
+  '1a-6 a promise changes neither the votes nor firstSlot': ({ before, after }) =>
     sameVotes(before, after) && before.firstSlot === after.firstSlot,
-  '1a-7 nothing but a nack leaves beside the log (P2)': ({ effects }) =>
+  '1a-7 only a nack is sent without waiting for the log (P2)': ({ effects }) =>
     immediateSendsOf(effects).every(({ kind }) => kind === 'nack'),
-  '1a-8 a 1b goes to the proposer of its ballot and speaks of that ballot': {
+  '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': {
     when: isPromised,
     holds: ({ effects, message }) =>
-      durableSendsOf(effects).every(({ to, message: answer }) => {
-        return to === message.ballot.proposer && sameBallot(answer.ballot, message.ballot);
-      }),
+      durableSendsOf(effects).every(
+        (send) =>
+          send.to === message.ballot.proposer && sameBallot(send.message.ballot, message.ballot),
+      ),
   },
-  '1a-9 it tells of each known slot from fromSlot to nextSlot that is not released, once (P4)': {
+  '1a-9 each known undispatched slot from fromSlot to nextSlot is reported once (P4)': {
     when: isPromised,
     holds: (step) => {
-      const slots = reportedIn(step).map(({ slot }) => slot);
-      return slots.join() === slotsToReport(step).filter(isTold(step)).join();
+      const expected = slotsToReport(step).filter((slot) => isInThisPart(step, slot));
+      const slots = reportsIn(step).map(({ slot }) => slot);
+      return slots.join() === expected.join();
     },
   },
-  '1a-10 the report is true: decided over lost or voted, the higher ballot of those two (P4, S3)': {
-    when: (step) => reportedIn(step).length > 0,
-    holds: (step) => reportedIn(step).every((one) => isTrue(one, step.before)),
+  '1a-10 a report gives the decision, or else the highest vote, even if lost (P4, S3)': {
+    when: (step) => reportsIn(step).length > 0,
+    holds: (step) => reportsIn(step).every((report) => isAccurate(report, step.before)),
   },
-  '1a-11 a lost slot is never passed over in silence (S3)': {
+  '1a-11 a lost vote is never omitted (S3)': {
     when: (step) => step.before.lost.size > 0 && isPromised(step),
     holds: (step) =>
       [...step.before.lost.keys()].every(
         (slot) =>
           slot < step.message.fromSlot ||
           slot <= step.before.dispatchedThrough ||
-          !isTold(step)(slot) ||
-          reportedIn(step).some((one) => one.slot === slot),
+          !isInThisPart(step, slot) ||
+          reportsIn(step).some((report) => report.slot === slot),
       ),
   },
-  '1a-12 each part says where this log begins and through where it is decided (R7)': {
+  '1a-12 each 1b carries the current firstSlot and decidedThrough (R7)': {
     when: isPromised,
     holds: ({ before, effects }) =>
       promisesIn(effects).every(
@@ -124,20 +130,17 @@ export const on1aClauses = {
           firstSlot === before.firstSlot && decidedThrough === before.dispatchedThrough,
       ),
   },
-  '1a-13 one 1b, which tells of what was asked, and something of it (P4)': {
+  '1a-13 exactly one 1b is sent, starting at fromSlot and non-empty if possible (P4)': {
     when: isPromised,
     holds: (step) => {
       const [promise, ...more] = promisesIn(step.effects);
       if (promise === undefined || more.length > 0) return false;
-      const { fromSlot, reports } = promise;
-      return (
-        fromSlot === step.message.fromSlot &&
-        (reports.length > 0 || slotsToReport(step).length === 0)
-      );
+      if (promise.fromSlot !== step.message.fromSlot) return false;
+      return promise.reports.length > 0 || slotsToReport(step).length === 0;
     },
   },
-  '1a-14 nextSlot is the first known slot that the 1b leaves out, if it leaves out any (P4)': {
+  '1a-14 nextSlot is the first known slot that the 1b omits, if any (P4)': {
     when: isPromised,
-    holds: (step) => nextSlotOf(step) === slotsToReport(step)[reportedIn(step).length],
+    holds: (step) => nextSlotOf(step) === slotsToReport(step)[reportsIn(step).length],
   },
 } satisfies Clauses<Step1a>;

@@ -1,3 +1,4 @@
+/** Postconditions of the acceptor's 2a handler, which hold for any input. */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import type { Phase2a } from '../messages.ts';
@@ -15,9 +16,9 @@ import {
 } from './acceptor-state.ts';
 
 export interface Step2a extends AcceptorStep<Phase2a> {
-  /** The decided value of the message's slot, if it was at hand. */
+  /** The decided value of the message's slot, if it was in memory. */
   readonly decided: Value | undefined;
-  /** The last slot that a vote is taken in for. */
+  /** The highest slot that the acceptor was willing to vote in. */
   readonly slotMax: Slot;
 }
 
@@ -27,39 +28,39 @@ const isBelow = ({ message, before }: Step2a): boolean =>
 const isDecided = (step: Step2a): boolean =>
   !isBelow(step) && isDecidedIn(step.before, step.message.slot);
 
-const isOther = ({ decided, message }: Step2a): boolean =>
+const conflictsWithDecision = ({ decided, message }: Step2a): boolean =>
   decided !== undefined && !sameValue(decided, message.value);
 
 const isTooFar = (step: Step2a): boolean =>
   !isBelow(step) && !isDecided(step) && step.message.slot > step.slotMax;
 
-const isOpen = (step: Step2a): boolean => !isBelow(step) && !isDecided(step) && !isTooFar(step);
+const isVotable = (step: Step2a): boolean => !isBelow(step) && !isDecided(step) && !isTooFar(step);
 
 const hadVoted = (step: Step2a): boolean => {
   const vote = step.before.votes.get(step.message.slot);
-  return isOpen(step) && vote !== undefined && sameBallot(vote.ballot, step.message.ballot);
+  return isVotable(step) && vote !== undefined && sameBallot(vote.ballot, step.message.ballot);
 };
 
 const isRepeated = (step: Step2a): boolean => hadVoted(step) && sameValueAsVoted(step);
 
-const isSecond = (step: Step2a): boolean => hadVoted(step) && !sameValueAsVoted(step);
+const isSecondValue = (step: Step2a): boolean => hadVoted(step) && !sameValueAsVoted(step);
 
-const isVote = (step: Step2a): boolean => isOpen(step) && !hadVoted(step);
+const isNewVote = (step: Step2a): boolean => isVotable(step) && !hadVoted(step);
 
 function sameValueAsVoted({ before, message }: Step2a): boolean {
   const vote = before.votes.get(message.slot);
   return vote !== undefined && sameValue(vote.value, message.value);
 }
 
-const nothingWritten = ({ effects }: Step2a): boolean =>
+const writesNothing = ({ effects }: Step2a): boolean =>
   persistsOf(effects).every(({ records }) => records.length === 0);
 
-const acknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effects).length === 1;
+const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effects).length === 1;
 
-const unchanged = ({ before, after }: Step2a): boolean =>
+const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** True if every slot from `base` to `through` is voted for in `ballot`, or decided (P6). */
+/** True if every slot from `base` to `through` is decided or has a vote in `ballot`. */
 function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
@@ -69,12 +70,11 @@ function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot)
   return true;
 }
 
-/** What the handler of 2a guarantees, whatever comes in. */
 export const on2aClauses = {
-  '2a-1 the promise never goes back (P1)': ({ before, after }) =>
+  '2a-1 the promise never decreases (P1)': ({ before, after }) =>
     compareBallots(after.promised, before.promised) >= 0,
-  '2a-2 a ballot below the promise changes nothing (P1)': { when: isBelow, holds: unchanged },
-  '2a-3 a ballot below the promise is told the promise, and nothing else leaves (P1)': {
+  '2a-2 a ballot below the promise changes nothing (P1)': { when: isBelow, holds: isUnchanged },
+  '2a-3 a ballot below the promise gets only a nack (P1)': {
     when: isBelow,
     holds: ({ before, effects, message }) => {
       const [nack] = immediateSendsOf(effects);
@@ -83,18 +83,18 @@ export const on2aClauses = {
     },
   },
   '2a-4 a vote raises the promise to its ballot (P1)': {
-    when: isVote,
+    when: isNewVote,
     holds: ({ after, message }) => sameBallot(after.promised, message.ballot),
   },
   '2a-5 a vote is for the proposed value in the proposed ballot': {
-    when: isVote,
+    when: isNewVote,
     holds: ({ after, message }) => {
       const vote = after.votes.get(message.slot);
       return vote?.value === message.value && sameBallot(vote.ballot, message.ballot);
     },
   },
-  '2a-6 a vote is one record, and its 2b waits for that very record (P2)': {
-    when: isVote,
+  '2a-6 a vote is one record, and its 2b waits for it (P2)': {
+    when: isNewVote,
     holds: ({ after, effects, message }) => {
       const [persist] = persistsOf(effects);
       const [record] = persist?.records ?? [];
@@ -104,63 +104,63 @@ export const on2aClauses = {
       return same && persist.then.every((send) => send.message.kind === '2b');
     },
   },
-  '2a-7 a vote is acknowledged once': { when: isVote, holds: acknowledged },
-  '2a-8 the same value again in the same ballot writes nothing (P3)': {
+  '2a-7 a vote is acknowledged once': { when: isNewVote, holds: isAcknowledged },
+  '2a-8 a repeated 2a writes nothing (P3)': {
     when: isRepeated,
-    holds: (step) => unchanged(step) && nothingWritten(step),
+    holds: (step) => isUnchanged(step) && writesNothing(step),
   },
-  '2a-9 the same value again in the same ballot is acknowledged again, behind a barrier (P2, P3)': {
+  '2a-9 a repeated 2a is acknowledged again, after earlier writes (P2, P3)': {
     when: isRepeated,
-    holds: (step) => acknowledged(step) && persistsOf(step.effects).length === 1,
+    holds: (step) => isAcknowledged(step) && persistsOf(step.effects).length === 1,
   },
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)': {
-    when: isSecond,
-    holds: (step) => unchanged(step) && durableSendsOf(step.effects).length === 0,
+    when: isSecondValue,
+    holds: (step) => isUnchanged(step) && durableSendsOf(step.effects).length === 0,
   },
-  '2a-11 a second value in the same ballot is alarmed (P3)': {
-    when: isSecond,
+  '2a-11 a second value in the same ballot raises an alarm (P3)': {
+    when: isSecondValue,
     holds: ({ effects }) => effects.some(({ kind }) => kind === 'alarm'),
   },
-  '2a-12 no vote is recorded over a decided slot (P1)': {
+  '2a-12 no vote is recorded in a decided slot (P1)': {
     when: isDecided,
-    holds: (step) => sameVotes(step.before, step.after) && nothingWritten(step),
+    holds: (step) => sameVotes(step.before, step.after) && writesNothing(step),
   },
-  '2a-13 the decided value counts as durable: acknowledged behind a barrier (P1, P6)': {
-    when: (step) => isDecided(step) && !isOther(step),
-    holds: acknowledged,
+  '2a-13 a 2a with the decided value is acknowledged after earlier writes (P1, P6)': {
+    when: (step) => isDecided(step) && !conflictsWithDecision(step),
+    holds: isAcknowledged,
   },
-  '2a-14 another value than the decided one is told the decided one, not acknowledged (P1)': {
-    when: (step) => isDecided(step) && isOther(step),
+  '2a-14 a 2a that conflicts with a decision gets only the decided value (P1)': {
+    when: (step) => isDecided(step) && conflictsWithDecision(step),
     holds: ({ decided, effects, message }) => {
       const [reply] = immediateSendsOf(effects);
       if (effects.length !== 1 || reply?.kind !== 'learn-reply') return false;
       return reply.fromSlot === message.slot && reply.values[0] === decided;
     },
   },
-  '2a-15 what is too far ahead changes nothing and gets no answer': {
+  '2a-15 a 2a too far ahead is ignored': {
     when: isTooFar,
-    holds: (step) => unchanged(step) && step.effects.length === 0,
+    holds: (step) => isUnchanged(step) && step.effects.length === 0,
   },
-  '2a-16 no vote of another slot changes': ({ after, before, message }) =>
+  '2a-16 votes in other slots are unchanged': ({ after, before, message }) =>
     [...before.votes].every(([s, vote]) => s === message.slot || after.votes.get(s) === vote) &&
     [...after.votes.keys()].every((s) => s === message.slot || before.votes.has(s)),
-  '2a-17 nothing that reveals a vote leaves beside the log (P2)': ({ effects }) =>
+  '2a-17 no message reveals a vote before it is durable (P2)': ({ effects }) =>
     immediateSendsOf(effects).every(({ kind }) => kind === 'nack' || kind === 'learn-reply'),
-  '2a-18 a 2b goes to the proposer of its ballot and speaks of that ballot (P6)': {
+  '2a-18 a 2b carries the 2a’s ballot and goes to its proposer (P6)': {
     when: ({ effects }) => durableSendsOf(effects).length > 0,
     holds: ({ effects, message }) =>
-      durableSendsOf(effects).every(({ to, message: answer }) => {
-        return to === message.ballot.proposer && sameBallot(answer.ballot, message.ballot);
+      durableSendsOf(effects).every(({ to, message: reply }) => {
+        return to === message.ballot.proposer && sameBallot(reply.ballot, message.ballot);
       }),
   },
-  '2a-19 a 2b covers no gap: each slot is voted for in its ballot, or decided (P6)': {
+  '2a-19 every slot that a 2b covers is decided or has a vote in its ballot (P6)': {
     when: ({ effects }) => acknowledgementsIn(effects).length > 0,
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) =>
         covers(after, ballot, message.base, through),
       ),
   },
-  '2a-20 a 2b falls short of nothing: the slot after it is neither voted for nor decided (P6)': {
+  '2a-20 a 2b’s watermark is as high as possible (P6)': {
     when: ({ effects }) => acknowledgementsIn(effects).length > 0,
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) => {
@@ -168,16 +168,16 @@ export const on2aClauses = {
         return through >= message.base - 1 && !covers(after, ballot, next, next);
       }),
   },
-  '2a-21 a vote takes the place of what was lost in its slot (S3)': {
-    when: (step) => isVote(step) && step.before.lost.has(step.message.slot),
+  '2a-21 a new vote replaces a lost vote in its slot (S3)': {
+    when: (step) => isNewVote(step) && step.before.lost.has(step.message.slot),
     holds: ({ after, message }) => !after.lost.has(message.slot),
   },
-  '2a-22 no vote stands below one that was lost in its slot (S3)': {
-    when: (step) => isVote(step) && step.before.lost.has(step.message.slot),
+  '2a-22 a new vote is never below a lost vote in its slot (S3)': {
+    when: (step) => isNewVote(step) && step.before.lost.has(step.message.slot),
     holds: ({ before, message }) =>
       compareBallots(message.ballot, before.lost.get(message.slot) ?? message.ballot) >= 0,
   },
-  '2a-23 a vote decides nothing and forgets no slot': ({ after, before }) =>
+  '2a-23 a vote neither decides nor truncates any slot': ({ after, before }) =>
     after.dispatchedThrough === before.dispatchedThrough &&
     after.decided.size === before.decided.size &&
     after.firstSlot === before.firstSlot,

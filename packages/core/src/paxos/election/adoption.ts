@@ -1,12 +1,12 @@
+/** The result of phase 1: the values that a new leader must propose before any others. */
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
-/** What a proposer may and must propose once a quorum has promised its ballot (P4). */
 export interface Adoption {
-  /** The first slot to propose in: everything below is decided, and has to be learned. */
+  /** The first slot to propose in. All earlier slots are decided and must be learned. */
   readonly base: Slot;
-  /** For the slots from `base` on, without a gap. */
+  /** The values for consecutive slots, starting at `base`. */
   readonly values: readonly Value[];
-  /** Told to be decided by some acceptor. */
+  /** The values that some acceptor reported as already decided. */
   readonly decided: ReadonlyMap<Slot, Value>;
 }

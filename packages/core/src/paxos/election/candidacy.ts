@@ -1,3 +1,4 @@
+/** Sends the 1a messages of one ballot, including requests for the rest of a partial promise. */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';
@@ -14,67 +15,63 @@ export interface CandidacyOptions {
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
   readonly cookie: Uint8Array;
-  /** Its leader has given its lease up: nobody owes it anything (L4). */
+  /** The ballot whose leader relinquished its lease, so that its grantors may promise. */
   readonly releasedLease: Ballot;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
 }
 
-/** Phase 1 of one ballot, and whom to ask for what they have not yet told (P4). */
 export class Candidacy {
   readonly #options: CandidacyOptions;
   readonly #phase1: Phase1;
-  #promiseIsDurable = false;
-  #wasTold = false;
+  #isPromiseDurable = false;
+  #hasProgressed = false;
 
   constructor(options: CandidacyOptions, out: Outbox) {
     const { acceptor, ballot, fromSlot, others, quorum } = options;
     this.#options = options;
     this.#phase1 = new Phase1(ballot, quorum, fromSlot);
-    acceptor.promiseOwnBallot(this.#question(fromSlot), others, out);
+    acceptor.promiseOwnBallot(this.#create1a(fromSlot), others, out);
   }
 
-  /** Its log has not yet said that it may stand: its 1a's have not left. */
+  /** True until the candidate's own promise is durable. No 1a is sent before then. */
   get isPersistingPromise(): boolean {
-    return !this.#promiseIsDurable;
+    return !this.#isPromiseDurable;
   }
 
-  /** A 1b of this ballot. True if `from` has now told everything; else it is asked for the rest. */
+  /** Returns true if this 1b completes the sender's promise. Otherwise requests the next part. */
   on1b(from: ReplicaId, message: Phase1b, out: Outbox): boolean {
     const isOwn = from === this.#options.ballot.proposer;
-    if (isOwn) this.#promiseIsDurable = true;
+    if (isOwn) this.#isPromiseDurable = true;
     if (!this.#phase1.on1b(from, message)) return false;
-    if (!isOwn) this.#wasTold = true;
-    this.#ask(from, out);
+    if (!isOwn) this.#hasProgressed = true;
+    this.#requestRest(from, out);
     return this.#phase1.nextSlotOf(from) === undefined;
   }
 
   /**
-   * Asks for what it was not told, so that what it was told is not lost with the ballot. False if
-   * it was told nothing since it last asked: time to stand anew.
+   * Requests all missing promises and parts again, because a new ballot would discard the parts
+   * received so far. Returns false if no peer has made progress since the last attempt.
    */
   resend1a(out: Outbox): boolean {
-    requires(
-      () => !this.isPersistingPromise,
-      'stand-7 a 1a leaves once its own promise is durable (P2)',
-    );
-    if (!this.#wasTold) return false;
-    this.#wasTold = false;
-    for (const to of this.#options.others) this.#ask(to, out);
+    requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');
+    if (!this.#hasProgressed) return false;
+    this.#hasProgressed = false;
+    for (const to of this.#options.others) this.#requestRest(to, out);
     return true;
   }
 
-  /** What to propose, or undefined while no quorum counts for every slot. */
+  /** The values to propose, or undefined until every slot is covered by a quorum of promises. */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     return this.#phase1.tryAdopt(dispatchedThrough);
   }
 
-  #ask(to: ReplicaId, out: Outbox): void {
+  #requestRest(to: ReplicaId, out: Outbox): void {
     const nextSlot = this.#phase1.nextSlotOf(to);
-    if (nextSlot !== undefined) out.persist([], [{ to, message: this.#question(nextSlot) }]);
+    if (nextSlot !== undefined) out.persist([], [{ to, message: this.#create1a(nextSlot) }]);
   }
 
-  #question(fromSlot: Slot): Phase1a {
+  #create1a(fromSlot: Slot): Phase1a {
     const { ballot, cookie, releasedLease } = this.#options;
     return { kind: '1a', ballot, fromSlot, releasedLease, cookie };
   }

@@ -1,8 +1,9 @@
+/** The randomized election timer and its backoff, and the tally of pre-votes. */
 import { ensures, requires } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Quorum } from '../quorum.ts';
-import type { Random } from '../../ports/random.ts';
+import type { Random } from '../random.ts';
 
 export interface ElectionOptions {
   readonly quorum: Quorum;
@@ -11,85 +12,78 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** The wait for promises at most 2^5 times as long as at first. */
+/** Limits the backoff to 2^5 times the initial wait for promises. */
 const failuresMax = 6;
 
-/** When to stand, whom to ask first, and when to say no (L1, L5). */
 export class Election {
   readonly #options: ElectionOptions;
   readonly #grants = new Set<ReplicaId>();
-  #standAtMs: number;
-  /** Times that it stood in vain since it last heard a leader, up to a bound (L6). */
+  #deadlineMs: number;
+  /** The number of campaigns since the last contact with a leader, up to `failuresMax`. */
   #failures = 0;
-  #leaderHeardAtMs = -Infinity;
+  #leaderContactMs = -Infinity;
 
   constructor(options: ElectionOptions) {
     this.#options = options;
-    this.#standAtMs = options.nowMs + this.#draw(options.timings.electionTimeoutMsMin);
+    this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
   }
 
-  /** A leader was heard; giving a 1b counts too, or an old leader would stand against its heir. */
+  /** Sending a 1b also counts as contact, or an old leader would campaign against its successor. */
   onLeaderContact(nowMs: number): void {
-    requires(() => nowMs >= this.#leaderHeardAtMs, 'elect-4 time never goes back (L5)');
-    this.#leaderHeardAtMs = nowMs;
+    requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
+    this.#leaderContactMs = nowMs;
     this.#failures = 0;
     const { electionTimeoutMsMin } = this.#options.timings;
-    this.#standAtMs = nowMs + this.#draw(electionTimeoutMsMin);
+    this.#deadlineMs = nowMs + this.#randomTimeout(electionTimeoutMsMin);
+    ensures(() => !this.wouldGrantPreVote(nowMs), 'elect-1 leader contact blocks pre-votes (L1)');
     ensures(
-      () => !this.wouldGrantPreVote(nowMs),
-      'elect-1 whoever heard a leader deposes nobody (L1)',
-    );
-    ensures(
-      () => this.#standAtMs >= nowMs + electionTimeoutMsMin,
-      'elect-2 nobody stands within the time-out of a leader it heard (L1)',
+      () => this.#deadlineMs >= nowMs + electionTimeoutMsMin,
+      'elect-2 no campaign starts within the election timeout after leader contact (L1)',
     );
   }
 
-  /** It stopped leading, or lost: give the others their time first. */
+  /** Waits a full election timeout, so that other replicas can campaign first. */
   onSteppedDown(nowMs: number): void {
-    this.#standAtMs = nowMs + this.#draw(this.#options.timings.electionTimeoutMsMin);
+    this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
-  /** Refused by a higher ballot: try above it soon, unless somebody else leads by then. */
+  /** Retries soon with a higher ballot, unless another replica becomes leader first. */
   onNack(nowMs: number): void {
-    this.#standAtMs = nowMs + 10 + this.#options.random.nextInt(40);
-    ensures(() => !this.isDue(nowMs), 'elect-7 nobody stands again at once (L6)');
+    this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
+    ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
   }
 
   isDue(nowMs: number): boolean {
-    return nowMs >= this.#standAtMs;
+    return nowMs >= this.#deadlineMs;
   }
 
-  /** Asks, before it stands, whether the others would have it (pre-vote). */
+  /** Starts a new tally that contains only this replica's own pre-vote. */
   startPreVote(self: ReplicaId, nowMs: number): void {
     this.#grants.clear();
     this.#grants.add(self);
-    this.#standAtMs = nowMs + this.#draw(this.#options.timings.candidateTimeoutMsMin);
+    this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.candidateTimeoutMsMin);
     ensures(
       () => this.#grants.size === 1 && this.#grants.has(self),
-      'elect-5 each question begins with its own yes and no other (L1)',
+      'elect-5 a pre-vote starts with only this replica’s own grant (L1)',
     );
-    ensures(() => !this.isDue(nowMs), 'elect-6 between two questions there is time (L6)');
+    ensures(() => !this.isDue(nowMs), 'elect-6 a pre-vote is not retried immediately (L6)');
   }
 
-  /** It stands. Slow disks need longer than a time-out: it waits longer each time. */
+  /** Backs off exponentially, because promises on slow disks can take longer than the timeout. */
   onCampaignStarted(nowMs: number): void {
     this.#failures = Math.min(failuresMax, this.#failures + 1);
     this.onPromised(nowMs);
     const waitMsMax = 2 ** failuresMax * this.#options.timings.electionTimeoutMsMin;
-    ensures(
-      () => this.#standAtMs - nowMs <= waitMsMax,
-      'elect-3 the wait between two attempts is bounded (L6)',
-    );
+    ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3 the backoff is bounded (L6)');
   }
 
-  /** A promise, or a part of one, has come: wait for the others. */
+  /** Extends the deadline after all or part of a promise has arrived. */
   onPromised(nowMs: number): void {
     const factor = 2 ** Math.max(0, this.#failures - 1);
-    this.#standAtMs = nowMs + factor * this.#draw(this.#options.timings.electionTimeoutMsMin);
+    this.#deadlineMs =
+      nowMs + factor * this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
-  /** It leads. */
   onElected(): void {
     this.#failures = 0;
   }
@@ -98,17 +92,16 @@ export class Election {
     this.#grants.add(from);
   }
 
-  /** A quorum would have it. */
   hasPreVoteQuorum(): boolean {
     return this.#options.quorum.isMetBy(this.#grants);
   }
 
-  /** Would this replica have another leader? Not while it has just heard one (L1). */
+  /** True if this replica has not heard from a leader within the minimum election timeout. */
   wouldGrantPreVote(nowMs: number): boolean {
-    return nowMs - this.#leaderHeardAtMs >= this.#options.timings.electionTimeoutMsMin;
+    return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;
   }
 
-  #draw(msMin: number): number {
+  #randomTimeout(msMin: number): number {
     return msMin + this.#options.random.nextInt(Math.max(1, Math.floor(msMin)));
   }
 }

@@ -1,3 +1,4 @@
+/** Collects the promises for one ballot and determines the values to adopt. */
 import { ensures, ensuresAll, requires } from '@rsl/contracts';
 import type { Adoption } from './adoption.ts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -8,25 +9,24 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/** What one member has told so far. */
-interface Told {
-  readonly reported: SlotReport[];
-  /** From where on it has still to tell. */
+/** The parts of one member's promise that have arrived so far. */
+interface PartialPromise {
+  readonly reports: SlotReport[];
+  /** The first slot of the next part, or undefined if the promise is complete. */
   nextSlot: Slot | undefined;
 }
 
-/** Collects the 1b's of one ballot. */
 export class Phase1 {
   readonly ballot: Ballot;
   readonly #quorum: Quorum;
   readonly #fromSlot: Slot;
-  readonly #promises = new Map<ReplicaId, Told>();
+  readonly #promises = new Map<ReplicaId, PartialPromise>();
   readonly #complete = new Set<ReplicaId>();
   #floor: Slot;
-  /** The highest slot that anybody has truncated or decided through. */
-  #heardThrough: Slot = 0;
+  /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
+  #knownDecidedThrough: Slot = 0;
 
-  /** `fromSlot`: where its 1a's ask from, the first slot it does not know to be decided. */
+  /** `fromSlot` is the first slot that the candidate does not know to be decided. */
   constructor(ballot: Ballot, quorum: Quorum, fromSlot: Slot) {
     this.ballot = ballot;
     this.#quorum = quorum;
@@ -34,81 +34,69 @@ export class Phase1 {
     this.#floor = fromSlot;
   }
 
-  /** From which slot on `from` has still to tell, or undefined: it has told everything. */
+  /** The first slot that `from` has yet to report, or undefined if its promise is complete. */
   nextSlotOf(from: ReplicaId): Slot | undefined {
-    const told = this.#promises.get(from);
-    return told === undefined ? this.#fromSlot : told.nextSlot;
+    const promise = this.#promises.get(from);
+    return promise === undefined ? this.#fromSlot : promise.nextSlot;
   }
 
   /**
-   * True if `from` has told more. Its parts need not be of one moment: below this ballot it votes
-   * no more, so what it said of a slot stays true; what it released meanwhile it says as well.
+   * Returns true if this is the next expected part. Parts may be built at different times: the
+   * acceptor casts no more votes in lower ballots, so earlier parts stay valid, and each part
+   * reports what the acceptor has dispatched since.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
-    requires(
-      () => sameBallot(message.ballot, this.ballot),
-      'promise-1 a 1b counts in its own ballot (P4)',
-    );
-    // A part that comes twice, or behind a gap, tells nothing.
+    requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
+    // Ignore a duplicate part, or one that follows a gap.
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
-    const told: Told = this.#promises.get(from) ?? { reported: [], nextSlot: undefined };
-    this.#promises.set(from, told);
-    // One by one: its own promise comes in one part, and may be more than a call takes (S3).
-    for (const one of message.reports) told.reported.push(one);
-    told.nextSlot = message.nextSlot;
-    // Slots that some acceptor has truncated, or released, are decided already. We missed them,
-    // so we learn them; proposing there could overwrite a decision that nobody in our quorum
-    // remembers (R7).
-    this.#heardThrough = Math.max(
-      this.#heardThrough,
-      message.firstSlot - 1,
-      message.decidedThrough,
-    );
-    if (told.nextSlot === undefined) this.#complete.add(from);
+    const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
+    this.#promises.set(from, promise);
+    // Not a spread call: the candidate's own promise is unsplit and can exceed the argument limit.
+    for (const report of message.reports) promise.reports.push(report);
+    promise.nextSlot = message.nextSlot;
+    // Slots that an acceptor has truncated or dispatched are decided and must be learned. Proposing
+    // there could overwrite a decision that no member of our quorum still reports.
+    const decidedThrough = Math.max(message.firstSlot - 1, message.decidedThrough);
+    this.#knownDecidedThrough = Math.max(this.#knownDecidedThrough, decidedThrough);
+    if (promise.nextSlot === undefined) this.#complete.add(from);
     ensures(
       () => this.#complete.has(from) === (message.nextSlot === undefined),
-      'promise-2 a promise counts once it leaves nothing out (P4)',
+      'promise-2 a promise counts only when it is complete (P4)',
     );
     ensures(
-      () => told.reported.every(({ slot }, i) => i === 0 || slot > slotAt(told, i - 1)),
-      'promise-3 each slot is told of once, in order (P4)',
+      () => promise.reports.every(({ slot }, i, all) => i === 0 || slot > (all[i - 1]?.slot ?? 0)),
+      'promise-3 each slot is reported once, in order (P4)',
     );
     return true;
   }
 
   /**
-   * What to propose, or undefined while no quorum counts for every slot. Whatever this replica has
-   * released meanwhile is decided, and below the base as well.
+   * Returns the values to propose, or undefined until every slot is covered by a quorum of
+   * promises. Slots that this replica has dispatched in the meantime also fall below the base.
    */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
-    this.#floor = Math.max(this.#floor, this.#heardThrough + 1, dispatchedThrough + 1);
+    this.#floor = Math.max(this.#floor, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#complete)) return undefined;
     const best = new Map<Slot, SlotReport>();
-    for (const reported of this.#all())
-      if (outranks(reported, best)) best.set(reported.slot, reported);
-    for (const counting of this.#countingWhereLost(best)) {
-      if (!this.#quorum.isMetBy(counting)) return undefined;
+    for (const report of this.#relevantReports())
+      if (outranks(report, best)) best.set(report.slot, report);
+    for (const voters of this.#votersForLostSlots(best)) {
+      if (!this.#quorum.isMetBy(voters)) return undefined;
     }
     const adoption = this.#adopt(best);
-    ensuresAll(adoptionClauses, () => this.#stepOf(adoption, dispatchedThrough));
+    ensuresAll(adoptionClauses, () => this.#captureStep(adoption, dispatchedThrough));
     return adoption;
   }
 
-  #stepOf(adoption: Adoption, dispatchedThrough: Slot): AdoptionStep {
-    const whole = [...this.#complete].map((from) => [from, this.#toldBy(from)] as const);
+  #captureStep(adoption: Adoption, dispatchedThrough: Slot): AdoptionStep {
+    const promises = new Map([...this.#complete].map((from) => [from, this.#reportsFrom(from)]));
     const { size: quorumSize } = this.#quorum;
-    const knownDecidedThrough = this.#heardThrough;
-    return {
-      adoption,
-      promises: new Map(whole),
-      quorumSize,
-      knownDecidedThrough,
-      dispatchedThrough,
-    };
+    const knownDecidedThrough = this.#knownDecidedThrough;
+    return { adoption, promises, quorumSize, knownDecidedThrough, dispatchedThrough };
   }
 
-  #toldBy(from: ReplicaId): readonly SlotReport[] {
-    return this.#promises.get(from)?.reported ?? [];
+  #reportsFrom(from: ReplicaId): readonly SlotReport[] {
+    return this.#promises.get(from)?.reports ?? [];
   }
 
   #adopt(best: ReadonlyMap<Slot, SlotReport>): Adoption {
@@ -117,41 +105,41 @@ export class Phase1 {
     let last = this.#floor - 1;
     for (const slot of best.keys()) last = Math.max(last, slot);
     for (let slot = this.#floor; slot <= last; slot += 1) {
-      const reported = best.get(slot);
-      const value = reported === undefined || reported.state === 'lost' ? noOp : reported.value;
-      if (reported?.state === 'decided') decided.set(slot, value);
+      const report = best.get(slot);
+      const value = report === undefined || report.state === 'lost' ? noOp : report.value;
+      if (report?.state === 'decided') decided.set(slot, value);
       values.push(value);
     }
     return { base: this.#floor, values, decided };
   }
 
-  /** Slots at the floor or above, of complete promises. */
-  *#all(): Iterable<SlotReport> {
+  /** The reports at or above the floor, from complete promises only. */
+  *#relevantReports(): Iterable<SlotReport> {
     for (const from of this.#complete) {
-      for (const one of this.#toldBy(from)) if (one.slot >= this.#floor) yield one;
+      for (const report of this.#reportsFrom(from)) if (report.slot >= this.#floor) yield report;
     }
   }
 
   /**
-   * Who counts for each slot for which not all do. A member that lost its vote in a slot counts for
-   * it only if another reports that slot at the same or a higher ballot, or as decided (P4, S3).
+   * For each slot with an uncovered lost vote, the members whose promises still count. A lost vote
+   * is covered if another member reports the slot as decided, or voted in at least its ballot.
    */
-  #countingWhereLost(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
-    const counting = new Map<Slot, Set<ReplicaId>>();
+  #votersForLostSlots(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
+    const voters = new Map<Slot, Set<ReplicaId>>();
     for (const from of this.#complete) {
-      for (const one of this.#toldBy(from)) {
-        const known = best.get(one.slot);
-        if (one.state !== 'lost' || known === undefined || covers(known, one.ballot)) continue;
-        const others = counting.get(one.slot) ?? new Set(this.#complete);
+      for (const report of this.#reportsFrom(from)) {
+        const top = best.get(report.slot);
+        if (report.state !== 'lost' || top === undefined || covers(top, report.ballot)) continue;
+        const others = voters.get(report.slot) ?? new Set(this.#complete);
         others.delete(from);
-        counting.set(one.slot, others);
+        voters.set(report.slot, others);
       }
     }
-    return counting.values();
+    return voters.values();
   }
 }
 
-/** Decided before voted, voted by ballot; a lost vote has no value to give. */
+/** A decision outranks any vote, and votes rank by ballot. A lost vote ranks lowest. */
 function outranks(candidate: SlotReport, best: ReadonlyMap<Slot, SlotReport>): boolean {
   const current = best.get(candidate.slot);
   if (current === undefined || current.state === 'lost') return true;
@@ -164,5 +152,3 @@ function covers(best: SlotReport, lost: Ballot): boolean {
   if (best.state === 'decided') return true;
   return best.state === 'voted' && compareBallots(best.ballot, lost) >= 0;
 }
-
-const slotAt = ({ reported }: Told, i: number): Slot => reported[i]?.slot ?? 0;

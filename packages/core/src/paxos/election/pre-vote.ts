@@ -1,14 +1,14 @@
+/** Polls peers before a campaign, so that a rejoining replica cannot depose a healthy leader. */
 import type { Ballot } from '../ballot.ts';
 import type { Election } from './election.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Outbox } from '../outbox.ts';
 
-/** Asks before it stands: a replica that was cut off deposes nobody when it comes back (L1). */
 export class PreVote {
   readonly #election: Election;
   readonly #others: readonly ReplicaId[];
-  #isAsking = false;
-  #askedRound = 0;
+  #isActive = false;
+  #round = 0;
 
   constructor(election: Election, others: readonly ReplicaId[]) {
     this.#election = election;
@@ -16,26 +16,26 @@ export class PreVote {
   }
 
   get isActive(): boolean {
-    return this.#isAsking;
+    return this.#isActive;
   }
 
-  /** Whether the others would have it above `ballot`. True if it needs nobody but itself. */
+  /** Requests pre-votes for a ballot above `ballot`. True if this replica alone is a quorum. */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
-    this.#isAsking = true;
-    this.#askedRound = ballot.round;
+    this.#isActive = true;
+    this.#round = ballot.round;
     this.#election.startPreVote(ballot.proposer, nowMs);
     for (const to of this.#others) out.send(to, { kind: 'pre-vote', ballot });
     return this.#election.hasPreVoteQuorum();
   }
 
-  /** True if a quorum would have it now. A yes to an earlier question counts for nothing. */
+  /** True once a quorum has granted the pre-vote. Ignores grants for another round. */
   onGranted(from: ReplicaId, ballot: Ballot): boolean {
-    if (!this.#isAsking || ballot.round !== this.#askedRound) return false;
+    if (!this.#isActive || ballot.round !== this.#round) return false;
     this.#election.onPreVoteGranted(from);
     return this.#election.hasPreVoteQuorum();
   }
 
   end(): void {
-    this.#isAsking = false;
+    this.#isActive = false;
   }
 }

@@ -1,11 +1,12 @@
+/** Tests when and from which replica missing slots are requested. */
 import { expect, test } from 'vitest';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
 import { learnReply } from '../../../test/paxos/fixture.ts';
 
 const sources = [1, 3, 4];
 
-test('a gap of a moment is not asked for', () => {
-  // A 2a overtook another; the other comes at once (patience 25 ms).
+test('does not request a slot that is missing only briefly', () => {
+  // A reordered 2a arrives within the grace period of 25 ms.
   const catchUp = new CatchUpScheduler(200);
   expect(catchUp.nextSource(5, sources, 25, 0)).toBeUndefined();
   expect(catchUp.nextSource(5, sources, 25, 24)).toBeUndefined();
@@ -13,8 +14,8 @@ test('a gap of a moment is not asked for', () => {
   expect(catchUp.nextSource(6, sources, 25, 50)).toBe(1);
 });
 
-test('one request at a time, and another source if it is not answered', () => {
-  // Nobody is asked for ever: the one asked may be gone (L6).
+test('sends one request at a time, and tries the next source after a timeout', () => {
+  // The source that was asked may be down (L6).
   const catchUp = new CatchUpScheduler(200);
   expect(catchUp.nextSource(5, sources, 0, 0)).toBe(1);
   expect(catchUp.nextSource(5, sources, 0, 199)).toBeUndefined();
@@ -23,8 +24,8 @@ test('one request at a time, and another source if it is not answered', () => {
   expect(catchUp.nextSource(5, sources, 0, 600)).toBe(1);
 });
 
-test('whoever gave something is asked for more', () => {
-  // It probably has the rest; no time is lost.
+test('stays with a source that returned values', () => {
+  // That source probably has the remaining values too.
   const catchUp = new CatchUpScheduler(200);
   expect(catchUp.nextSource(5, sources, 0, 0)).toBe(1);
   expect(catchUp.nextSource(5, sources, 0, 200)).toBe(3);
@@ -33,15 +34,15 @@ test('whoever gave something is asked for more', () => {
   expect(catchUp.nextSource(7, sources, 0, 410)).toBe(4);
 });
 
-test('whoever gave nothing is not asked next', () => {
+test('moves on from a source that returned nothing', () => {
   const catchUp = new CatchUpScheduler(200);
   expect(catchUp.nextSource(5, sources, 0, 0)).toBe(1);
   expect(catchUp.onReply(1, learnReply(5, []))).toBe(false);
   expect(catchUp.nextSource(5, sources, 0, 1)).toBe(3);
 });
 
-test('a reply to something else is not the answer', () => {
-  // From another source, or for another slot; the open request stays open.
+test('ignores a reply that does not match the pending request', () => {
+  // The request stays pending after a reply from another source or for another slot.
   const catchUp = new CatchUpScheduler(200);
   expect(catchUp.onReply(1, learnReply(5, ['a']))).toBe(false);
   expect(catchUp.nextSource(5, sources, 0, 0)).toBe(1);
@@ -50,6 +51,6 @@ test('a reply to something else is not the answer', () => {
   expect(catchUp.nextSource(5, sources, 0, 100)).toBeUndefined();
 });
 
-test('alone there is nobody to ask', () => {
+test('returns no source if there are none', () => {
   expect(new CatchUpScheduler(200).nextSource(5, [], 0, 0)).toBeUndefined();
 });

@@ -1,57 +1,57 @@
+/** Chooses which replica to ask for missing slots, with one request in flight at a time. */
 import { ensures, old } from '@rsl/contracts';
 import type { ReplicaId } from '../membership.ts';
 import type { LearnReply } from '../messages.ts';
 import type { Slot } from '../slot.ts';
 
-/** Asks one replica after the other for what this one missed, one request at a time. */
 export class CatchUpScheduler {
   readonly #retryMs: number;
-  #asked: { readonly of: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
-  #turn = 0;
+  #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
+  #nextIndex = 0;
   #missing: { readonly slot: Slot; readonly sinceMs: number } | undefined;
-  /** The last source that gave something: it probably has more. */
-  #good: ReplicaId | undefined;
+  /** The last source that returned values, and so probably has more. */
+  #preferred: ReplicaId | undefined;
 
   constructor(retryMs: number) {
     this.#retryMs = retryMs;
   }
 
   /**
-   * Whom to ask for slot `need` now. A 2a that overtakes another leaves a gap for a moment: only
-   * what has been missing for `propertyTimeoutMs` is asked for.
+   * The replica to ask for `slot` now, if any. Reordered 2a messages leave brief gaps, so a slot is
+   * requested only after it has been missing for `graceMs`.
    */
   nextSource(
-    need: Slot,
+    slot: Slot,
     sources: readonly ReplicaId[],
-    patienceMs: number,
+    graceMs: number,
     nowMs: number,
   ): ReplicaId | undefined {
     if (sources.length === 0) return undefined;
-    if (this.#missing?.slot !== need) this.#missing = { slot: need, sinceMs: nowMs };
-    if (this.#asked === undefined) {
-      if (nowMs - this.#missing.sinceMs < patienceMs) return undefined;
+    if (this.#missing?.slot !== slot) this.#missing = { slot, sinceMs: nowMs };
+    if (this.#pending === undefined) {
+      if (nowMs - this.#missing.sinceMs < graceMs) return undefined;
     } else {
-      if (nowMs - this.#asked.atMs < this.#retryMs) return undefined;
-      this.#good = undefined;
+      if (nowMs - this.#pending.atMs < this.#retryMs) return undefined;
+      this.#preferred = undefined;
     }
-    const next = this.#good ?? sources[this.#turn % sources.length];
+    const next = this.#preferred ?? sources[this.#nextIndex % sources.length];
     if (next === undefined) return undefined;
-    if (this.#good === undefined) this.#turn += 1;
-    const before = old(() => this.#asked);
-    this.#asked = { of: next, fromSlot: need, atMs: nowMs };
+    if (this.#preferred === undefined) this.#nextIndex += 1;
+    const before = old(() => this.#pending);
+    this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
     ensures(
       () => before === undefined || nowMs - before.atMs >= this.#retryMs,
-      'catch-2 one request at a time, until its answer is overdue (L6)',
+      'catch-up-2 one request is in flight until it times out (L6)',
     );
-    ensures(() => sources.includes(next), 'catch-1 only members are asked for what is missing');
+    ensures(() => sources.includes(next), 'catch-up-1 only known sources are asked');
     return next;
   }
 
-  /** True if this reply answers the open request: the next one may leave at once. */
+  /** True if the reply answers the pending request with values, so the next can be sent now. */
   onReply(from: ReplicaId, reply: LearnReply): boolean {
-    if (this.#asked?.of !== from || this.#asked.fromSlot !== reply.fromSlot) return false;
-    this.#asked = undefined;
-    this.#good = reply.values.length > 0 ? from : undefined;
+    if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
+    this.#pending = undefined;
+    this.#preferred = reply.values.length > 0 ? from : undefined;
     return reply.values.length > 0;
   }
 }

@@ -1,12 +1,13 @@
+/** Tests when `decided-through` records are written. */
 import { expect, test } from 'vitest';
 import { DecidedThroughWriter } from './decided-through-writer.ts';
 import { Executor } from '../executor.ts';
 import { Outbox } from '../outbox.ts';
 import { batch, group, recordsOf, settingsOf } from '../../../test/paxos/fixture.ts';
 
-function record(slotsInFlightMax = 4) {
+function createWriter(slotsInFlightMax = 4) {
   const executor = new Executor(group(3), 10);
-  const written = new DecidedThroughWriter(
+  const writer = new DecidedThroughWriter(
     settingsOf(1, { limits: { slotsInFlightMax } }),
     executor,
     0,
@@ -16,21 +17,21 @@ function record(slotsInFlightMax = 4) {
     for (let s = executor.dispatchedThrough + 1; s <= dispatchedThrough; s += 1) {
       executor.dispatch(s, batch('x'), new Outbox());
     }
-    written.writeIfDue(nowMs, out);
+    writer.writeIfDue(nowMs, out);
     return recordsOf(out.drain());
   };
 }
 
-test('it is written after so many slots', () => {
-  // It bounds what a restart has to learn again.
-  const write = record();
+test('writes a record every slotsInFlightMax slots', () => {
+  // This bounds how many slots a restart has to learn again.
+  const write = createWriter();
   expect(write(13, 0)).toEqual([]);
   expect(write(14, 0)).toEqual([{ kind: 'decided-through', slot: 14 }]);
   expect(write(17, 0)).toEqual([]);
 });
 
-test('it is written after half a second, if there is anything to say', () => {
-  const write = record();
+test('writes a record after half a second if new slots were dispatched', () => {
+  const write = createWriter();
   expect(write(10, 10_000)).toEqual([]);
   expect(write(11, 10_000)).toEqual([{ kind: 'decided-through', slot: 11 }]);
   expect(write(12, 10_499)).toEqual([]);

@@ -1,50 +1,52 @@
+/**
+ * Periodically writes a `decided-through` record, which bounds what a restart must learn again and
+ * hold in memory, and what a 1b reports. This is safe because the value of every dispatched slot
+ * was appended earlier, as a decided record or as a vote that the leader announced as decided.
+ */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';
 import type { Outbox } from '../outbox.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-const recordMs = 500;
+const intervalMs = 500;
 
-/**
- * Writes "decided through s" now and then: it bounds what a restart has to learn again, what it
- * keeps in memory, and what a 1b reports. Every released slot has its value in the log by then, as
- * a vote proved by P8 or as a decided record, appended earlier (P11).
- *
- * Never through the stop: a restart would go on behind it, in the configuration that it has ended
- * (R9). That record is written with the next configuration, by whoever begins it.
- */
 export class DecidedThroughWriter {
   readonly #slotsMax: number;
   readonly #executor: Executor;
-  #through: Slot;
-  #atMs: number;
+  #writtenThrough: Slot;
+  #writtenAtMs: number;
 
   constructor(settings: PaxosSettings, executor: Executor, nowMs: number) {
     this.#slotsMax = settings.limits.slotsInFlightMax;
     this.#executor = executor;
-    this.#through = executor.dispatchedThrough;
-    this.#atMs = nowMs;
+    this.#writtenThrough = executor.dispatchedThrough;
+    this.#writtenAtMs = nowMs;
   }
 
-  /** Everything that was released, but for a stop, is told of in the log. */
+  /** True if the last record covers every dispatched slot other than a stop. */
   get isUpToDate(): boolean {
-    return this.#through >= this.#last();
+    return this.#writtenThrough >= this.#lastRecordable();
   }
 
-  /** At least every `slotsInFlightMax` slots, or after half a second. */
+  /** Writes a record after `slotsInFlightMax` new slots or `intervalMs`, whichever comes first. */
   writeIfDue(nowMs: number, out: Outbox): void {
-    const slot = this.#last();
-    const due = slot - this.#through >= this.#slotsMax || nowMs - this.#atMs >= recordMs;
-    if (slot <= this.#through || !due) return;
-    const before = old(() => this.#through);
-    this.#through = slot;
-    this.#atMs = nowMs;
-    ensures(() => this.#through > before, 'record-1 decided-through never goes back (P11)');
+    const slot = this.#lastRecordable();
+    const isDue =
+      slot - this.#writtenThrough >= this.#slotsMax || nowMs - this.#writtenAtMs >= intervalMs;
+    if (slot <= this.#writtenThrough || !isDue) return;
+    const before = old(() => this.#writtenThrough);
+    this.#writtenThrough = slot;
+    this.#writtenAtMs = nowMs;
+    ensures(() => this.#writtenThrough > before, 'record-1 decided-through only increases (P11)');
     out.persist([{ kind: 'decided-through', slot }]);
   }
 
-  #last(): Slot {
+  /**
+   * Excludes the stop, or a restart would resume after it in the configuration that it ended. The
+   * stop is recorded together with the next configuration.
+   */
+  #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;
     return stoppedAt === undefined ? dispatchedThrough : stoppedAt - 1;
   }

@@ -1,9 +1,10 @@
+/** Tests the cache of recently dispatched values. */
 import { expect, test } from 'vitest';
 import { ValueCache } from './value-cache.ts';
 import { batch } from '../../../test/paxos/fixture.ts';
 
-test('the newest values stay, within the bytes that are allowed', () => {
-  // Whoever is further behind is served from the log.
+test('retains the newest values within the byte limit', () => {
+  // Followers that are further behind are served from the log.
   const cache = new ValueCache(4, 6);
   expect(cache.firstSlot).toBe(4);
   for (const slot of [4, 5, 6]) cache.add(slot, batch('x'));
@@ -19,8 +20,8 @@ test('the newest values stay, within the bytes that are allowed', () => {
   ]);
 });
 
-test('the newest value stays, however large', () => {
-  // Followers that are one slot behind would otherwise always cost a read of the log.
+test('retains the newest value even if it exceeds the limit', () => {
+  // Otherwise a follower that is only one slot behind would cost a log read.
   const cache = new ValueCache(1, 4);
   cache.add(1, batch('a'));
   cache.add(2, batch('much too large'));
@@ -30,7 +31,7 @@ test('the newest value stays, however large', () => {
   expect([cache.firstSlot, cache.bytes]).toEqual([3, 2]);
 });
 
-test('after an installed snapshot it begins anew', () => {
+test('starts empty after an installed snapshot', () => {
   const cache = new ValueCache(1, 100);
   cache.add(1, batch('a'));
   cache.skipTo(9);
@@ -39,6 +40,6 @@ test('after an installed snapshot it begins anew', () => {
   expect(cache.at(10)).toEqual(batch('b'));
 });
 
-test.runIf(CONTRACTS)('slots come in order', () => {
-  expect(() => new ValueCache(1, 100).add(2, batch('a'))).toThrow('consecutive slots');
+test.runIf(CONTRACTS)('requires consecutive slots', () => {
+  expect(() => new ValueCache(1, 100).add(2, batch('a'))).toThrow('slots are consecutive');
 });

@@ -1,11 +1,8 @@
+/** Caches the latest dispatched values, so that slightly lagging followers cost no log read. */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
-/**
- * The newest released values, consecutive slots, at most `bytesMax` bytes: for followers that are
- * a little behind. Older ones are read from the log.
- */
 export class ValueCache {
   readonly #values = new Map<Slot, Value>();
   readonly #bytesMax: number;
@@ -23,7 +20,7 @@ export class ValueCache {
     return this.#bytes;
   }
 
-  /** The oldest slot that is here; equal to the next one to come if there is none. */
+  /** The oldest cached slot, or the next slot to be added if the cache is empty. */
   get firstSlot(): Slot {
     return this.#first;
   }
@@ -33,19 +30,19 @@ export class ValueCache {
   }
 
   add(slot: Slot, value: Value): void {
-    requires(() => slot === this.#next, 'cache-1 consecutive slots');
+    requires(() => slot === this.#next, 'cache-1 slots are consecutive');
     this.#values.set(slot, value);
     this.#bytes += value.bytes.length;
     this.#next = slot + 1;
     this.#evict();
     ensures(
       () => this.#bytes <= this.#bytesMax || this.#first === slot,
-      'cache-2 within its bytes, but for one large value',
+      'cache-2 only a single large value may exceed the byte limit',
     );
-    ensures(() => this.#values.size === this.#next - this.#first, 'cache-3 without a gap');
+    ensures(() => this.#values.size === this.#next - this.#first, 'cache-3 there are no gaps');
   }
 
-  /** Everything up to `slot` is of no use here any more; the next to come is after it. */
+  /** Empties the cache. The next slot to be added is `slot + 1`. */
   skipTo(slot: Slot): void {
     this.#values.clear();
     this.#bytes = 0;
@@ -53,7 +50,7 @@ export class ValueCache {
     this.#next = slot + 1;
   }
 
-  /** The newest value stays, however large. */
+  /** Evicts the oldest values down to `bytesMax`, but never the newest value. */
   #evict(): void {
     while (this.#bytes > this.#bytesMax && this.#first < this.#next - 1) {
       const oldest = this.#values.get(this.#first) as Value;

@@ -1,3 +1,7 @@
+/**
+ * The leader's side of linearizable reads in one ballot. A heartbeat round confirms that no quorum
+ * has promised a higher ballot, and covers the reads that arrived before it was sent.
+ */
 import { ensures, old, requires } from '@rsl/contracts';
 import { Lease, type LeaseTerms } from './lease.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -9,27 +13,23 @@ export interface ReadIndexRequest {
   readonly number: number;
 }
 
-/** Answers to heartbeats before the last so many prove nothing any more. */
-const roundsKept = 1_024;
+/** Send times are retained for this many rounds. Older replies do not count as contact. */
+const roundsRetained = 1_024;
 
 interface Round {
   readonly number: number;
   readonly requests: readonly ReadIndexRequest[];
-  /** Whoever has executed through here may read. */
+  /** A replica may serve these reads once it has executed through this slot. */
   readonly target: Slot;
 }
 
-/**
- * Linearizable reads without a slot (Q1), for the leader of one ballot. A numbered round, "have
- * you promised nothing above b", covers the reads that came before its first frame left.
- */
 export class LeaderReads {
   readonly lease: Lease;
   readonly #self: ReplicaId;
   readonly #quorum: Quorum;
   readonly #rounds = new Map<ReplicaId, number>();
-  /** When the newest heartbeat that a member has answered was sent. */
-  readonly #heardAtMs = new Map<ReplicaId, number>();
+  /** The send time of the newest heartbeat that each member has replied to. */
+  readonly #contactMs = new Map<ReplicaId, number>();
   readonly #sentAtMs = new Map<number, number>();
   #round = 0;
   #waiting: ReadIndexRequest[] = [];
@@ -39,7 +39,7 @@ export class LeaderReads {
     this.#self = self;
     this.#quorum = quorum;
     this.lease = new Lease(self, quorum, terms);
-    for (const voter of quorum.voters) this.#heardAtMs.set(voter, nowMs);
+    for (const voter of quorum.voters) this.#contactMs.set(voter, nowMs);
   }
 
   /** The number of the last heartbeat. */
@@ -47,30 +47,26 @@ export class LeaderReads {
     return this.#round;
   }
 
-  /** The number that the heartbeat which leaves now carries. */
+  /** Allocates the round number for a heartbeat that is sent now. */
   nextRound(nowMs: number): number {
     this.#round += 1;
     this.#sentAtMs.set(this.#round, nowMs);
-    this.#sentAtMs.delete(this.#round - roundsKept);
+    this.#sentAtMs.delete(this.#round - roundsRetained);
     return this.#round;
   }
 
-  /** Nobody waits. */
   get isIdle(): boolean {
     return this.#running === undefined && this.#waiting.length === 0;
   }
 
   /**
-   * Nobody was asked for a while, and so nobody was silent: a quorum is there until it fails to
-   * answer. No lease is longer for it: what was granted counts from when it was asked for (Q2).
+   * No heartbeats were sent during quiescence, so assume contact with every voter as of now. This
+   * does not extend the lease, which is measured from the heartbeats that requested it.
    */
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
-    for (const voter of this.#quorum.voters) this.#heardAtMs.set(voter, nowMs);
-    ensures(
-      () => this.quorumContactMs() >= nowMs,
-      'woken-1 a leader that wakes gives its members an election time-out to answer (L2)',
-    );
+    for (const voter of this.#quorum.voters) this.#contactMs.set(voter, nowMs);
+    ensures(() => this.quorumContactMs() >= nowMs, 'woken-1 the quorum timer restarts (L2)');
     ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2 waking renews no lease (Q2)');
   }
 
@@ -79,88 +75,81 @@ export class LeaderReads {
   }
 
   /**
-   * Begins a round for all that wait, unless one runs. The caller sends a heartbeat at once.
-   * `target` is at least everything decided so far, and the leader's barrier.
+   * Starts a round for all waiting reads, unless one is running. If it returns true, the caller
+   * must send a heartbeat. `target` must cover every decided slot and the leader's barrier.
    */
   startRound(target: Slot): boolean {
     if (this.#running !== undefined || this.#waiting.length === 0) return false;
-    const waited = old(() => this.#waiting);
+    const waiting = old(() => this.#waiting);
     this.#running = { number: this.#round + 1, requests: this.#waiting, target };
     this.#waiting = [];
     const { number } = this.#running;
+    ensures(() => number > this.#round, 'read-2 a round needs a new heartbeat (Q1)');
     ensures(
-      () => number > this.#round,
-      'read-2 a round begins with a heartbeat still to leave (Q1)',
-    );
-    ensures(
-      () => this.#waiting.length === 0 && this.#running?.requests === waited,
-      'read-5 a round covers all that waited; what comes later waits for the next (Q1)',
+      () => this.#waiting.length === 0 && this.#running?.requests === waiting,
+      'read-5 a round covers exactly the reads that were waiting when it started (Q1)',
     );
     return true;
   }
 
-  /** An answer proves nothing later than the heartbeat that it answers, however late it comes. */
+  /** Contact is dated from when the heartbeat was sent, however late the reply arrives. */
   onHeartbeatReply(from: ReplicaId, round: number): void {
-    requires(() => round <= this.#round, 'read-1 nobody answers a round that was not asked (Q1)');
-    requires(
-      () => from !== this.#self,
-      'read-6 its own answer is counted without being asked (P5)',
-    );
+    requires(() => round <= this.#round, 'read-1 a reply is for a round that was sent (Q1)');
+    requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
     const before = old(() => this.#rounds.get(from) ?? 0);
     const sentAtMs = this.#sentAtMs.get(round) ?? -Infinity;
-    this.#heardAtMs.set(from, Math.max(this.#heardAtMs.get(from) ?? -Infinity, sentAtMs));
+    this.#contactMs.set(from, Math.max(this.#contactMs.get(from) ?? -Infinity, sentAtMs));
     this.#rounds.set(from, Math.max(this.#rounds.get(from) ?? 0, round));
     ensures(
       () => (this.#rounds.get(from) ?? -1) >= before,
-      'read-7 a late answer takes no earlier one back (Q1)',
+      'read-7 a late reply does not override a newer one (Q1)',
     );
   }
 
-  /** As an answer, a grant counts from when its heartbeat left, however late it comes (Q2). */
+  /** A grant is also dated from when its heartbeat was sent. */
   onGrant(from: ReplicaId, round: number): void {
-    requires(() => round <= this.#round, 'lease-1 nobody grants what was not asked for (Q2)');
+    requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);
   }
 
-  /** The round that a quorum has answered, if there is one now; it is over then. */
-  takeConfirmedRound():
-    | { readonly requests: readonly ReadIndexRequest[]; readonly target: Slot }
-    | undefined {
+  /** Ends and returns the running round if a quorum has replied to it. */
+  takeConfirmedRound(): Omit<Round, 'number'> | undefined {
     const running = this.#running;
     if (running === undefined) return undefined;
-    const answered = (m: ReplicaId): number =>
+    const lastRoundOf = (m: ReplicaId): number =>
       m === this.#self ? this.#round : (this.#rounds.get(m) ?? -1);
-    if (this.#quorum.highestReached(answered) < running.number) return undefined;
+    if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;
     ensures(
-      () => this.#countAnswered(running.number) >= this.#quorum.size,
-      'read-3 a quorum has answered this round or a later one, each member once (Q1)',
+      () => this.#countReplies(running.number) >= this.#quorum.size,
+      'read-3 a quorum of distinct voters has replied to this round or a later one (Q1)',
     );
     this.#running = undefined;
     return running;
   }
 
-  #countAnswered(round: number): number {
+  #countReplies(round: number): number {
     const others = this.#quorum.voters.filter((m) => m !== this.#self);
     const own = this.#quorum.voters.length - others.length;
     return own + others.filter((m) => (this.#rounds.get(m) ?? -1) >= round).length;
   }
 
-  /** When the newest heartbeat that this member has answered was sent. */
+  /** The send time of the newest heartbeat that this member has replied to. */
   lastContactMs(id: ReplicaId): number {
-    return this.#heardAtMs.get(id) ?? -Infinity;
+    return this.#contactMs.get(id) ?? -Infinity;
   }
 
-  /** When a quorum was last heard, this leader included (L2). Infinity if it needs nobody. */
+  /** The last contact with a quorum, counting this leader. Infinity if it is a quorum alone. */
   quorumContactMs(): number {
-    const heard = (m: ReplicaId): number => (m === this.#self ? Infinity : this.lastContactMs(m));
-    return this.#quorum.highestReached(heard);
+    const contactOf = (m: ReplicaId): number =>
+      m === this.#self ? Infinity : this.lastContactMs(m);
+    return this.#quorum.highestReached(contactOf);
   }
 
-  /** Everything that is not answered: a lease answers it, or whoever steps down refuses it. */
+  /** Removes and returns all unanswered requests, to answer them by lease or to reject them. */
   drain(): readonly ReadIndexRequest[] {
-    const open = [...(this.#running?.requests ?? []), ...this.#waiting];
+    const requests = [...(this.#running?.requests ?? []), ...this.#waiting];
     this.#running = undefined;
     this.#waiting = [];
-    return open;
+    return requests;
   }
 }

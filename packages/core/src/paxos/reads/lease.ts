@@ -1,29 +1,23 @@
+/** The leader's lease, which allows linearizable reads without a heartbeat round. */
 import { ensures, old } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { Quorum } from '../quorum.ts';
 
-/** What a leader asks of the others, and what it may rely on. */
+/** The lease that a leader requests, and the clock assumption under which it is safe. */
 export interface LeaseTerms {
-  /** How long whoever grants it helps nobody else, in milliseconds of its own clock. */
+  /** How long a grantor refuses to support another leader, in milliseconds on its own clock. */
   readonly durationMs: number;
-  /** No clock of the group runs faster or slower than time by more than this fraction. */
+  /** The maximum rate error of any clock in the group, as a fraction of real time. */
   readonly drift: number;
 }
 
-/**
- * What a suspend may have taken without being noticed, in milliseconds: a monotonic clock that
- * stood still for less is not told from the grain of the wall clock.
- */
+/** A margin for suspends that are too short to detect at the wall clock's resolution. */
 export const suspendMarginMs = 10;
 
-/** The longest lease that may be asked for, in milliseconds. */
 export const leaseMsMax = 4_000;
 
-/**
- * The shortest lease that is of use, in whole milliseconds: it outlives the heartbeat after the
- * one that asked for it.
- */
+/** The shortest useful lease: one that stays valid until the next heartbeat is sent. */
 export function leaseMsMin(
   drift: number,
   timings: Pick<Timings, 'heartbeatMs' | 'tickMs'>,
@@ -32,61 +26,58 @@ export function leaseMsMin(
   return Math.ceil(((usableMs + suspendMarginMs) * (1 + drift)) / (1 - drift));
 }
 
-/** How long a leader may rely on a lease, in milliseconds from when it asked for it. */
+/** How long the leader may rely on a lease, measured from when it sent the request. */
 export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
   (durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs;
 
 /**
- * The lease of the leader of one ballot (Q2). Until it ends no quorum can have promised another
- * leader anything, so nothing can be decided that this leader does not know.
- *
- * Every duration is counted from when the heartbeat left, not from when it or its answer came:
- * the grantor's own time begins later. A clock that is fast by `drift` there, and one that is slow
- * by as much here, are both allowed for.
+ * While the lease is held, no quorum can have promised another leader, so nothing is decided
+ * without this leader. It is measured from when the heartbeat was sent, which is before the grantor
+ * starts its timer, and allows for a fast clock there and a slow clock here.
  */
 export class Lease {
   readonly #self: ReplicaId;
   readonly #quorum: Quorum;
   readonly #terms: LeaseTerms | undefined;
-  /** When the newest heartbeat that each member has granted was sent. */
+  /** The send time of the newest heartbeat that each member has granted. */
   readonly #grantedAtMs = new Map<ReplicaId, number>();
-  #isGivenUp = false;
+  #isRelinquished = false;
 
-  /** Without terms there is none: every read needs a round (Q1). */
+  /** Without `terms` the lease is never held, and every read needs a heartbeat round. */
   constructor(self: ReplicaId, quorum: Quorum, terms: LeaseTerms | undefined) {
     this.#self = self;
     this.#quorum = quorum;
     this.#terms = terms;
   }
 
-  /** What the next heartbeat asks for; 0: nothing. */
+  /** The duration to request in the next heartbeat; 0 for no lease. */
   get requestedMs(): number {
-    return this.#isGivenUp ? 0 : (this.#terms?.durationMs ?? 0);
+    return this.#isRelinquished ? 0 : (this.#terms?.durationMs ?? 0);
   }
 
-  /** A member has granted what the heartbeat asked for that was sent then. */
+  /** Records a grant for the heartbeat that was sent at `sentAtMs`. */
   onGrant(from: ReplicaId, sentAtMs: number): void {
     const before = old(() => this.#grantedAtMs.get(from) ?? -Infinity);
     this.#grantedAtMs.set(from, Math.max(this.#grantedAtMs.get(from) ?? -Infinity, sentAtMs));
     ensures(
       () => (this.#grantedAtMs.get(from) ?? -Infinity) >= before,
-      'lease-2 a late grant takes no newer one back (Q2)',
+      'lease-2 a late grant does not override a newer one (Q2)',
     );
   }
 
-  /** For good, in this ballot: it stops, gives its place away, or its clock has stood still. */
+  /** Gives up the lease for the rest of this ballot: on a stop, a transfer or a suspend. */
   relinquish(): void {
-    this.#isGivenUp = true;
+    this.#isRelinquished = true;
   }
 
-  /** True if nobody else can lead at this moment of the leader's own clock. */
+  /** True if no other replica can be leader at `nowMs` on the leader's clock. */
   isHeld(nowMs: number): boolean {
     return nowMs < this.#untilMs;
   }
 
-  /** The oldest of the newest heartbeats that a quorum has granted, itself included, decides. */
+  /** Measured from the latest time for which a quorum, counting the leader, has granted it. */
   get #untilMs(): number {
-    if (this.#terms === undefined || this.#isGivenUp) return -Infinity;
+    if (this.#terms === undefined || this.#isRelinquished) return -Infinity;
     const grantedAt = (m: ReplicaId): number =>
       m === this.#self ? Infinity : (this.#grantedAtMs.get(m) ?? -Infinity);
     return this.#quorum.highestReached(grantedAt) + leaseUsableMs(this.#terms);

@@ -1,79 +1,80 @@
+/** Tests how local reads are batched, retried and completed. */
 import { expect, test } from 'vitest';
 import { Outbox } from '../outbox.ts';
 import { PendingReads } from './pending-reads.ts';
 import { ballot } from '../../../test/paxos/fixture.ts';
 
-const led = (id: number, round = 1) => ({ id, ballot: ballot(round, id) });
+const leader = (id: number, round = 1) => ({ id, ballot: ballot(round, id) });
 
-const released = (reads: PendingReads, executedThrough: number): readonly unknown[] => {
+const readyReads = (reads: PendingReads, executedThrough: number): readonly unknown[] => {
   const out = new Outbox();
   reads.emitReady(executedThrough, out);
   return out.drain().map((e) => (e.kind === 'read-ready' ? e.read : e.kind));
 };
 
-test('one request covers all reads that waited when it was sent', () => {
+test('one request covers all reads that were waiting when it was sent', () => {
   const reads = new PendingReads(300, 100);
-  expect(reads.nextRequest(led(1), 0)).toBeUndefined();
+  expect(reads.nextRequest(leader(1), 0)).toBeUndefined();
   reads.add(1);
   reads.add(2);
-  const number = reads.nextRequest(led(1), 0) ?? -1;
+  const number = reads.nextRequest(leader(1), 0) ?? -1;
   reads.add(3);
   reads.onReply(number, 5);
-  expect(released(reads, 4)).toEqual([]);
-  expect(released(reads, 5)).toEqual([1, 2]);
-  expect(released(reads, 9)).toEqual([]);
+  expect(readyReads(reads, 4)).toEqual([]);
+  expect(readyReads(reads, 5)).toEqual([1, 2]);
+  expect(readyReads(reads, 9)).toEqual([]);
 });
 
-test('a read that came later waits for the next request', () => {
-  // The leader's round may have begun before it (Q1).
+test('a later read waits for the next request', () => {
+  // The leader's round may have started before the read arrived (Q1).
   const reads = new PendingReads(300, 100);
   reads.add(1);
-  const first = reads.nextRequest(led(1), 0) ?? -1;
+  const first = reads.nextRequest(leader(1), 0) ?? -1;
   reads.add(2);
-  expect(reads.nextRequest(led(1), 10)).toBeUndefined();
+  expect(reads.nextRequest(leader(1), 10)).toBeUndefined();
   reads.onReply(first, 0);
-  const second = reads.nextRequest(led(1), 10) ?? -1;
+  const second = reads.nextRequest(leader(1), 10) ?? -1;
   expect(second).not.toBe(first);
-  expect(released(reads, 0)).toEqual([1]);
+  expect(readyReads(reads, 0)).toEqual([1]);
   reads.onReply(second, 0);
-  expect(released(reads, 0)).toEqual([2]);
+  expect(readyReads(reads, 0)).toEqual([2]);
 });
 
-test('an answer to another request is of no use', () => {
-  // From before a restart, or to a request that was given up: it may be about an older state.
+test('ignores a reply to another request', () => {
+  // A reply from before a restart, or to an abandoned request, may name a stale slot.
   const reads = new PendingReads(300, 100);
   reads.onReply(100, 5);
   reads.add(1);
-  const first = reads.nextRequest(led(1), 0) ?? -1;
-  const again = reads.nextRequest(led(1), 300) ?? -1;
-  expect(again).not.toBe(first);
+  const first = reads.nextRequest(leader(1), 0) ?? -1;
+  const retry = reads.nextRequest(leader(1), 300) ?? -1;
+  expect(retry).not.toBe(first);
   reads.onReply(first, 5);
-  expect(released(reads, 9)).toEqual([]);
-  reads.onReply(again, 6);
-  expect(released(reads, 9)).toEqual([1]);
+  expect(readyReads(reads, 9)).toEqual([]);
+  reads.onReply(retry, 6);
+  expect(readyReads(reads, 9)).toEqual([1]);
 });
 
-test('refused, unanswered, or with another leader now: it asks again', () => {
+test('retries after a rejection, a timeout or a leader change', () => {
   const reads = new PendingReads(300, 100);
   reads.add(1);
-  const first = reads.nextRequest(led(1), 0) ?? -1;
+  const first = reads.nextRequest(leader(1), 0) ?? -1;
   reads.onReply(first, undefined);
-  expect(reads.nextRequest(led(1), 10)).toBeDefined();
-  expect(reads.nextRequest(led(1), 309)).toBeUndefined();
-  expect(reads.nextRequest(led(1), 310)).toBeDefined();
-  const other = reads.nextRequest(led(2), 311) ?? -1;
+  expect(reads.nextRequest(leader(1), 10)).toBeDefined();
+  expect(reads.nextRequest(leader(1), 309)).toBeUndefined();
+  expect(reads.nextRequest(leader(1), 310)).toBeDefined();
+  const other = reads.nextRequest(leader(2), 311) ?? -1;
   reads.onReply(other, 2);
-  expect(released(reads, 2)).toEqual([1]);
+  expect(readyReads(reads, 2)).toEqual([1]);
 });
 
-test('whoever refuses is not asked in a circle', () => {
-  // It does not lead any more, and answers at once; until this replica hears who does, each answer
-  // was the next question.
+test('delays the retry to a leader that rejected the request', () => {
+  // A deposed leader rejects immediately, so without a delay this replica would retry in a busy
+  // loop until it learns of the new leader.
   const reads = new PendingReads(300, 100);
   reads.add(1);
-  reads.onReply(reads.nextRequest(led(1), 0) ?? -1, undefined);
-  expect(reads.nextRequest(led(1), 1)).toBeUndefined();
-  expect(reads.nextRequest(led(2), 1)).toBeDefined();
+  reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, undefined);
+  expect(reads.nextRequest(leader(1), 1)).toBeUndefined();
+  expect(reads.nextRequest(leader(2), 1)).toBeDefined();
 });
 
 test('each read waits for its own slot', () => {
@@ -83,33 +84,33 @@ test('each read waits for its own slot', () => {
     [2, 5],
   ] as const) {
     reads.add(read);
-    reads.onReply(reads.nextRequest(led(1), 0) ?? -1, slot);
+    reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, slot);
   }
-  expect(released(reads, 6)).toEqual([2]);
-  expect(released(reads, 7)).toEqual([1]);
+  expect(readyReads(reads, 6)).toEqual([2]);
+  expect(readyReads(reads, 7)).toEqual([1]);
 });
 
-test('what an earlier leader named is asked again of the next', () => {
-  // The slot may never be filled: whoever named it was deposed.
+test('requests a granted read again from a new leader', () => {
+  // The slot that the deposed leader named may never be decided.
   const reads = new PendingReads(300, 100);
   reads.add(1);
-  reads.onReply(reads.nextRequest(led(1), 0) ?? -1, 9);
-  expect(reads.nextRequest(led(1), 1)).toBeUndefined();
-  const again = reads.nextRequest(led(1, 2), 2) ?? -1;
-  expect(released(reads, 9)).toEqual([]);
-  reads.onReply(again, 5);
-  expect(released(reads, 5)).toEqual([1]);
+  reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, 9);
+  expect(reads.nextRequest(leader(1), 1)).toBeUndefined();
+  const retry = reads.nextRequest(leader(1, 2), 2) ?? -1;
+  expect(readyReads(reads, 9)).toEqual([]);
+  reads.onReply(retry, 5);
+  expect(readyReads(reads, 5)).toEqual([1]);
 });
 
-test('a read that nobody waits for is forgotten, wherever it is', () => {
+test('drops a cancelled read, whether it is waiting, in flight or granted', () => {
   const reads = new PendingReads(300, 100);
   for (const read of [1, 2]) reads.add(read);
-  reads.onReply(reads.nextRequest(led(1), 0) ?? -1, 5);
+  reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, 5);
   for (const read of [3, 4]) reads.add(read);
-  const number = reads.nextRequest(led(1), 0) ?? -1;
+  const number = reads.nextRequest(leader(1), 0) ?? -1;
   for (const read of [5, 6]) reads.add(read);
   for (const read of [1, 3, 5]) reads.cancel(read);
   reads.onReply(number, 5);
-  reads.onReply(reads.nextRequest(led(1), 0) ?? -1, 5);
-  expect(released(reads, 5)).toEqual([2, 4, 6]);
+  reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, 5);
+  expect(readyReads(reads, 5)).toEqual([2, 4, 6]);
 });

@@ -1,83 +1,81 @@
+/**
+ * Tracks the linearizable reads of local callers. One request to the leader covers all reads
+ * waiting at that time; they are ready once the slot in the reply has been executed locally.
+ */
 import { ensures, old } from '@rsl/contracts';
 import type { ReadId } from '../input.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../ballot.ts';
-
 import type { Outbox } from '../outbox.ts';
 import type { Slot } from '../slot.ts';
 
-/** Whoever does not lead any more refuses at once: it is not asked in a circle (L6). */
-const refusedMs = 10;
+/** A deposed leader rejects requests immediately, so this delay prevents a busy loop. */
+const rejectionDelayMs = 10;
 
-/**
- * The reads of this replica's own callers (Q1), on any replica: one request to the leader covers
- * all that waited when it was sent; then this replica's state machine has to get there.
- */
 export class PendingReads {
   readonly #retryMs: number;
   #waiting: ReadId[] = [];
-  #asked: { number: number; reads: ReadId[]; atMs: number } | undefined;
-  /** The leader of all that was asked and granted. */
+  #inFlight: { number: number; reads: ReadId[]; atMs: number } | undefined;
+  /** The ballot of the leader that `#inFlight` and `#granted` refer to. */
   #ballot: Ballot = zeroBallot;
-  /** That leader has refused, and is asked again then. */
-  #againMs = -Infinity;
+  /** The earliest time to retry after that leader rejected a request. */
+  #retryAtMs = -Infinity;
   #granted: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
   #number: number;
 
-  /** `firstNumber` is random: an answer from before a restart must not fit a later request. */
+  /** `firstNumber` is random, so that a reply from before a restart matches no new request. */
   constructor(retryMs: number, firstNumber: number) {
     this.#retryMs = retryMs;
     this.#number = firstNumber;
   }
 
   get isIdle(): boolean {
-    return this.#open().length === 0 && this.#asked === undefined;
+    return this.#pending().length === 0 && this.#inFlight === undefined;
   }
 
   add(read: ReadId): void {
     this.#waiting.push(read);
   }
 
-  /** Nobody waits for it any more. */
   cancel(read: ReadId): void {
-    const others = (each: ReadId): boolean => each !== read;
+    const others = (other: ReadId): boolean => other !== read;
     this.#waiting = this.#waiting.filter(others);
-    if (this.#asked !== undefined) this.#asked.reads = this.#asked.reads.filter(others);
+    if (this.#inFlight !== undefined) this.#inFlight.reads = this.#inFlight.reads.filter(others);
     this.#granted = this.#granted.map(({ target, reads }) => ({
       target,
       reads: reads.filter(others),
     }));
   }
 
-  /** The number of the request to send to `leader` now, if one is due. */
+  /** Returns the number of the request to send to the leader, if one is due. */
   nextRequest({ ballot }: LeaderView, nowMs: number): number | undefined {
-    if (!sameBallot(ballot, this.#ballot)) this.#onLeader(ballot);
-    if (this.#asked !== undefined) {
-      if (nowMs - this.#asked.atMs < this.#retryMs) return undefined;
-      this.#askAgain();
+    if (!sameBallot(ballot, this.#ballot)) this.#onNewLeader(ballot);
+    if (this.#inFlight !== undefined) {
+      if (nowMs - this.#inFlight.atMs < this.#retryMs) return undefined;
+      this.#requeue();
     }
-    if (this.#waiting.length === 0 || nowMs < this.#againMs) return undefined;
+    if (this.#waiting.length === 0 || nowMs < this.#retryAtMs) return undefined;
     this.#number += 1;
-    const open = old(() => this.#open());
-    this.#asked = { number: this.#number, reads: this.#waiting, atMs: nowMs };
+    const pending = old(() => this.#pending());
+    this.#inFlight = { number: this.#number, reads: this.#waiting, atMs: nowMs };
     this.#waiting = [];
-    ensures(() => sameReads(open, this.#open()), 'ask-1 no read is lost or doubled by asking');
+    ensures(() => sameReads(pending, this.#pending()), 'pending-1 a request preserves all reads');
     return this.#number;
   }
 
-  /** Undefined: refused. An answer to an earlier request is of no use: ours was sent later. */
+  /** `slot` is undefined for a rejection. Replies to earlier requests may be stale: ignore them. */
   onReply(number: number, slot: Slot | undefined): void {
-    if (this.#asked?.number !== number) return;
+    if (this.#inFlight?.number !== number) return;
     if (slot === undefined) {
-      this.#againMs = this.#asked.atMs + refusedMs;
-      return this.#askAgain();
+      this.#retryAtMs = this.#inFlight.atMs + rejectionDelayMs;
+      return this.#requeue();
     }
-    const open = old(() => this.#open());
-    this.#granted.push({ target: slot, reads: this.#asked.reads });
-    this.#asked = undefined;
-    ensures(() => sameReads(open, this.#open()), 'ask-2 no read is lost or doubled by an answer');
+    const pending = old(() => this.#pending());
+    this.#granted.push({ target: slot, reads: this.#inFlight.reads });
+    this.#inFlight = undefined;
+    ensures(() => sameReads(pending, this.#pending()), 'pending-2 a reply preserves all reads');
   }
 
-  /** Tells the host which reads may be served from the state as it is now. */
+  /** Emits `read-ready` for the reads whose target slot has been executed. */
   emitReady(executedThrough: Slot, out: Outbox): void {
     if (this.#granted.length === 0) return;
     const ready = this.#granted.filter((g) => g.target <= executedThrough);
@@ -86,33 +84,33 @@ export class PendingReads {
     for (const { reads } of ready) for (const read of reads) out.add({ kind: 'read-ready', read });
     ensures(
       () => ready.every(({ target }) => target <= executedThrough),
-      'ask-3 a read is served once the slot that its leader named is executed (Q1)',
+      'pending-3 a read is ready only after its target slot is executed (Q1)',
     );
   }
 
-  /** A slot that an earlier leader named may never be filled: the new one is asked anew. */
-  #onLeader(ballot: Ballot): void {
-    const open = old(() => this.#open());
+  /** Requeues all reads, because a slot named by an earlier leader may never be decided. */
+  #onNewLeader(ballot: Ballot): void {
+    const pending = old(() => this.#pending());
     this.#ballot = ballot;
-    this.#againMs = -Infinity;
-    this.#askAgain();
+    this.#retryAtMs = -Infinity;
+    this.#requeue();
     this.#waiting = [...this.#granted.flatMap(({ reads }) => reads), ...this.#waiting];
     this.#granted = [];
     ensures(
-      () => this.#asked === undefined && sameReads(open, this.#waiting),
-      'ask-4 whatever an earlier leader granted is asked of the new one (Q1)',
+      () => this.#inFlight === undefined && sameReads(pending, this.#waiting),
+      'pending-4 all pending reads are requested again from a new leader (Q1)',
     );
   }
 
-  /** Everybody who waits, in whatever state. */
-  #open(): readonly ReadId[] {
+  /** All pending reads, in any state. */
+  #pending(): readonly ReadId[] {
     const granted = this.#granted.flatMap(({ reads }) => reads);
-    return [...granted, ...(this.#asked?.reads ?? []), ...this.#waiting];
+    return [...granted, ...(this.#inFlight?.reads ?? []), ...this.#waiting];
   }
 
-  #askAgain(): void {
-    this.#waiting = [...(this.#asked?.reads ?? []), ...this.#waiting];
-    this.#asked = undefined;
+  #requeue(): void {
+    this.#waiting = [...(this.#inFlight?.reads ?? []), ...this.#waiting];
+    this.#inFlight = undefined;
   }
 }
 

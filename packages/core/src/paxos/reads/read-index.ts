@@ -1,17 +1,16 @@
-import type { LeaderView } from '../ballot.ts';
+/** Linearizable reads: sends this replica's read requests and, on the leader, answers them. */
 import { ensures } from '@rsl/contracts';
+import type { LeaderView } from '../ballot.ts';
 import type { Executor } from '../executor.ts';
 import type { ReadId } from '../input.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { ReadReply } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
-
 import type { Proposer } from '../proposer.ts';
 import { PendingReads } from './pending-reads.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-/** Linearizable reads (Q1, Q2): this replica's own, and those that others ask of it as leader. */
 export class ReadIndex {
   readonly #self: ReplicaId;
   readonly #proposer: Proposer;
@@ -26,7 +25,7 @@ export class ReadIndex {
     this.#reads = new PendingReads(timings.electionTimeoutMsMin, random.nextInt(2 ** 47));
   }
 
-  /** Nobody waits, here or with this leader. */
+  /** True if no local read is pending and, on the leader, no request is unanswered. */
   get isIdle(): boolean {
     return this.#reads.isIdle && (this.#proposer.reads?.isIdle ?? true);
   }
@@ -39,10 +38,10 @@ export class ReadIndex {
     this.#reads.cancel(read);
   }
 
-  /** Whoever does not lead refuses; the asker asks again. */
+  /** A replica that is not the leader rejects the request, and the sender retries. */
   onRequest(from: ReplicaId, number: number, out: Outbox): void {
     const { reads } = this.#proposer;
-    if (reads === undefined) this.#answer(from, number, undefined, out);
+    if (reads === undefined) this.#reply(from, number, undefined, out);
     else reads.enqueue({ from, number });
   }
 
@@ -50,22 +49,22 @@ export class ReadIndex {
     this.#reads.onReply(number, slot);
   }
 
-  /** Before it steps down: nothing that waits here will be answered. */
+  /** Rejects all unanswered requests. Called before the leader steps down. */
   rejectAll(out: Outbox): void {
     for (const { from, number } of this.#proposer.reads?.drain() ?? []) {
-      this.#answer(from, number, undefined, out);
+      this.#reply(from, number, undefined, out);
     }
   }
 
-  /** Asks, answers and releases whatever can be, at the end of a step. */
+  /** Sends due requests, answers confirmed ones and emits ready reads. Runs after every input. */
   advance(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
-    // What waited here for the answer to its last request is to be part of the next round.
-    do this.#ask(leader, nowMs, out);
-    while (this.#round(nowMs, out));
+    // Loop so that local reads queued behind an answered request join the next round.
+    do this.#sendRequest(leader, nowMs, out);
+    while (this.#serveRequests(nowMs, out));
     this.#reads.emitReady(this.#executor.executedThrough, out);
   }
 
-  #ask(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
+  #sendRequest(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
     const number = leader === undefined ? undefined : this.#reads.nextRequest(leader, nowMs);
     if (leader === undefined || number === undefined) return;
     if (leader.id === this.#self) this.onRequest(leader.id, number, out);
@@ -73,33 +72,33 @@ export class ReadIndex {
   }
 
   /**
-   * Answers all by the lease while it lasts (Q2). Otherwise it begins a round if reads wait and
-   * none runs. True if any were answered now.
+   * Answers all requests while the lease is held. Otherwise starts a round if requests are waiting
+   * and none is running. Returns true if any request was answered.
    */
-  #round(nowMs: number, out: Outbox): boolean {
+  #serveRequests(nowMs: number, out: Outbox): boolean {
     const { barrier, reads } = this.#proposer;
     if (reads?.isIdle === true) return false;
     const target = Math.max(this.#executor.dispatchedThrough, barrier);
     const hasRecovered = this.#executor.executedThrough >= barrier;
     if (hasRecovered && reads?.lease.isHeld(nowMs)) {
-      const asked = reads.drain();
-      for (const { from, number } of asked) this.#answer(from, number, target, out);
-      return asked.length > 0;
+      const requests = reads.drain();
+      for (const { from, number } of requests) this.#reply(from, number, target, out);
+      return requests.length > 0;
     }
     if (reads?.startRound(target)) this.#proposer.sendHeartbeat(nowMs, out);
     const round = reads?.takeConfirmedRound();
     ensures(
       () => (round?.target ?? Infinity) >= barrier,
-      'read-4 nobody reads before the barrier of the leader (Q1)',
+      'read-4 a read’s target is not below the leader’s barrier (Q1)',
       () => round !== undefined,
     );
     for (const { from, number } of round?.requests ?? []) {
-      this.#answer(from, number, round?.target, out);
+      this.#reply(from, number, round?.target, out);
     }
     return round !== undefined;
   }
 
-  #answer(to: ReplicaId, number: number, slot: Slot | undefined, out: Outbox): void {
+  #reply(to: ReplicaId, number: number, slot: Slot | undefined, out: Outbox): void {
     if (to === this.#self) this.#reads.onReply(number, slot);
     else out.send(to, { kind: 'read-reply', number, slot });
   }

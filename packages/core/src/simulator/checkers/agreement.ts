@@ -1,52 +1,44 @@
+/** Checks that every replica executes the same batch in each slot, at the same group time. */
 import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check.ts';
 
-/** What was executed in one slot. */
+/** Summarizes one batch that a replica has executed. */
 export interface ExecutedBatch {
   readonly slot: Slot;
   readonly timeMs: number;
-  /** Of the bytes of this batch. */
+  /** CRC-32 of this batch's bytes. */
   readonly checksum: number;
-  /** Of everything executed by this replica so far, in order. */
+  /** The digest of everything the replica has executed, including this batch. */
   readonly digest: number;
 }
 
-/** Every replica executes the same commands in the same slots at the same group time (P7, P10). */
 export class AgreementChecker {
   readonly #slots = new Map<Slot, ExecutedBatch>();
-  #last: Slot = 0;
+  /** The highest slot with a batch that any replica has executed. */
+  lastSlot: Slot = 0;
   #timeMs = 0;
-
-  /** The highest slot with a batch that anybody has executed. */
-  get lastSlot(): Slot {
-    return this.#last;
-  }
-
-  /** Of everything executed through `last`. */
-  get digest(): number {
-    return this.#slots.get(this.#last)?.digest ?? 0;
-  }
 
   get slotCount(): number {
     return this.#slots.size;
   }
 
-  /** True if this is the first replica to execute the slot. */
+  /** Returns true if this is the first replica to execute the slot. */
   onExecuted(replica: number, executed: ExecutedBatch): boolean {
     const { slot } = executed;
-    const known = this.#slots.get(slot);
-    if (known !== undefined) {
-      check(known.digest === executed.digest, () => {
-        const both = `${JSON.stringify(known)} and ${JSON.stringify(executed)}`;
+    const first = this.#slots.get(slot);
+    if (first !== undefined) {
+      check(first.digest === executed.digest, () => {
+        const both = `${JSON.stringify(first)} and ${JSON.stringify(executed)}`;
         return `agreement: replica ${replica} differs in slot ${slot}: ${both}`;
       });
       return false;
     }
-    // Slots without a batch leave no trace here, so there may be gaps; but nothing comes before.
-    check(slot > this.#last, () => `agreement: slot ${slot} comes after slot ${this.#last}`);
-    check(executed.timeMs >= this.#timeMs, () => `group time goes back in slot ${slot} (P10)`);
+    // Slots without a batch are not reported, so gaps are allowed, but never filled in later.
+    const { lastSlot } = this;
+    check(slot > lastSlot, () => `agreement: slot ${slot} was executed after slot ${lastSlot}`);
+    check(executed.timeMs >= this.#timeMs, () => `group time decreased in slot ${slot} (P10)`);
     this.#slots.set(slot, executed);
-    this.#last = slot;
+    this.lastSlot = slot;
     this.#timeMs = executed.timeMs;
     return true;
   }

@@ -1,12 +1,16 @@
-/** What has not been taken, in order, as a linked list; what was taken last is put back first. */
+/**
+ * A linked list with constant-time removal and undo, as in Knuth's dancing links. Items must be put
+ * back in the reverse order of their removal.
+ */
 export class BacktrackingList<T> {
   readonly all: readonly T[];
-  /** The last place is the list's head. */
+  /** Index `all.length` is the sentinel. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
+  /** One bit per taken item. */
   readonly #bits: Uint32Array;
-  /** The last of those taken, after each take. */
-  readonly #lasts: number[] = [];
+  /** The highest index taken so far, recorded after each `take`. */
+  readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {
     this.all = all;
@@ -17,7 +21,7 @@ export class BacktrackingList<T> {
   }
 
   get takenCount(): number {
-    return this.#lasts.length;
+    return this.#highestTaken.length;
   }
 
   get isEmpty(): boolean {
@@ -26,38 +30,38 @@ export class BacktrackingList<T> {
 
   *entries(): Generator<readonly [number, T]> {
     const head = this.all.length;
-    for (let at = this.#after(head); at !== head; at = this.#after(at)) {
-      yield [at, this.all[at] as T];
+    for (let index = this.#after(head); index !== head; index = this.#after(index)) {
+      yield [index, this.all[index] as T];
     }
   }
 
   *remaining(): Generator<T> {
-    for (const [, one] of this.entries()) yield one;
+    for (const [, item] of this.entries()) yield item;
   }
 
-  take(at: number): void {
-    const [before, after] = [this.#previous[at] as number, this.#after(at)];
+  take(index: number): void {
+    const [before, after] = [this.#previous[index] as number, this.#after(index)];
     this.#next[before] = after;
     this.#previous[after] = before;
-    this.#bits[at >>> 5] = (this.#bits[at >>> 5] as number) | (1 << (at & 31));
-    this.#lasts.push(Math.max(at, this.#lasts.at(-1) ?? -1));
+    this.#bits[index >>> 5] = (this.#bits[index >>> 5] as number) | (1 << (index & 31));
+    this.#highestTaken.push(Math.max(index, this.#highestTaken.at(-1) ?? -1));
   }
 
-  putBack(at: number): void {
-    this.#next[this.#previous[at] as number] = at;
-    this.#previous[this.#after(at)] = at;
-    this.#bits[at >>> 5] = (this.#bits[at >>> 5] as number) & ~(1 << (at & 31));
-    this.#lasts.pop();
+  putBack(index: number): void {
+    this.#next[this.#previous[index] as number] = index;
+    this.#previous[this.#after(index)] = index;
+    this.#bits[index >>> 5] = (this.#bits[index >>> 5] as number) & ~(1 << (index & 31));
+    this.#highestTaken.pop();
   }
 
-  /** The set of those taken: everything before the first word, the words, and nothing after. */
+  /** Encodes the set of taken items, omitting leading all-one and trailing all-zero words. */
   takenKey(): string {
     const first = this.#after(this.all.length) >>> 5;
-    const last = (this.#lasts.at(-1) ?? -1) >> 5;
+    const last = (this.#highestTaken.at(-1) ?? -1) >> 5;
     return `${first}:${this.#bits.subarray(first, last + 1).join()}`;
   }
 
-  #after(at: number): number {
-    return this.#next[at] as number;
+  #after(index: number): number {
+    return this.#next[index] as number;
   }
 }

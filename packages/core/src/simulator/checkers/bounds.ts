@@ -1,32 +1,27 @@
+/** Checks that a replica's queues stay within their configured limits. */
 import type { ReplicaStatus } from '../../api.ts';
 import type { Limits } from '../../limits.ts';
 import { check } from './check.ts';
 
-/** What a replica holds at one moment. */
 export interface ResourceUsage {
   readonly status: ReplicaStatus;
   readonly limits: Limits;
-  /** Bytes of values that its disk has been given and has not written. */
+  /** The size of the values that were appended to the log but are not durable yet. */
   readonly unwrittenBytes: number;
-  /** The most bytes queued for any one peer. */
+  /** The size of the longest send queue. */
   readonly queuedBytesMax: number;
 }
 
-/** Nothing grows beyond its limit, whatever the world does. */
-export function checkBounds({
-  status,
-  limits,
-  unwrittenBytes,
-  queuedBytesMax,
-}: ResourceUsage): void {
+export function checkBounds(usage: ResourceUsage): void {
+  const { status, limits, unwrittenBytes, queuedBytesMax } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],
     ['sendQueueBytesMax, both lanes', queuedBytesMax, 2 * limits.sendQueueBytesMax],
-    // What one turn takes in before it looks again may come on top.
+    // The limit is checked between turns, so one turn's input may overshoot it.
     ['logQueueBytesMax', unwrittenBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
   ];
-  for (const [name, held, max] of bounds) {
-    check(held <= max, () => `replica ${status.self} holds ${held}, beyond ${name} = ${max}`);
+  for (const [name, used, max] of bounds) {
+    check(used <= max, () => `replica ${status.self} exceeded ${name}: ${used} > ${max}`);
   }
 }

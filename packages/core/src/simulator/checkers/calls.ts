@@ -1,16 +1,12 @@
-/** A call that nobody has answered yet. */
+/** Checks liveness for callers: every call ends soon after its deadline. */
+
 export interface OpenCall {
   readonly description: string;
   readonly deadlineMs: number;
 }
 
-/** Every call is answered soon after its deadline, as long as its process runs (L6). */
 export class CallChecker {
   readonly #open = new Set<OpenCall>();
-
-  get openCount(): number {
-    return this.#open.size;
-  }
 
   begin(call: OpenCall): OpenCall {
     this.#open.add(call);
@@ -21,9 +17,9 @@ export class CallChecker {
     this.#open.delete(call);
   }
 
-  /** Whether every call that was due before this moment has been answered. */
-  hasNoneDueBefore(momentMs: number): boolean {
-    for (const { deadlineMs } of this.#open) if (deadlineMs < momentMs) return false;
+  /** Returns true if every call with a deadline before `timeMs` has ended. */
+  hasNoneDueBefore(timeMs: number): boolean {
+    for (const { deadlineMs } of this.#open) if (deadlineMs < timeMs) return false;
     return true;
   }
 }

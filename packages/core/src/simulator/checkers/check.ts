@@ -1,7 +1,9 @@
-/** What a failure is worth: something wrong was done, nothing was done, or a contract broke. */
+/** The assertion and the error type that all checkers share. */
+
+/** `safety`: wrong behavior. `liveness`: no progress. `contract`: an internal assertion failed. */
 export type FailureKind = 'safety' | 'liveness' | 'contract';
 
-/** Something that must never happen has happened. */
+/** Thrown when a simulation finds a bug. */
 export class CheckFailedError extends Error {
   override readonly name = 'CheckFailedError';
   readonly kind: FailureKind;
@@ -12,6 +14,6 @@ export class CheckFailedError extends Error {
   }
 }
 
-export function check(holds: boolean, what: () => string): void {
-  if (!holds) throw new CheckFailedError('safety', what());
+export function check(condition: boolean, message: () => string): void {
+  if (!condition) throw new CheckFailedError('safety', message());
 }

@@ -1,3 +1,4 @@
+/** Passes every execution, durable record and sent frame of a simulation to the checkers. */
 import type { LogRecord } from '../../paxos/log-record.ts';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
@@ -8,7 +9,6 @@ import { DurabilityChecker } from './durability.ts';
 import { SnapshotChecker } from './snapshots.ts';
 import type { SimProcess } from '../process.ts';
 
-/** Sees everything that is executed, stored and said, and has every checker judge it. */
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
   readonly outcomes = new OutcomeChecker();
@@ -18,19 +18,20 @@ export class CheckerSet {
   readonly snapshots = new SnapshotChecker((id, { membership, slot }) =>
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
-  readonly #revelations = new DurabilityChecker(this.decisions);
-  /** A configuration has become durable at this one, before any other. */
+  readonly #durability = new DurabilityChecker(this.decisions);
+  /** Called for the first process to persist each new configuration. */
   onNewConfiguration: (process: SimProcess) => void = () => {};
-  readonly #failed: (error: unknown) => void;
+  readonly #onFailure: (error: unknown) => void;
 
-  constructor(failed: (error: unknown) => void) {
-    this.#failed = failed;
+  constructor(onFailure: (error: unknown) => void) {
+    this.#onFailure = onFailure;
   }
 
-  /** Its disk is another one now, or the first one. */
+  /** Starts observing a process's disks. Call it again whenever they are replaced. */
   attachDisks(process: SimProcess): void {
     const { disk } = process;
-    disk.onPersisted = (record) => this.runGuarded(() => this.#onKept(process, disk.store, record));
+    disk.onPersisted = (record) =>
+      this.runGuarded(() => this.#onRecord(process, disk.store, record));
     this.snapshots.attachDisks(process, (run) => this.runGuarded(run));
   }
 
@@ -45,26 +46,26 @@ export class CheckerSet {
   }
 
   onFrame(process: SimProcess, frame: Uint8Array): void {
-    this.runGuarded(() => this.#revelations.onFrame(process.id, process, frame));
+    this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
   }
 
-  /** What a check says must not disturb the code that is checked. */
+  /** Reports a failed check instead of throwing it into the code under test. */
   runGuarded(run: () => void): void {
     try {
       run();
     } catch (error) {
-      this.#failed(error);
+      this.#onFailure(error);
     }
   }
 
-  #onKept(process: SimProcess, store: string | undefined, record: LogRecord): void {
+  #onRecord(process: SimProcess, store: string | undefined, record: LogRecord): void {
     const { id } = process;
-    const isNews =
+    const isNewConfiguration =
       record.kind === 'configuration' &&
       record.membership.number > this.decisions.configurations.length;
     if (record.kind === 'promise') this.decisions.checkVoter(id, store, record.ballot);
     if (record.kind === 'vote') this.decisions.checkVoter(id, store, record.vote.ballot);
     this.decisions.onPersisted(id, record);
-    if (isNews) this.onNewConfiguration(process);
+    if (isNewConfiguration) this.onNewConfiguration(process);
   }
 }

@@ -1,3 +1,4 @@
+/** Checks that no promise, vote or lease grant is sent before it is durable on the sender. */
 import { readFrame } from '../../codec/frame.ts';
 import { readMessage } from '../../codec/message-codec.ts';
 import {
@@ -14,11 +15,10 @@ import type { MemorySnapshotDisk } from '../../testing/memory-snapshot-disk.ts';
 import { check } from './check.ts';
 import type { DecisionChecker } from './decisions.ts';
 
-/** 1a, 1b, 2a, 2b, heartbeat and grant, by their number in the frame. */
-const watched = new Set([1, 2, 3, 4, 6, 12]);
-const [channelAt, kindAt] = [2, 3];
+/** The wire codes of 1a, 1b, 2a, 2b, heartbeat and lease-grant. */
+const checkedKinds = new Set([1, 2, 3, 4, 6, 12]);
+const [channelOffset, kindOffset] = [2, 3];
 
-/** What a member has that outlives it. */
 export interface ProcessDisks {
   readonly disk: MemoryDisk;
   readonly snapshotDisk: MemorySnapshotDisk;
@@ -26,126 +26,119 @@ export interface ProcessDisks {
 
 type Voted = Extract<Phase1b['reports'][number], { readonly state: 'voted' }>;
 
-/** What each member has said so far in one ballot. */
-interface Said {
+/** The highest 2b watermark that a member has sent in a ballot. */
+interface Watermark {
   ballot: Ballot;
   through: Slot;
 }
 
-/** Nothing that a member says of itself is more than what is durable on its medium (P2, P6, Q2). */
 export class DurabilityChecker {
   readonly #decisions: DecisionChecker;
   readonly #bases = new Map<string, Slot>();
-  readonly #said = new Map<number, Said>();
-  /** What the heartbeats of a ballot ask for. */
+  readonly #watermarks = new Map<number, Watermark>();
+  /** The lease duration that each ballot's heartbeats request. */
   readonly #leases = new Map<string, number>();
-  #last = { ballot: zeroBallot, key: formatBallot(zeroBallot) };
+  #cachedKey = { ballot: zeroBallot, key: formatBallot(zeroBallot) };
 
   constructor(decisions: DecisionChecker) {
     this.#decisions = decisions;
   }
 
-  /** The frame is leaving. */
-  onFrame(from: number, media: ProcessDisks, frame: Uint8Array): void {
-    if (frame[channelAt] !== 0 || !watched.has(frame[kindAt] ?? 0)) return;
+  /** Called as a frame is sent. */
+  onFrame(from: number, disks: ProcessDisks, frame: Uint8Array): void {
+    if (frame[channelOffset] !== 0 || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
     const message = readMessage(readFrame(frame));
-    if (message !== undefined) this.#onMessage(from, media, message);
+    if (message !== undefined) this.#onMessage(from, disks, message);
   }
 
-  #onMessage(from: number, media: ProcessDisks, message: Message): void {
-    const { disk } = media;
+  #onMessage(from: number, disks: ProcessDisks, message: Message): void {
+    const { disk } = disks;
     switch (message.kind) {
       case '1a':
-        return this.#promised(from, message.ballot, '1a');
+        return this.#checkPromise(from, message.ballot, '1a');
       case '1b':
-        this.#promised(from, message.ballot, '1b');
-        return this.#reported(from, disk, message);
+        this.#checkPromise(from, message.ballot, '1b');
+        return this.#checkReports(from, disk, message);
       case '2a':
         this.#bases.set(this.#keyOf(message.ballot), message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
-        return this.#accepted(from, media, message);
+        return this.#check2b(from, disks, message);
       case 'lease-grant':
-        return this.#granted(from, disk, message.ballot);
+        return this.#checkGrant(from, disk, message.ballot);
       case 'heartbeat':
-        if (message.leaseMs > 0) {
-          this.#leases.set(this.#keyOf(message.ballot), message.leaseMs);
-        }
+        if (message.leaseMs > 0) this.#leases.set(this.#keyOf(message.ballot), message.leaseMs);
         this.#bases.set(this.#keyOf(message.ballot), message.base);
         return;
       default:
     }
   }
 
-  /** Most frames are of the same ballot as the one before. */
+  /** Caches the last key, because consecutive frames usually have the same ballot. */
   #keyOf(ballot: Ballot): string {
-    if (!sameBallot(ballot, this.#last.ballot)) this.#last = { ballot, key: formatBallot(ballot) };
-    return this.#last.key;
+    if (!sameBallot(ballot, this.#cachedKey.ballot))
+      this.#cachedKey = { ballot, key: formatBallot(ballot) };
+    return this.#cachedKey.key;
   }
 
-  /** Whoever grants a lease would wait as long if it were started again now (Q2). */
-  #granted(from: number, disk: MemoryDisk, ballot: Ballot): void {
+  /** The lease duration must be durable, so that the grantor waits it out after a restart. */
+  #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
     const leaseMs = this.#leases.get(this.#keyOf(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
-      return `member ${from} grants ${leaseMs} ms, and only ${disk.leaseMs} are durable (Q2, P2)`;
+      return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable (Q2, P2)`;
     });
   }
 
-  #promised(from: number, ballot: Ballot, what: string): void {
+  #checkPromise(from: number, ballot: Ballot, kind: string): void {
     const durable = this.#decisions.highestPromiseOf(from);
     check(compareBallots(durable, ballot) >= 0, () => {
-      const said = `member ${from} sends a ${what} of ballot ${formatBallot(ballot)}`;
-      return `${said}, and only ${formatBallot(durable)} is durable (P2)`;
+      const action = `member ${from} sent a ${kind} for ballot ${formatBallot(ballot)}`;
+      return `${action}, but only ${formatBallot(durable)} is durable (P2)`;
     });
   }
 
-  /** A vote that is reported is one that the medium has, in no other ballot than it says. */
-  #reported(from: number, disk: MemoryDisk, { reports }: Phase1b): void {
-    for (const one of reports) {
-      if (one.state !== 'voted' || this.#isCut(from, disk, one)) continue;
-      const stored = disk.values.get(one.slot);
-      // A learned value that was lost has not taken the vote in front of it along (S3).
+  /** Every vote in a 1b must be on disk, or be superseded there. */
+  #checkReports(from: number, disk: MemoryDisk, { reports }: Phase1b): void {
+    for (const report of reports) {
+      if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
+      const stored = disk.values.get(report.slot);
+      // If the slot's decided value was lost, the earlier vote record is still in the log.
       const durable =
         stored === undefined
-          ? hasVote(disk, one.slot, one.ballot)
-          : isAtLeast(stored.ballot, one.ballot);
+          ? hasVote(disk, report.slot, report.ballot)
+          : isAtLeast(stored.ballot, report.ballot);
       check(durable, () => {
-        return `member ${from} reports a vote in slot ${one.slot} that is not durable (P2)`;
+        return `member ${from} reported a vote for slot ${report.slot} that is not durable (P2)`;
       });
     }
   }
 
-  /** It was durable when the 1b was made; the log was cut while that waited for its promise. */
-  #isCut(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: Voted): boolean {
+  /** The log may be truncated while a 1b waits for its promise to become durable. */
+  #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: Voted): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
-  /**
-   * 2b: every slot from the base through here is voted for in this ballot, or decided (P6): also
-   * one that a durable snapshot covers.
-   */
-  #accepted(
-    from: number,
-    { disk, snapshotDisk }: ProcessDisks,
-    { ballot, through }: Phase2b,
-  ): void {
+  /** Each slot that a 2b covers must have a vote in its ballot, be decided, or be in a snapshot. */
+  #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
+    const { disk, snapshotDisk } = disks;
     const base = this.#bases.get(this.#keyOf(ballot));
     if (base === undefined) return;
-    const said = this.#said.get(from) ?? { ballot, through: base - 1 };
-    if (!sameBallot(said.ballot, ballot)) Object.assign(said, { ballot, through: base - 1 });
-    if (through <= said.through) return void this.#said.set(from, said);
+    const watermark = this.#watermarks.get(from) ?? { ballot, through: base - 1 };
+    if (!sameBallot(watermark.ballot, ballot))
+      Object.assign(watermark, { ballot, through: base - 1 });
+    if (through <= watermark.through) return void this.#watermarks.set(from, watermark);
     const covered = Math.max(0, ...snapshotDisk.snapshots.keys());
-    for (let slot = Math.max(covered, said.through) + 1; slot <= through; slot += 1) {
+    for (let slot = Math.max(covered, watermark.through) + 1; slot <= through; slot += 1) {
       const stored = disk.values.get(slot);
-      const voted = this.#decisions.hasVoted(from, slot, ballot);
-      const known = stored !== undefined && stored.ballot === undefined;
-      const decided = this.#decisions.checksumOf(slot) !== undefined;
-      check(voted || known || (decided && stored !== undefined), () => {
-        const what = `member ${from} sends a 2b of ballot ${formatBallot(ballot)}`;
-        return `${what} through ${through}, and its medium has no vote in slot ${slot} (P2, P6)`;
+      const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
+      const isLearned = stored !== undefined && stored.ballot === undefined;
+      const isDecided = this.#decisions.checksumOf(slot) !== undefined;
+      check(hasVoted || isLearned || (isDecided && stored !== undefined), () => {
+        const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
+        return `${action} through slot ${through}, but has no durable vote for ${slot} (P2, P6)`;
       });
     }
-    this.#said.set(from, { ballot, through: Math.max(said.through, through) });
+    this.#watermarks.set(from, { ballot, through: Math.max(watermark.through, through) });
   }
 }
 
@@ -154,6 +147,6 @@ const hasVote = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
     (r) => r.kind === 'vote' && r.slot === slot && sameBallot(r.vote.ballot, ballot),
   );
 
-/** A decided value, which no ballot belongs to, has taken the place of any vote. */
+/** A decided value has no ballot and supersedes any vote. */
 const isAtLeast = (stored: Ballot | undefined, ballot: Ballot): boolean =>
   stored === undefined || compareBallots(stored, ballot) >= 0;

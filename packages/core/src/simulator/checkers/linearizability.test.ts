@@ -1,3 +1,4 @@
+/** Tests of the linearizability checker, against a register and a list. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -5,15 +6,76 @@ import {
   explainViolation,
   type LinearizabilityResult,
   type Operation,
+  type SequentialModel,
 } from './linearizability.ts';
-import {
-  type ListInput,
-  listModel,
-  type ListOutput,
-  type RegisterInput,
-  registerModel,
-  type RegisterOutput,
-} from './linearizability-models.ts';
+
+type RegisterInput =
+  | { readonly kind: 'get' }
+  | { readonly kind: 'set'; readonly value: number }
+  | { readonly kind: 'incr' }
+  | { readonly kind: 'cas'; readonly from: number | null; readonly to: number };
+
+/** `get` and `incr` return the value, `cas` whether it succeeded, and `set` returns true. */
+type RegisterOutput = number | boolean | null;
+
+/** A numeric register that starts as null, which `incr` treats as 0. */
+const registerModel: SequentialModel<number | null, RegisterInput, RegisterOutput> = {
+  initial: null,
+  step(state, input, output) {
+    switch (input.kind) {
+      case 'get':
+        return { ok: matchesOutput(output, state), state };
+      case 'set':
+        return { ok: matchesOutput(output, true), state: input.value };
+      case 'incr': {
+        const next = (state ?? 0) + 1;
+        return { ok: matchesOutput(output, next), state: next };
+      }
+      case 'cas': {
+        const isMatch = state === input.from;
+        return { ok: matchesOutput(output, isMatch), state: isMatch ? input.to : state };
+      }
+    }
+  },
+  overwrites: ({ kind }) => kind === 'set',
+  isRead: ({ kind }, output) => kind === 'get' || (kind === 'cas' && output === false),
+  inputKey: (input) => JSON.stringify(input),
+};
+
+type ListInput =
+  | { readonly kind: 'append'; readonly value: string }
+  | { readonly kind: 'length' }
+  | { readonly kind: 'read' };
+
+/** `append` and `length` return the length; `read` returns all values. */
+type ListOutput = number | readonly string[];
+
+/** An append-only list. */
+const listModel: SequentialModel<readonly string[], ListInput, ListOutput> = {
+  initial: [],
+  step(state, input, output) {
+    switch (input.kind) {
+      case 'append':
+        return { ok: matchesOutput(output, state.length + 1), state: [...state, input.value] };
+      case 'length':
+        return { ok: matchesOutput(output, state.length), state };
+      case 'read':
+        return { ok: output === undefined || isSameList(output, state), state };
+    }
+  },
+  isRead: ({ kind }) => kind !== 'append',
+  key: (state) => JSON.stringify(state),
+  inputKey: (input) => JSON.stringify(input),
+};
+
+/** An unknown output matches anything. */
+const matchesOutput = (output: unknown, expected: unknown): boolean =>
+  output === undefined || output === expected;
+
+const isSameList = (output: ListOutput, state: readonly string[]): boolean =>
+  typeof output !== 'number' &&
+  output.length === state.length &&
+  output.every((value, i) => value === state[i]);
 
 type Call = Operation<RegisterInput, RegisterOutput>;
 
@@ -22,7 +84,7 @@ const incr: RegisterInput = { kind: 'incr' };
 const set = (value: number): RegisterInput => ({ kind: 'set', value });
 const cas = (from: number | null, to: number): RegisterInput => ({ kind: 'cas', from, to });
 
-/** `[start, end]`, what, and what was told; a client for each. */
+/** A completed call from its own client. `times` is `[start, end]`. */
 function call(
   times: readonly [number, number],
   input: RegisterInput,
@@ -42,25 +104,25 @@ const check = (
 const verdict = (...history: Call[]): string => check(...history).verdict;
 
 describe('a history is linearizable when', () => {
-  test('nothing has happened', () => {
+  test('it is empty', () => {
     expect(verdict()).toBe('linearizable');
   });
 
-  test('one follows the other', () => {
+  test('a read follows a write and returns its value', () => {
     expect(verdict(call([0, 1], set(5), true), call([2, 3], get, 5))).toBe('linearizable');
   });
 
-  test('a read that overlaps a write sees it, or does not', () => {
+  test('a read that overlaps a write returns the old or the new value', () => {
     const write = call([0, 10], set(5), true);
     expect(verdict(write, call([1, 2], get, 5))).toBe('linearizable');
     expect(verdict(write, call([1, 2], get, null))).toBe('linearizable');
   });
 
-  test('two that touch in one instant are in either order', () => {
+  test('operations that touch at one instant take effect in reverse order', () => {
     expect(verdict(call([0, 1], set(5), true), call([1, 2], get, null))).toBe('linearizable');
   });
 
-  test('a write of unknown outcome takes effect long after it was given up', () => {
+  test('a write with an unknown outcome takes effect much later', () => {
     expect(
       verdict(
         unknown(0, set(7)),
@@ -71,32 +133,32 @@ describe('a history is linearizable when', () => {
     ).toBe('linearizable');
   });
 
-  test('a write of unknown outcome never takes effect', () => {
+  test('a write with an unknown outcome never takes effect', () => {
     expect(verdict(unknown(0, set(7)), call([1, 2], get, null), call([3, 4], get, null))).toBe(
       'linearizable',
     );
   });
 
-  test('a write that would change nothing now takes effect later', () => {
-    const all = [call([0, 1], incr, 1), call([0, 9], set(1), true), call([2, 3], incr, 2)];
-    expect(verdict(...all, call([4, 5], incr, 2))).toBe('linearizable');
+  test('a write that would be a no-op at its start takes effect later', () => {
+    const calls = [call([0, 1], incr, 1), call([0, 9], set(1), true), call([2, 3], incr, 2)];
+    expect(verdict(...calls, call([4, 5], incr, 2))).toBe('linearizable');
   });
 
-  test('nothing but unknown outcomes is there', () => {
+  test('every outcome is unknown', () => {
     expect(verdict(unknown(0, incr), unknown(0, set(3)))).toBe('linearizable');
   });
 
-  test('as many of forty unknown increments have happened as the results need', () => {
-    // They are alike, so that it does not matter which; trying each subset would take for ever.
-    const many = Array.from({ length: 40 }, (_, i) => unknown(i, incr));
-    const all = [...many, call([50, 51], incr, 21), call([52, 53], incr, 22)];
-    expect(verdict(...all)).toBe('linearizable');
-    expect(verdict(...all, call([54, 55], get, 21))).toBe('violation');
+  test('only some of forty increments with unknown outcomes take effect', () => {
+    // The increments are interchangeable. Trying every subset would never finish.
+    const increments = Array.from({ length: 40 }, (_, i) => unknown(i, incr));
+    const calls = [...increments, call([50, 51], incr, 21), call([52, 53], incr, 22)];
+    expect(verdict(...calls)).toBe('linearizable');
+    expect(verdict(...calls, call([54, 55], get, 21))).toBe('violation');
   });
 });
 
-test('many writes of unknown outcome do not hide a violation', () => {
-  // Each may have come before any later write; only those that somebody has seen matter.
+test('many writes with unknown outcomes do not hide a violation', () => {
+  // Each could precede any later write; only those whose value was read matter.
   const history: Call[] = [];
   for (let i = 0; i < 30; i += 1) {
     history.push(unknown(10 * i, set(1_000 + i)), call([10 * i + 1, 10 * i + 2], set(i), true));
@@ -106,13 +168,13 @@ test('many writes of unknown outcome do not hide a violation', () => {
   expect(verdict(...history, call([400, 401], get, 5))).toBe('violation');
 });
 
-describe('a violation is', () => {
+describe('detects', () => {
   test('a stale read', () => {
     const history = [call([0, 1], set(1), true), call([2, 3], set(2), true)];
     expect(verdict(...history, call([4, 5], get, 1))).toBe('violation');
   });
 
-  test('a read that goes back behind another read', () => {
+  test('a read that returns an older value than an earlier read', () => {
     const write = call([0, 10], set(1), true);
     expect(verdict(write, call([1, 2], get, 1), call([3, 4], get, null))).toBe('violation');
   });
@@ -121,11 +183,11 @@ describe('a violation is', () => {
     expect(verdict(call([0, 1], set(1), true), call([2, 3], get, null))).toBe('violation');
   });
 
-  test('a read of a value that nobody wrote', () => {
+  test('a read of a value that was never written', () => {
     expect(verdict(call([0, 1], set(1), true), call([0, 5], get, 2))).toBe('violation');
   });
 
-  test('an increment that is not atomic: two callers get the same number', () => {
+  test('a non-atomic increment that gives two callers the same number', () => {
     expect(verdict(call([0, 5], incr, 1), call([0, 5], incr, 1))).toBe('violation');
   });
 
@@ -133,7 +195,7 @@ describe('a violation is', () => {
     expect(verdict(call([0, 1], incr, 1), call([2, 3], get, 2))).toBe('violation');
   });
 
-  test('an unknown increment that is executed twice', () => {
+  test('an increment with an unknown outcome that is executed twice', () => {
     expect(verdict(unknown(0, incr), call([2, 3], get, 2))).toBe('violation');
   });
 
@@ -141,36 +203,36 @@ describe('a violation is', () => {
     expect(verdict(call([0, 1], get, 7), unknown(2, set(7)))).toBe('violation');
   });
 
-  test('two concurrent writes that two readers see in two orders', () => {
+  test('concurrent writes that readers observe in different orders', () => {
     const writes = [call([0, 20], set(1), true), call([0, 20], set(2), true)];
-    const one = [call([1, 2], get, 1), call([3, 4], get, 2)];
+    const firstReader = [call([1, 2], get, 1), call([3, 4], get, 2)];
     const other = [call([5, 6], get, 1)];
-    expect(verdict(...writes, ...one)).toBe('linearizable');
-    expect(verdict(...writes, ...one, ...other)).toBe('violation');
+    expect(verdict(...writes, ...firstReader)).toBe('linearizable');
+    expect(verdict(...writes, ...firstReader, ...other)).toBe('violation');
   });
 
-  test('two that compare and set from the same value', () => {
+  test('two successful compare-and-sets from the same value', () => {
     const history = [call([0, 1], set(1), true), call([2, 5], cas(1, 2), true)];
     expect(verdict(...history, call([2, 5], cas(1, 3), false))).toBe('linearizable');
     expect(verdict(...history, call([2, 5], cas(1, 3), true))).toBe('violation');
   });
 });
 
-test('a violation says how far an order goes, and what cannot come next', () => {
-  const found = check(
+test('a violation reports the longest valid order and what cannot follow it', () => {
+  const result = check(
     call([0, 1], set(1), true),
     call([2, 3], set(2), true),
     call([4, 5], get, 1),
     call([6, 7], get, 2),
   );
-  if (found.verdict !== 'violation') throw new Error('not found');
-  expect(found.linearized.map(({ input }) => input)).toEqual([set(1), set(2)]);
-  expect(found.state).toBe(2);
-  expect(found.impossible).toEqual([call([4, 5], get, 1)]);
-  expect(explainViolation(found)).toContain('✗ [4.000 … 5.000] 4: {"kind":"get"} → 1');
+  if (result.verdict !== 'violation') throw new Error('expected a violation');
+  expect(result.linearized.map(({ input }) => input)).toEqual([set(1), set(2)]);
+  expect(result.state).toBe(2);
+  expect(result.impossible).toEqual([call([4, 5], get, 1)]);
+  expect(explainViolation(result)).toContain('✗ [4.000 … 5.000] 4: {"kind":"get"} → 1');
 });
 
-test('objects are checked apart, and the one that fails is named', () => {
+test('checks objects independently and names the one that fails', () => {
   type Input = RegisterInput & { readonly object: string };
   const on = (object: string, { input, ...rest }: Call): Operation<Input, RegisterOutput> => ({
     ...rest,
@@ -190,35 +252,35 @@ test('objects are checked apart, and the one that fails is named', () => {
   });
 });
 
-test('beyond its bound on steps it says unknown, and never that it is well', () => {
+test('returns unknown instead of linearizable when it exceeds stepsMax', () => {
   const history = Array.from({ length: 12 }, (_, i) => call([0, 100], set(i), true));
-  const never = [...history, call([101, 102], get, 99)];
-  const found = checkLinearizability(registerModel, never, { stepsMax: 50 });
-  expect(found).toMatchObject({ verdict: 'unknown', objects: [''] });
-  // A violation elsewhere is certain all the same.
+  const impossible = [...history, call([101, 102], get, 99)];
+  const result = checkLinearizability(registerModel, impossible, { stepsMax: 50 });
+  expect(result).toMatchObject({ verdict: 'unknown', objects: [''] });
+  // A violation in another object is still reported.
   const objectOf = (input: RegisterInput): string => (input.kind === 'incr' ? 'b' : 'a');
-  const both = [...never, call([0, 1], incr, 2)];
+  const both = [...impossible, call([0, 1], incr, 2)];
   expect(checkLinearizability(registerModel, both, { stepsMax: 50, objectOf })).toMatchObject({
     verdict: 'violation',
     object: 'b',
   });
 });
 
-test('an output without its end is refused', () => {
+test('rejects an operation that has an output but no valid end time', () => {
   const bad: Call = { client: 1, input: get, output: 1, startMs: 5, endMs: undefined };
   expect(() => check(bad)).toThrow(RangeError);
   expect(() => check({ ...bad, endMs: 4 })).toThrow(RangeError);
 });
 
-test('a long history of concurrent clients costs little', () => {
+test('checks a long concurrent history in few steps', () => {
   const history: Call[] = [];
   for (let i = 0; i < 20_000; i += 1) history.push(call([i, i + 8.5], incr, i + 1));
-  const found = check(...history);
-  expect(found.verdict).toBe('linearizable');
-  expect(found.verdict === 'linearizable' && found.steps).toBeLessThan(400_000);
+  const result = check(...history);
+  expect(result.verdict).toBe('linearizable');
+  expect(result.verdict === 'linearizable' && result.steps).toBeLessThan(400_000);
 });
 
-describe('a list', () => {
+describe('a list model', () => {
   const on = (
     startMs: number,
     input: ListInput,
@@ -234,14 +296,14 @@ describe('a list', () => {
   const listVerdict = (...history: Operation<ListInput, ListOutput>[]): string =>
     checkLinearizability(listModel, history).verdict;
 
-  test('holds concurrent appends in one order for all', () => {
+  test('requires one order for concurrent appends', () => {
     const appends = [on(0, append('a'), 2), on(0, append('b'), 1)];
     expect(listVerdict(...appends, on(10, { kind: 'read' }, ['b', 'a']))).toBe('linearizable');
     expect(listVerdict(...appends, on(10, { kind: 'read' }, ['a', 'b']))).toBe('violation');
     expect(listVerdict(...appends, on(10, { kind: 'length' }, 1))).toBe('violation');
   });
 
-  test('has an append of unknown outcome once or not at all', () => {
+  test('applies an append with an unknown outcome at most once', () => {
     const history = [on(0, append('a'), undefined), on(10, append('b'), 2)];
     expect(listVerdict(...history, on(20, { kind: 'read' }, ['a', 'b']))).toBe('linearizable');
     expect(listVerdict(...history, on(20, { kind: 'read' }, ['b', 'a']))).toBe('violation');
@@ -251,7 +313,7 @@ describe('a list', () => {
   });
 });
 
-const anInput: fc.Arbitrary<RegisterInput> = fc.oneof(
+const arbitraryInput: fc.Arbitrary<RegisterInput> = fc.oneof(
   fc.constant(get),
   fc.constant(incr),
   fc.integer({ min: 0, max: 3 }).map(set),
@@ -262,17 +324,17 @@ const anInput: fc.Arbitrary<RegisterInput> = fc.oneof(
   }),
 );
 
-/** What a real register did: each call took effect at one moment, or (if unknown) perhaps not. */
-const aPlan = fc.record({
-  input: anInput,
+/** A call to an atomic register. One with an unknown outcome may take effect late, or never. */
+const arbitraryPlan = fc.record({
+  input: arbitraryInput,
   startMs: fc.integer({ min: 0, max: 30 }),
   untilEffectMs: fc.integer({ min: 0, max: 12 }),
   untilEndMs: fc.integer({ min: 0, max: 12 }),
   fate: fc.constantFrom('known', 'known', 'known', 'late', 'never'),
 });
 
-const aHistory = (lengthMax: number): fc.Arbitrary<Call[]> =>
-  fc.array(aPlan, { minLength: 1, maxLength: lengthMax }).map((plans) => {
+const arbitraryHistory = (lengthMax: number): fc.Arbitrary<Call[]> =>
+  fc.array(arbitraryPlan, { minLength: 1, maxLength: lengthMax }).map((plans) => {
     let state = registerModel.initial;
     const effects = plans
       .map((plan, client) => {
@@ -281,7 +343,7 @@ const aHistory = (lengthMax: number): fc.Arbitrary<Call[]> =>
       })
       .toSorted((a, b) => a.effectMs - b.effectMs);
     return effects.map(({ client, input, startMs, effectMs, untilEndMs, fate }) => {
-      const output = outputsOf(state, input);
+      const output = outputOf(state, input);
       if (fate !== 'never') state = registerModel.step(state, input, output).state;
       return fate === 'known'
         ? { client, input, output, startMs, endMs: effectMs + untilEndMs }
@@ -289,7 +351,7 @@ const aHistory = (lengthMax: number): fc.Arbitrary<Call[]> =>
     });
   });
 
-function outputsOf(state: number | null, input: RegisterInput): RegisterOutput {
+function outputOf(state: number | null, input: RegisterInput): RegisterOutput {
   switch (input.kind) {
     case 'get':
       return state;
@@ -302,11 +364,11 @@ function outputsOf(state: number | null, input: RegisterInput): RegisterOutput {
   }
 }
 
-/** Every order of every subset that leaves out only what is unknown. */
+/** Tries every order of every subset that omits only operations with unknown outcomes. */
 function isLinearizableByBruteForce(history: readonly Call[], state: number | null): boolean {
   if (history.every(({ output }) => output === undefined)) return true;
   return history.some((operation) => {
-    const others = history.filter((each) => each !== operation);
+    const others = history.filter((other) => other !== operation);
     const isEarly = others.some(
       ({ output, endMs = 0 }) => output !== undefined && endMs < operation.startMs,
     );
@@ -315,36 +377,36 @@ function isLinearizableByBruteForce(history: readonly Call[], state: number | nu
   });
 }
 
-describe('any history', () => {
-  test('of an atomic register is accepted', () => {
+describe('random histories', () => {
+  test('of an atomic register are linearizable', () => {
     fc.assert(
-      fc.property(aHistory(40), (history) => {
+      fc.property(arbitraryHistory(40), (history) => {
         expect(verdict(...history)).toBe('linearizable');
       }),
       { numRuns: 500 },
     );
   });
 
-  test('with one output changed is judged as by brute force', () => {
+  test('with one changed output get the same verdict as from brute force', () => {
     let rejected = 0;
-    const aChange = fc.record({
+    const arbitraryChange = fc.record({
       at: fc.nat(),
       to: fc.constantFrom(null, 0, 1, 2, 3, true, false),
     });
     fc.assert(
-      fc.property(aHistory(6), aChange, (history, { at, to }) => {
+      fc.property(arbitraryHistory(6), arbitraryChange, (history, { at, to }) => {
         const known = history.filter(({ output }) => output !== undefined);
         const changed = known[at % Math.max(1, known.length)];
-        const corrupted = history.map((each) =>
-          each === changed ? { ...each, output: to } : each,
+        const corrupted = history.map((operation) =>
+          operation === changed ? { ...operation, output: to } : operation,
         );
-        const isWell = isLinearizableByBruteForce(corrupted, registerModel.initial);
-        if (!isWell) rejected += 1;
-        expect(verdict(...corrupted)).toBe(isWell ? 'linearizable' : 'violation');
+        const isLinearizable = isLinearizableByBruteForce(corrupted, registerModel.initial);
+        if (!isLinearizable) rejected += 1;
+        expect(verdict(...corrupted)).toBe(isLinearizable ? 'linearizable' : 'violation');
       }),
       { numRuns: 2_000 },
     );
-    // Otherwise it would show nothing.
+    // Guard against a vacuous test.
     expect(rejected).toBeGreaterThan(200);
   });
 });

@@ -1,72 +1,73 @@
+/** Checks whether a history of concurrent operations is linearizable (Herlihy and Wing, 1990). */
 import { BacktrackingList } from './backtracking-list.ts';
 
-/** One call of a client, and what it was told. */
+/** One client call and its result. */
 export interface Operation<Input, Output> {
   readonly client: number | string;
   readonly input: Input;
-  /** Undefined if nobody knows: it may take effect at any time after its start, or never. */
+  /** Undefined if the outcome is unknown: the call may take effect any time later, or never. */
   readonly output: Output | undefined;
   readonly startMs: number;
-  /** When its output was there; of no meaning if the output is unknown. */
+  /** When the output arrived. Ignored if the output is undefined. */
   readonly endMs: number | undefined;
 }
 
-/** What a history is compared with: the same object, one operation at a time. */
+/** The sequential specification that a history is checked against. */
 export interface SequentialModel<State, Input, Output> {
   readonly initial: State;
   /**
-   * Whether the operation may give this output in this state (any, if it is undefined), and the
-   * state after it. States are values: one that does not change is given back as it is.
+   * Returns whether the operation can produce `output` in `state`, and the resulting state. An
+   * undefined output matches anything. States are immutable; return `state` itself if unchanged.
    */
   step(
     state: State,
     input: Input,
     output: Output | undefined,
   ): { readonly ok: boolean; readonly state: State };
-  /** Whether what gives this output changes no state whatever, as a read does; false is safe. */
+  /** Optimization: true if the operation never changes the state. Returning false is safe. */
   isRead?(input: Input, output: Output): boolean;
-  /** Whether this can happen in any state, and the state after it is always the same. */
+  /** Optimization: true if the operation is valid in any state and always yields the same state. */
   overwrites?(input: Input): boolean;
   /**
-   * Whether the operations that are left, in the order of their starts, cannot all give their
-   * outputs from this state, whatever their order; false is safe. For states that tell early that
-   * an operation of unknown outcome was put where it cannot have been.
+   * Optimization: true if no order of the remaining operations, which are sorted by start time, is
+   * valid from `state`. Prunes misplaced operations of unknown outcome. Returning false is safe.
    */
-  isDeadEnd?(state: State, left: RemainingOperations<Input, Output>): boolean;
-  /** States of the same key are the same; without it, only those that are ===. */
+  isDeadEnd?(state: State, remaining: RemainingOperations<Input, Output>): boolean;
+  /** States with equal keys are equivalent. By default, states are compared with `===`. */
   key?(state: State): string | number | boolean | null;
-  /** Inputs of the same key do the same; without it, only those that are ===. */
+  /** Inputs with equal keys are equivalent. By default, inputs are compared with `===`. */
   inputKey?(input: Input): string;
 }
 
-/** Operations that have no place in the order yet. */
+/** The operations that have not been linearized yet. */
 export interface RemainingOperations<Input, Output> {
-  /** All of them have one in the end. */
+  /** Operations with an output. All of them must be linearized. */
   readonly known: Iterable<Operation<Input, Output>>;
-  /** Those of unknown outcome: none has to have one. */
+  /** Operations with an unknown outcome. Any of them may be left out. */
   readonly unknown: Iterable<Operation<Input, Output>>;
 }
 
-/** How a history is judged; nothing of it is needed. */
+/** Options for `checkLinearizability`. */
 export interface LinearizabilityOptions<Input> {
-  /** Objects that know nothing of each other are checked one by one: the name of this one. */
+  /** Partitions the history into independent objects, which are checked separately. */
   readonly objectOf?: (input: Input) => string;
-  /** Steps of the model that one object may cost; beyond it the verdict is unknown. */
+  /** Model steps per object, after which the verdict is `unknown`. Defaults to 2,000,000. */
   readonly stepsMax?: number;
 }
 
-/** There is no order that explains what callers were told. */
+/** No order of the operations explains their outputs. */
 export interface LinearizabilityViolation<State, Input, Output> {
   readonly verdict: 'violation';
   readonly object: string;
-  /** The longest order that was found, ... */
+  /** The longest valid order that was found. */
   readonly linearized: readonly Operation<Input, Output>[];
+  /** The state after `linearized`. */
   readonly state: State;
-  /** ... and the operations of which one had to come next, and none could. */
+  /** The candidates for the next operation, none of which leads to a valid order. */
   readonly impossible: readonly Operation<Input, Output>[];
 }
 
-/** The verdict on a history; `unknown` if it took more than `stepsMax` steps. */
+/** The verdict on a history; `unknown` if the search exceeded `stepsMax`. */
 export type LinearizabilityResult<State, Input, Output> =
   | { readonly verdict: 'linearizable'; readonly steps: number }
   | { readonly verdict: 'unknown'; readonly objects: readonly string[]; readonly steps: number }
@@ -75,9 +76,9 @@ export type LinearizabilityResult<State, Input, Output> =
 const defaultStepsMax = 2_000_000;
 
 /**
- * Is there an order of the operations, no operation before one that ended before it began, in which
- * one object at a time gives these outputs? The algorithm of Wing and Gong, with Lowe's memory of
- * the places where it has been. A violation is certain, and so is linearizable.
+ * Searches for a sequential order that respects real time and explains every output, using Wing and
+ * Gong's algorithm with Lowe's memoization. Verdicts other than `unknown` are exact. Throws a
+ * RangeError if an operation has an output but no valid end time.
  */
 export function checkLinearizability<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -114,43 +115,42 @@ function operationsByObject<Input, Output>(
 
 const shownMax = 12;
 
-/** The violation as text: the end of the longest order, and what could not come next. */
+/** Formats the last operations of the longest valid order, and those that cannot follow it. */
 export function explainViolation<State, Input, Output>(
   violation: LinearizabilityViolation<State, Input, Output>,
 ): string {
   const { object, linearized, state, impossible } = violation;
   const shown = linearized.slice(-shownMax);
-  const left = linearized.length - shown.length;
+  const omitted = linearized.length - shown.length;
   return [
     `${object === '' ? 'the history' : object} is not linearizable`,
-    ...(left > 0 ? [`  after ${left} operations`] : []),
-    ...shown.map((operation) => `  ${described(operation)}`),
+    ...(omitted > 0 ? [`  after ${omitted} operations`] : []),
+    ...shown.map((operation) => `  ${formatOperation(operation)}`),
     `  the state is ${JSON.stringify(state)}, and none of these can come next:`,
-    ...impossible.map((operation) => `  ✗ ${described(operation)}`),
+    ...impossible.map((operation) => `  ✗ ${formatOperation(operation)}`),
   ].join('\n');
 }
 
-function described(operation: Operation<unknown, unknown>): string {
+function formatOperation(operation: Operation<unknown, unknown>): string {
   const { client, input, output, startMs, endMs } = operation;
-  const when = `${startMs.toFixed(3)} … ${output === undefined ? '' : (endMs ?? 0).toFixed(3)}`;
-  const told = output === undefined ? 'unknown' : JSON.stringify(output);
-  return `[${when}] ${client}: ${JSON.stringify(input)} → ${told}`;
+  const interval = `${startMs.toFixed(3)} … ${output === undefined ? '' : (endMs ?? 0).toFixed(3)}`;
+  const result = output === undefined ? 'unknown' : JSON.stringify(output);
+  return `[${interval}] ${client}: ${JSON.stringify(input)} → ${result}`;
 }
 
-/** One way on: this operation is next, and this is the state after it. */
+/** An edge of the search: the operation to linearize next, and the resulting state. */
 interface Move<State> {
-  readonly of: 'known' | 'unknown';
-  readonly at: number;
+  readonly list: 'known' | 'unknown';
+  readonly index: number;
   readonly state: State;
-  /** It takes nothing away: from here there is no other way on. */
+  /** A read is the only move tried from its node. */
   readonly isRead?: boolean;
 }
 
-interface Place<State> {
+interface SearchNode<State> {
   readonly state: State;
-  /** What led here. */
-  readonly by: Move<State> | undefined;
-  /** Not yet tried. */
+  readonly lastMove: Move<State> | undefined;
+  /** The moves not tried yet. */
   readonly moves: Iterator<Move<State>>;
 }
 
@@ -160,7 +160,7 @@ class Search<State, Input, Output> {
   readonly #known: BacktrackingList<Operation<Input, Output>>;
   readonly #unknown: BacktrackingList<Operation<Input, Output>>;
   readonly #inputKeys: readonly unknown[];
-  readonly #seen = new Map<string, Set<unknown>>();
+  readonly #visited = new Map<string, Set<unknown>>();
   #furthest: Omit<LinearizabilityViolation<State, Input, Output>, 'verdict' | 'object'>;
   #furthestKnown = -1;
   steps = 0;
@@ -172,10 +172,10 @@ class Search<State, Input, Output> {
   ) {
     this.#model = model;
     this.#stepsMax = stepsMax;
-    const inOrder = history.toSorted((a, b) => a.startMs - b.startMs);
-    for (const operation of inOrder) assertWhole(operation);
-    this.#known = new BacktrackingList(inOrder.filter(({ output }) => output !== undefined));
-    this.#unknown = new BacktrackingList(inOrder.filter(({ output }) => output === undefined));
+    const sorted = history.toSorted((a, b) => a.startMs - b.startMs);
+    for (const operation of sorted) validateOperation(operation);
+    this.#known = new BacktrackingList(sorted.filter(({ output }) => output !== undefined));
+    this.#unknown = new BacktrackingList(sorted.filter(({ output }) => output === undefined));
     this.#inputKeys = this.#unknown.all.map(({ input }) => model.inputKey?.(input) ?? input);
     this.#furthest = { linearized: [], state: model.initial, impossible: [] };
   }
@@ -185,78 +185,79 @@ class Search<State, Input, Output> {
   }
 
   run(): 'linearizable' | 'violation' | 'unknown' {
-    const places: Place<State>[] = [this.#placeAfter(undefined, this.#model.initial)];
+    const path: SearchNode<State>[] = [this.#nodeAfter(undefined, this.#model.initial)];
     for (;;) {
-      const place = places.at(-1);
+      const node = path.at(-1);
       if (this.#known.isEmpty) return 'linearizable';
-      if (place === undefined) return 'violation';
+      if (node === undefined) return 'violation';
       if (this.steps > this.#stepsMax) return 'unknown';
-      const { value: move, done } = place.moves.next();
+      const { value: move, done } = node.moves.next();
       if (done === true) {
-        this.#remember(places);
-        places.pop();
-        if (place.by !== undefined) this.#pending(place.by).putBack(place.by.at);
+        this.#recordFurthest(path);
+        path.pop();
+        if (node.lastMove) this.#listOf(node.lastMove).putBack(node.lastMove.index);
         continue;
       }
-      this.#pending(move).take(move.at);
-      if (move.isRead !== true && (this.#wasHere(move.state) || this.#isHopeless(move.state))) {
-        this.#pending(move).putBack(move.at);
-      } else places.push(this.#placeAfter(move, move.state));
+      this.#listOf(move).take(move.index);
+      if (move.isRead !== true && (this.#visit(move.state) || this.#isDeadEnd(move.state))) {
+        this.#listOf(move).putBack(move.index);
+      } else path.push(this.#nodeAfter(move, move.state));
     }
   }
 
-  #placeAfter(by: Move<State> | undefined, state: State): Place<State> {
-    return { state, by, moves: this.#movesFrom(state, by?.of === 'unknown') };
+  #nodeAfter(lastMove: Move<State> | undefined, state: State): SearchNode<State> {
+    return { state, lastMove, moves: this.#movesFrom(state, lastMove?.list === 'unknown') };
   }
 
-  #pending(move: Move<State>): BacktrackingList<Operation<Input, Output>> {
-    return move.of === 'known' ? this.#known : this.#unknown;
+  #listOf(move: Move<State>): BacktrackingList<Operation<Input, Output>> {
+    return move.list === 'known' ? this.#known : this.#unknown;
   }
 
   /**
-   * Nothing overwrites what an operation of unknown outcome has just done: without that operation
-   * the state would be the same, and it would still be there to be used.
+   * Skips overwrites directly after an operation of unknown outcome: omitting that operation gives
+   * the same state and leaves it available for later.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const possible: Move<State>[] = [];
-    for (const [at, operation] of this.#nextKnown()) {
+    for (const [index, operation] of this.#nextKnown()) {
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
-      if (ok) possible.push({ of: 'known', at, state: after });
-      // A read that can come now need not come later: it takes nothing away from the others.
-      if (ok && this.#isRead(operation)) return yield { of: 'known', at, state, isRead: true };
+      if (!ok) continue;
+      // A read that is valid now can be linearized now, because it constrains nothing else.
+      if (this.#isRead(operation)) return yield { list: 'known', index, state, isRead: true };
+      possible.push({ list: 'known', index, state: after });
     }
     yield* possible;
     yield* this.#unknownMovesFrom(state, isAfterUnknown);
   }
 
-  /** Any of these may be next: each began before all others that are left had ended. */
+  /** Yields the operations that started before any other remaining operation ended. */
   *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
     let endMs = Number.POSITIVE_INFINITY;
-    for (const [at, operation] of this.#known.entries()) {
+    for (const [index, operation] of this.#known.entries()) {
       if (operation.startMs > endMs) return;
       endMs = Math.min(endMs, operation.endMs ?? endMs);
-      yield [at, operation];
+      yield [index, operation];
     }
   }
 
-  /** Last, as most can be done without; first of them those that let a known one follow. */
+  /** Tried last, because most can be omitted. Those that enable a known operation come first. */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);
     const endMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
     const inputs = new Set<unknown>();
     const useful: Move<State>[] = [];
     const others: Move<State>[] = [];
-    for (const [at, operation] of this.#unknown.entries()) {
+    for (const [index, operation] of this.#unknown.entries()) {
       if (operation.startMs > endMs) break;
-      // Of those that do the same, the first to start can stand for any other: none ever ends.
-      if (inputs.has(this.#inputKeys[at])) continue;
-      inputs.add(this.#inputKeys[at]);
+      // These never end, so the earliest of several equivalent inputs can represent them all.
+      if (inputs.has(this.#inputKeys[index])) continue;
+      inputs.add(this.#inputKeys[index]);
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
       if (!ok || this.#isSame(after, state)) continue;
-      const isUseful = known.some((each) => this.#step(after, each).ok);
-      (isUseful ? useful : others).push({ of: 'unknown', at, state: after });
+      const isUseful = known.some((next) => this.#step(after, next).ok);
+      (isUseful ? useful : others).push({ list: 'unknown', index, state: after });
     }
     yield* useful;
     yield* others;
@@ -275,9 +276,9 @@ class Search<State, Input, Output> {
     return output !== undefined && this.#model.isRead?.(input, output) === true;
   }
 
-  #isHopeless(state: State): boolean {
-    const left = { known: this.#known.remaining(), unknown: this.#unknown.remaining() };
-    return this.#model.isDeadEnd?.(state, left) === true;
+  #isDeadEnd(state: State): boolean {
+    const remaining = { known: this.#known.remaining(), unknown: this.#unknown.remaining() };
+    return this.#model.isDeadEnd?.(state, remaining) === true;
   }
 
   #isSame(a: State, b: State): boolean {
@@ -288,35 +289,31 @@ class Search<State, Input, Output> {
     return this.#model.key === undefined ? state : this.#model.key(state);
   }
 
-  /** The same operations in another order with the same state: nothing new from here on. */
-  #wasHere(state: State): boolean {
+  /** Marks this set of operations and state as visited. Returns true if it already was. */
+  #visit(state: State): boolean {
     const taken = `${this.#known.takenKey()} ${this.#unknown.takenKey()}`;
-    const states = this.#seen.get(taken);
+    const states = this.#visited.get(taken);
     const key = this.#keyOf(state);
-    if (states === undefined) this.#seen.set(taken, new Set([key]));
+    if (states === undefined) this.#visited.set(taken, new Set([key]));
     else if (states.has(key)) return true;
     else states.add(key);
     return false;
   }
 
-  #remember(places: readonly Place<State>[]): void {
+  #recordFurthest(path: readonly SearchNode<State>[]): void {
     if (this.#known.takenCount <= this.#furthestKnown) return;
     this.#furthestKnown = this.#known.takenCount;
-    const moves = places.flatMap(({ by }) => (by === undefined ? [] : [by]));
+    const moves = path.flatMap(({ lastMove }) => lastMove ?? []);
     this.#furthest = {
-      linearized: moves.map((move) => this.#pending(move).all[move.at]).filter(isThere),
-      state: places.at(-1)?.state ?? this.#model.initial,
+      linearized: moves.flatMap((move) => this.#listOf(move).all[move.index] ?? []),
+      state: path.at(-1)?.state ?? this.#model.initial,
       impossible: [...this.#nextKnown()].map(([, operation]) => operation),
     };
   }
 }
 
-const isThere = <T>(value: T | undefined): value is T => value !== undefined;
-
-function assertWhole(operation: Operation<unknown, unknown>): void {
+function validateOperation(operation: Operation<unknown, unknown>): void {
   const { output, startMs, endMs } = operation;
   if (output === undefined || (endMs !== undefined && endMs >= startMs)) return;
-  throw new RangeError(
-    `an output without its end, or that ended too early: ${described(operation)}`,
-  );
+  throw new RangeError(`endMs is missing or before startMs: ${formatOperation(operation)}`);
 }

@@ -1,3 +1,4 @@
+/** Checks that a replica's slot pointers, time and ballot stay ordered and never decrease. */
 import type { ReplicaStatus } from '../../api.ts';
 import { compareBallots, zeroBallot } from '../../paxos/ballot.ts';
 import { check } from './check.ts';
@@ -7,7 +8,7 @@ type Pointers = Pick<
   'firstSlot' | 'dispatchedThrough' | 'executedThrough' | 'timeMs' | 'ballot'
 >;
 
-const none: Pointers = {
+const initial: Pointers = {
   firstSlot: 0,
   dispatchedThrough: 0,
   executedThrough: 0,
@@ -15,30 +16,29 @@ const none: Pointers = {
   ballot: zeroBallot,
 };
 
-/** The pointers of one start of one replica are in order, and none of them goes back. */
+/** Covers one incarnation of one replica. */
 export class MonotonicityChecker {
-  #before: Pointers = none;
+  #previous: Pointers = initial;
 
-  onStatus(now: ReplicaStatus): void {
-    const { self } = now;
-    const before = this.#before;
-    // Whoever has lost its state has done nothing, whatever was cut before, and says nothing.
-    const isSilent = ['non-voter', 'waiting', 'stopped'].includes(now.state);
-    const isAwaitingSnapshot = now.executedThrough === 0 && isSilent;
-    check(
-      isAwaitingSnapshot || now.firstSlot <= now.executedThrough + 1,
-      () => `replica ${self} cut what it has not done`,
-    );
-    check(
-      now.executedThrough <= now.dispatchedThrough,
-      () => `replica ${self} invents an execution`,
-    );
+  onStatus(status: ReplicaStatus): void {
+    const { self } = status;
+    const previous = this.#previous;
+    // A replica that lost its snapshots has a truncated log, but has executed nothing.
+    const isInactive = ['non-voter', 'waiting', 'stopped'].includes(status.state);
+    const isAwaitingSnapshot = status.executedThrough === 0 && isInactive;
+    check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {
+      return `replica ${self} truncated slots that it has not executed`;
+    });
+    check(status.executedThrough <= status.dispatchedThrough, () => {
+      return `replica ${self} executed slots that were not dispatched`;
+    });
     for (const name of ['firstSlot', 'dispatchedThrough', 'executedThrough', 'timeMs'] as const) {
-      check(now[name] >= before[name], () => {
-        return `${name} of replica ${self} goes back from ${before[name]} to ${now[name]}`;
+      check(status[name] >= previous[name], () => {
+        return `${name} of replica ${self} decreased from ${previous[name]} to ${status[name]}`;
       });
     }
-    check(compareBallots(now.ballot, before.ballot) >= 0, () => `${self} promises less (I11)`);
-    this.#before = now;
+    const isLower = compareBallots(status.ballot, previous.ballot) < 0;
+    check(!isLower, () => `replica ${self} lowered its promise (I11)`);
+    this.#previous = status;
   }
 }

@@ -1,3 +1,4 @@
+/** Checks the outcomes reported to callers against what was actually executed. */
 import type { Outcome } from '../../errors/errors.ts';
 import { check } from './check.ts';
 
@@ -7,14 +8,11 @@ export interface CommandPosition {
   readonly offset: number;
 }
 
-/**
- * What callers were told, against what was executed: nothing twice, nothing that was denied, and
- * nothing acknowledged that was not executed.
- */
+/** No command executes twice; acknowledged commands executed; `not-executed` ones never do. */
 export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
-  readonly #denied = new Set<number>();
+  readonly #notExecuted = new Set<number>();
   unknown = 0;
 
   get acknowledged(): number {
@@ -22,30 +20,30 @@ export class OutcomeChecker {
   }
 
   get notExecuted(): number {
-    return this.#denied.size;
+    return this.#notExecuted.size;
   }
 
   get executed(): number {
     return this.#executed.size;
   }
 
-  /** The first replica executes this command at this position. */
+  /** Called when the first replica executes the command. */
   onExecuted(command: number, position: CommandPosition): void {
-    const before = this.#executed.get(command);
-    check(before === undefined, () => {
-      return `command ${command} is executed twice: ${shown(before)} and ${shown(position)}`;
+    const previous = this.#executed.get(command);
+    check(previous === undefined, () => {
+      return `command ${command} executed twice: ${format(previous)} and ${format(position)}`;
     });
-    check(!this.#denied.has(command), () => {
-      return `command ${command} was said not to execute, and does at ${shown(position)}`;
+    check(!this.#notExecuted.has(command), () => {
+      return `command ${command} executed at ${format(position)} after a not-executed outcome`;
     });
     this.#executed.set(command, position);
   }
 
-  /** Gives where it was executed. */
+  /** Records an acknowledgement and returns where the command was executed. */
   onResult(command: number): CommandPosition {
     const position = this.#executed.get(command);
-    check(position !== undefined, () => `command ${command} is acknowledged and not executed`);
-    check(!this.#acknowledged.has(command), () => `command ${command} is acknowledged twice`);
+    check(position !== undefined, () => `command ${command} was acknowledged but not executed`);
+    check(!this.#acknowledged.has(command), () => `command ${command} was acknowledged twice`);
     this.#acknowledged.add(command);
     return position as CommandPosition;
   }
@@ -56,12 +54,12 @@ export class OutcomeChecker {
       return;
     }
     check(!this.#executed.has(command), () => {
-      const where = shown(this.#executed.get(command));
-      return `command ${command} was said not to execute, and did at ${where}`;
+      const where = format(this.#executed.get(command));
+      return `command ${command} has a not-executed outcome, but executed at ${where}`;
     });
-    this.#denied.add(command);
+    this.#notExecuted.add(command);
   }
 }
 
-const shown = (position: CommandPosition | undefined): string =>
+const format = (position: CommandPosition | undefined): string =>
   position === undefined ? 'nowhere' : `slot ${position.slot}, offset ${position.offset}`;

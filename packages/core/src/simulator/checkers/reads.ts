@@ -1,29 +1,25 @@
+/** Checks that a read reflects everything that was acknowledged or read before it started. */
 import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check.ts';
 
-/** A read sees everything that was acknowledged, or read by anyone, before it was asked (Q1). */
 export class ReadChecker {
-  #floor: Slot = 0;
-  /** The highest slot of an acknowledged command: one with a batch, unlike what a read may say. */
+  highestObservedSlot: Slot = 0;
+  /** Unlike the slot of a read, this slot always contains a batch. */
   highestAcknowledgedSlot: Slot = 0;
   count = 0;
 
-  get highestObservedSlot(): Slot {
-    return this.#floor;
-  }
-
   onAcknowledged(slot: Slot): void {
     this.highestAcknowledgedSlot = Math.max(this.highestAcknowledgedSlot, slot);
-    this.#floor = Math.max(this.#floor, slot);
+    this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
   }
 
-  /** `executedThrough`: what the replica had executed when the read was served. */
-  onRead(replica: number, floor: Slot, slot: Slot, executedThrough: Slot): void {
-    check(slot >= floor, () => `stale read at ${replica}: slot ${slot}, ${floor} was known before`);
+  /** `minSlot` is what the read had to reflect, and `slot` is what it claims to reflect. */
+  onRead(replica: number, minSlot: Slot, slot: Slot, executedThrough: Slot): void {
+    check(slot >= minSlot, () => `stale read at ${replica}: slot ${slot}, expected ${minSlot}`);
     check(executedThrough >= slot, () => {
-      return `a read at ${replica} says slot ${slot}, and only ${executedThrough} is executed`;
+      return `a read at ${replica} returned slot ${slot}, but only ${executedThrough} is executed`;
     });
-    this.#floor = Math.max(this.#floor, slot);
+    this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
     this.count += 1;
   }
 }

@@ -1,32 +1,32 @@
+/**
+ * Checks that a replica's snapshots and log leave no gap, that every loaded state was once saved,
+ * and that the number of snapshots stays bounded.
+ */
 import type { Slot } from '../../paxos/slot.ts';
 import type { SnapshotMeta } from '../../ports/snapshot-store.ts';
+import type { RemovalReason } from '../../testing/memory-snapshot-disk.ts';
 import { check } from './check.ts';
 import { coversLogPrefix } from '../faults/snapshot-disk-faults.ts';
 import type { SimProcess } from '../process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
 
-/** What became of snapshots in one seed. */
+/** Snapshot activity during one simulation. */
 export interface SnapshotCounts {
   readonly saves: number;
-  /** Copies of peers’ snapshots that became snapshots here. */
+  /** Snapshots copied from a peer. */
   readonly fetches: number;
-  /** Loaded by a replica that ran. */
+  /** Snapshots loaded by a running replica. */
   readonly installs: number;
-  /** Loaded at a start. */
+  /** Snapshots loaded at startup. */
   readonly loads: number;
   readonly truncations: number;
   readonly quarantined: number;
-  /** What was met by whom: `rot at a start`, `full in a copy`. */
+  /** How often each fault hit each operation, with keys such as `full in a copy`. */
   readonly faultHits: Readonly<Record<string, number>>;
 }
 
-/** Of what a snapshot of that replica says of itself. */
-type Judge = (id: number, meta: SnapshotMeta) => void;
+type CheckMeta = (id: number, meta: SnapshotMeta) => void;
 
-/**
- * Sees what happens to snapshots: a log and the snapshots beside it leave no hole, what is loaded
- * is what some replica’s state was, and a bounded number of them stays.
- */
 export class SnapshotChecker {
   readonly counts = {
     saves: 0,
@@ -37,100 +37,104 @@ export class SnapshotChecker {
     quarantined: 0,
     faultHits: {} as Record<string, number>,
   };
-  /** Of every state that was saved: what the state machine gave. */
+  /** The checksum of every saved state, by slot and digest. */
   readonly #saved = new Map<string, number>();
-  readonly #judge: Judge;
+  readonly #checkMeta: CheckMeta;
 
-  constructor(judge: Judge = () => {}) {
-    this.#judge = judge;
+  constructor(checkMeta: CheckMeta = () => {}) {
+    this.#checkMeta = checkMeta;
   }
 
-  /** Its medium is another one now, or the first one. */
-  attachDisks(process: SimProcess, guarded: (run: () => void) => void): void {
+  /** Starts observing a process's disks. Call it again whenever they are replaced. */
+  attachDisks(process: SimProcess, runGuarded: (run: () => void) => void): void {
     const { disk, snapshotDisk } = process;
-    disk.onTruncate = (before) => guarded(() => this.#onCut(process, before));
-    process.onState = this.#onStateOf(process, guarded);
+    disk.onTruncate = (before) => runGuarded(() => this.#onTruncate(process, before));
+    process.onState = this.#stateListenerFor(process, runGuarded);
     snapshotDisk.on = {
-      committed: (how) => guarded(() => this.#onCommitted(process, how)),
-      removing: (slots, why) => guarded(() => this.#onGoing(process, slots, why)),
-      faultHit: (ailment, work) => {
-        const isStarting = work === 'read' && process.replica === undefined;
-        this.#count(`${ailment} in a ${isStarting ? 'start' : work}`);
+      committed: (operation) => runGuarded(() => this.#onCommitted(process, operation)),
+      removing: (slots, reason) => runGuarded(() => this.#onRemoving(process, slots, reason)),
+      faultHit: (fault, operation) => {
+        const isStarting = operation === 'read' && process.replica === undefined;
+        this.#countFaultHit(`${fault} in a ${isStarting ? 'start' : operation}`);
       },
     };
   }
 
-  #count(what: string): void {
+  #countFaultHit(key: string): void {
     const { faultHits } = this.counts;
-    faultHits[what] = (faultHits[what] ?? 0) + 1;
+    faultHits[key] = (faultHits[key] ?? 0) + 1;
   }
 
-  #onStateOf(process: SimProcess, guarded: (run: () => void) => void): OnState {
-    return (what, seen) =>
-      guarded(() => {
-        if (what === 'saved') return this.#onSaved(process.id, seen);
+  #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
+    return (event, summary) =>
+      runGuarded(() => {
+        if (event === 'saved') return this.#onSaved(process.id, summary);
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;
-        check(this.#saved.get(keyOf(seen)) === seen.stateChecksum, () => {
-          return `replica ${process.id} loads a state that nobody had after slot ${seen.slot}`;
+        check(this.#saved.get(keyOf(summary)) === summary.stateChecksum, () => {
+          return `replica ${process.id} loaded a state never saved at slot ${summary.slot}`;
         });
       });
   }
 
-  /** Replicas that have executed the same save the same (P7). */
-  #onSaved(id: number, seen: StateSummary): void {
-    const known = this.#saved.get(keyOf(seen)) ?? seen.stateChecksum;
-    check(known === seen.stateChecksum, () => {
-      return `the state that replica ${id} saves after slot ${seen.slot} differs (P7)`;
+  /** Replicas that have executed the same history must save the same bytes. */
+  #onSaved(id: number, summary: StateSummary): void {
+    const expected = this.#saved.get(keyOf(summary)) ?? summary.stateChecksum;
+    check(expected === summary.stateChecksum, () => {
+      return `the state that replica ${id} saved at slot ${summary.slot} differs (P7)`;
     });
-    this.#saved.set(keyOf(seen), seen.stateChecksum);
+    this.#saved.set(keyOf(summary), summary.stateChecksum);
   }
 
-  #onCommitted({ id, snapshotDisk }: SimProcess, how: 'copy' | 'save'): void {
-    if (how === 'copy') this.counts.fetches += 1;
+  #onCommitted({ id, snapshotDisk }: SimProcess, operation: 'copy' | 'save'): void {
+    if (operation === 'copy') this.counts.fetches += 1;
     else this.counts.saves += 1;
     snapshotDisk.isLost = false;
-    for (const { meta } of snapshotDisk.snapshots.values()) this.#judge(id, meta);
+    for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
     const { size } = snapshotDisk.snapshots;
-    const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + newOnesMax;
-    check(size <= max, () => `replica ${id} has ${size} snapshots, beyond ${max}`);
+    const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + uncollectedMax;
+    check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
   }
 
-  /** What the log forgets, a durable snapshot has (R8). */
-  #onCut(process: SimProcess, before: Slot): void {
+  /** A durable snapshot must cover every truncated slot. */
+  #onTruncate(process: SimProcess, before: Slot): void {
     const { disk, id, snapshotDisk } = process;
     if (before > disk.firstSlot) this.counts.truncations += 1;
     const covered = Math.max(0, ...snapshotDisk.snapshots.keys());
     check(before <= covered + 1, () => {
-      return `replica ${id} cuts its log before ${before}, and has a snapshot of ${covered}`;
+      return `replica ${id} truncated its log below ${before}, but its snapshot ends at ${covered}`;
     });
-    spare(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
+    keepOneIntact(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
   }
 
-  #onGoing(process: SimProcess, slots: readonly Slot[], why: 'quarantined' | 'discarded'): void {
+  #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
     const { disk, id, snapshotDisk } = process;
-    if (why === 'quarantined') this.counts.quarantined += 1;
-    const others = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
-    const isHole = !coversLogPrefix(others, disk.firstSlot) && !snapshotDisk.isLost;
-    check(!isHole || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
-      const log = `its log begins at ${disk.firstSlot}`;
-      return `replica ${id} gives its snapshots of ${slots.join()} up (${why}), and ${log} (S6)`;
+    if (reason === 'quarantined') this.counts.quarantined += 1;
+    const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
+    const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLost;
+    check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
+      const log = `its log starts at ${disk.firstSlot}`;
+      return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log} (S6)`;
     });
-    const sound = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
-    spare(process, sound, disk.firstSlot);
+    const intact = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
+    keepOneIntact(process, intact, disk.firstSlot);
   }
 }
 
 /**
- * The last good snapshot is never lost: a newer one, which was thought to be good, is so again.
- * Which replicas may lose all is accounted for: see `snapshotLoss`.
+ * Repairs the latest snapshot if undetected corruption would leave no usable one. Only the
+ * `snapshotLoss` fault may do that, because it is charged to the loss budget.
  */
-function spare({ snapshotDisk }: SimProcess, sound: readonly Slot[], firstSlot: Slot): void {
-  if (snapshotDisk.isLost || coversLogPrefix(sound, firstSlot)) return;
+function keepOneIntact(
+  { snapshotDisk }: SimProcess,
+  intact: readonly Slot[],
+  firstSlot: Slot,
+): void {
+  if (snapshotDisk.isLost || coversLogPrefix(intact, firstSlot)) return;
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/** One that was saved and one that was copied, before older ones make room for both. */
-const newOnesMax = 2;
+/** A save and a copy may both commit before older snapshots are discarded. */
+const uncollectedMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

@@ -1,8 +1,8 @@
+/** Checks that replicas with the same history end up in the same state. */
 import { crc32 } from 'node:zlib';
 import type { SimProcess } from '../process.ts';
 import { check } from './check.ts';
 
-/** All state machines are in the same state, if they have executed the same. */
 export async function checkStates(processes: readonly SimProcess[]): Promise<void> {
   const states = new Map<string, string>();
   for (const { id, stateMachine, recorder } of processes) {

@@ -1,83 +1,84 @@
+/** Injects faults into the disks that hold the replicas' logs. */
 import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import { MemoryDisk } from '../../testing/memory-disk.ts';
 import { MemorySnapshotDisk } from '../../testing/memory-snapshot-disk.ts';
+import type { ProcessDisks } from '../checkers/durability.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { SnapshotDiskFaults } from './snapshot-disk-faults.ts';
 
 const slowPercent = [0, 1, 4, 12] as const;
 
-/** What happens to media. */
 export class DiskFaults {
-  readonly #field: FaultContext;
+  readonly #context: FaultContext;
   readonly #stalledUntilMs = new Map<ReplicaId, number>();
-  readonly #copies = new Map<ReplicaId, { disk: MemoryDisk; shelf: MemorySnapshotDisk }>();
-  readonly #replaced: (process: SimProcess) => void;
-  readonly #shelves: SnapshotDiskFaults;
+  readonly #backups = new Map<ReplicaId, ProcessDisks>();
+  readonly #onReplaced: (process: SimProcess) => void;
+  readonly #snapshotFaults: SnapshotDiskFaults;
 
-  /** `replaced` is told whenever a process gets another disk. */
-  constructor(field: FaultContext, replaced: (process: SimProcess) => void) {
-    this.#field = field;
-    this.#replaced = replaced;
-    this.#shelves = new SnapshotDiskFaults(field);
+  /** `onReplaced` is called whenever a process gets a different disk. */
+  constructor(context: FaultContext, onReplaced: (process: SimProcess) => void) {
+    this.#context = context;
+    this.#onReplaced = onReplaced;
+    this.#snapshotFaults = new SnapshotDiskFaults(context);
   }
 
-  /** How long a write that begins now takes. */
+  /** Returns the latency of a write that starts now. */
   writeLatencyMs(process: SimProcess): number {
-    const { random, faultProfile, world, isFaultPhase } = this.#field;
+    const { random, faultProfile, world, isFaultPhase } = this.#context;
     if (!isFaultPhase) return process.blockedMs + 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process.id) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
     if (random.chance(slowPercent[faultProfile.slowDisk])) {
-      this.#field.recordFault('slowDisk', process.id);
+      this.#context.recordFault('slowDisk', process.id);
       return process.blockedMs + random.nextInt(800);
     }
     return process.blockedMs + 0.1 + random.nextInt(20) / 10;
   }
 
   tick(): void {
-    const field = this.#field;
-    const { random, world } = field;
-    if (field.shouldInject('diskStall')) {
-      const { id } = field.pickVictim();
-      field.recordFault('diskStall', id);
+    const context = this.#context;
+    const { random, world } = context;
+    if (context.shouldInject('diskStall')) {
+      const { id } = context.pickVictim();
+      context.recordFault('diskStall', id);
       this.#stalledUntilMs.set(id, world.nowMs + 100 + random.nextInt(3_000));
     }
-    if (field.shouldInject('writeFailure')) this.#fail(field.pickVictim());
-    if (field.shouldInject('diskFull')) this.#fill(field.pickVictim());
-    if (field.shouldInject('lowDiskSpace')) this.#lowDiskSpace(field.pickVictim());
-    if (field.shouldInject('readError')) this.#readErrors(field.pickVictim());
-    if (field.shouldInject('logCorruption')) this.#damage(field.pickVictim());
-    if (field.shouldInject('wipe')) this.#wipe(field.pickVictim());
-    if (field.shouldInject('storeRollback')) this.#copy(field.pickVictim());
-    this.#shelves.tick();
+    if (context.shouldInject('writeFailure')) this.#failWrites(context.pickVictim());
+    if (context.shouldInject('diskFull')) this.#fill(context.pickVictim());
+    if (context.shouldInject('lowDiskSpace')) this.#shrinkFreeSpace(context.pickVictim());
+    if (context.shouldInject('readError')) this.#failReads(context.pickVictim());
+    if (context.shouldInject('logCorruption')) this.#corruptLog(context.pickVictim());
+    if (context.shouldInject('wipe')) this.#wipe(context.pickVictim());
+    if (context.shouldInject('storeRollback')) this.#backUp(context.pickVictim());
+    this.#snapshotFaults.tick();
   }
 
   heal(): void {
     this.#stalledUntilMs.clear();
-    for (const process of this.#field.processes) this.#repair(process);
-    this.#shelves.heal();
+    for (const process of this.#context.processes) this.#repair(process);
+    this.#snapshotFaults.heal();
   }
 
-  /** The next write fails, and so does everything after it; whoever looks after it mends it. */
-  #fail(victim: SimProcess): void {
-    const { random, world } = this.#field;
+  /** Fails the next write, which stops the replica. The disk recovers shortly afterwards. */
+  #failWrites(victim: SimProcess): void {
+    const { random, world } = this.#context;
     const { disk } = victim;
-    this.#field.recordFault('writeFailure', victim.id);
+    this.#context.recordFault('writeFailure', victim.id);
     victim.expectedErrorCodes.add('RSL_STORAGE_FAILED');
     disk.appendsKeptOnFailure = random.nextInt(3);
-    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'the simulator says so');
+    disk.failure = new StorageError('RSL_STORAGE_FAILED', 'simulated write failure');
     world.schedule(100 + random.nextInt(500), () => {
       disk.failure = undefined;
     });
   }
 
-  /** Nothing fits until somebody makes room; who is started meanwhile cannot write its start. */
+  /** Fills the disk for a while. A replica cannot start meanwhile, because starting appends. */
   #fill(victim: SimProcess): void {
-    const { random, world } = this.#field;
+    const { random, world } = this.#context;
     const { disk } = victim;
-    this.#field.recordFault('diskFull', victim.id);
+    this.#context.recordFault('diskFull', victim.id);
     victim.expectedErrorCodes.add('RSL_STORAGE_FULL');
     disk.isFull = true;
     world.schedule(100 + random.nextInt(3_000), () => {
@@ -85,96 +86,95 @@ export class DiskFaults {
     });
   }
 
-  /** So little that leaders must refuse what is new, and so long that they have to give way. */
-  #lowDiskSpace(victim: SimProcess): void {
-    const { random, world } = this.#field;
+  /** Leaves so little free space that a leader must reject commands and transfer leadership. */
+  #shrinkFreeSpace(victim: SimProcess): void {
+    const { random, world } = this.#context;
     const { disk } = victim;
-    this.#field.recordFault('lowDiskSpace', victim.id);
+    this.#context.recordFault('lowDiskSpace', victim.id);
     disk.bytesFree = random.nextInt(random.pick([1, 100_000, 300_000_000]));
     world.schedule(100 + random.nextInt(5_000), () => {
       disk.bytesFree = Number.MAX_SAFE_INTEGER;
     });
   }
 
-  #readErrors(victim: SimProcess): void {
-    const { random, world } = this.#field;
+  #failReads(victim: SimProcess): void {
+    const { random, world } = this.#context;
     const { disk } = victim;
-    const every = random.pick([1, 7, 50]);
-    this.#field.recordFault('readError', victim.id);
+    const interval = random.pick([1, 7, 50]);
+    this.#context.recordFault('readError', victim.id);
     victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
-    disk.isUnreadable = (slot) => slot % every === 0;
+    disk.isUnreadable = (slot) => slot % interval === 0;
     world.schedule(500 + random.nextInt(4_000), () => {
       disk.isUnreadable = () => false;
     });
   }
 
-  /** A few of the last values are lost; it is found out at the next start. */
-  #damage(victim: SimProcess): void {
-    const { lossBudget, random } = this.#field;
+  /** Crashes the replica and corrupts some of its latest values. */
+  #corruptLog(victim: SimProcess): void {
+    const { lossBudget, random } = this.#context;
     const { disk, id } = victim;
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
-    this.#field.recordFault('logCorruption', id);
+    this.#context.recordFault('logCorruption', id);
     victim.kill(random.nextInt(2));
-    for (const slot of undecidedOf(disk)) if (random.chance(40)) disk.damage(slot);
+    for (const slot of undecidedSlotsOf(disk)) if (random.chance(40)) disk.damage(slot);
     const first = random.chance(50) ? disk.lastSlot : disk.lastSlot - random.nextInt(60);
     for (let slot = Math.max(1, first); slot < disk.lastSlot; slot += 1) {
       if (random.chance(10)) disk.damage(slot);
     }
-    this.#field.scheduleRestart(victim, 20 + random.nextInt(2_000));
+    this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
   }
 
   #wipe(victim: SimProcess): void {
-    const { lossBudget, random } = this.#field;
+    const { lossBudget, random } = this.#context;
     if (!lossBudget.canLose(victim.id)) return;
     lossBudget.recordLoss(victim.id);
     lossBudget.recordWipe(victim.id);
-    this.#field.recordFault('wipe', victim.id);
+    this.#context.recordFault('wipe', victim.id);
     victim.kill();
     victim.disk = new MemoryDisk();
     victim.snapshotDisk = new MemorySnapshotDisk();
-    this.#replaced(victim);
-    this.#field.scheduleRestart(victim, 20 + random.nextInt(2_000));
+    this.#onReplaced(victim);
+    this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
   }
 
-  /** A copy of a medium is made; it may come back in a calm. */
-  #copy({ disk, id, snapshotDisk }: SimProcess): void {
-    const { lossBudget } = this.#field;
+  /** Backs up the disks, for `rollBackStore` to restore later. */
+  #backUp({ disk, id, snapshotDisk }: SimProcess): void {
+    const { lossBudget } = this.#context;
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id)) return;
-    this.#copies.set(id, { disk: disk.copy(), shelf: snapshotDisk.copy() });
+    this.#backups.set(id, { disk: disk.copy(), snapshotDisk: snapshotDisk.copy() });
   }
 
-  /** Tells whether everything is written that waits now. */
+  /** Returns a function that reports whether all currently pending writes have completed. */
   trackPendingWrites(): () => boolean {
-    const { processes } = this.#field;
-    const last = processes.map(({ disk }) => ({ disk, group: disk.pending.at(-1) }));
-    return () =>
-      last.every(({ disk, group }) => group === undefined || !disk.pending.includes(group));
+    const { processes } = this.#context;
+    const lastAppends = processes.map(({ disk }) => ({ disk, last: disk.pending.at(-1) }));
+    return () => lastAppends.every(({ disk, last }) => !last || !disk.pending.includes(last));
   }
 
   /**
-   * One of the copies takes the place of its medium (S2a). For a calm in which all others have
-   * been told where that store stands: in a storm nobody may be left who can contradict.
+   * Restores one replica's disks from a backup. Call it only after a fault-free period in which the
+   * peers have recorded the store's version; otherwise the rollback may be undetectable.
    */
   rollBackStore(): SimProcess | undefined {
-    const { lossBudget, processes, random } = this.#field;
-    for (const [id, copy] of this.#copies) {
-      this.#copies.delete(id);
+    const { lossBudget, processes, random } = this.#context;
+    for (const [id, backup] of this.#backups) {
+      this.#backups.delete(id);
       const victim = processes.find((process) => process.id === id);
-      // An older copy of who has no vote is as good as any other.
+      // Rolling back a non-voter is harmless, so it would test nothing.
       if (victim === undefined || !lossBudget.canLose(id) || !lossBudget.isVoter(id)) continue;
-      const { disk, shelf } = copy;
+      const { disk, snapshotDisk } = backup;
       if (disk.store !== victim.disk.store || disk.position === victim.disk.position) continue;
       lossBudget.recordLoss(id);
-      this.#field.recordFault('storeRollback', id);
+      this.#context.recordFault('storeRollback', id);
       victim.expectedErrorCodes.add('RSL_STORE_ROLLBACK');
       victim.kill();
       victim.disk = disk;
-      victim.snapshotDisk = shelf;
-      // What ailed the medium while it was copied is over.
+      victim.snapshotDisk = snapshotDisk;
+      // Clear any fault that was active when the backup was taken.
       this.#repair(victim);
-      this.#replaced(victim);
-      this.#field.scheduleRestart(victim, 20 + random.nextInt(2_000));
+      this.#onReplaced(victim);
+      this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
       return victim;
     }
     return undefined;
@@ -188,8 +188,8 @@ export class DiskFaults {
   }
 }
 
-/** Slots whose newest record is a vote that the log does not prove to be decided. */
-function undecidedOf(disk: MemoryDisk): number[] {
+/** Returns the slots with a vote that the log does not mark as decided. */
+function undecidedSlotsOf(disk: MemoryDisk): number[] {
   let through = 0;
   for (const record of disk.records) {
     if (record.kind === 'decided-through') through = Math.max(through, record.slot);

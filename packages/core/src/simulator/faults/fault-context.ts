@@ -1,3 +1,4 @@
+/** The state and helpers that all fault injectors share. */
 import type { MemoryNetwork } from '../../testing/memory-transport.ts';
 import type { FaultKind, FaultProfile } from './fault-profile.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
@@ -6,10 +7,10 @@ import type { SimProcess } from '../process.ts';
 import type { SimWorld } from '../world.ts';
 import type { LossBudget } from './loss-budget.ts';
 
-/** How often `happens` is asked while faults are on. */
+/** How often each injector gets a chance to start a fault. */
 export const faultIntervalMs = 50;
 
-/** Out of a thousand times, by level. */
+/** The probability of a fault per interval, in thousandths, by fault level. */
 const perMille = [0, 3, 10, 30] as const;
 
 export interface FaultContextOptions {
@@ -19,15 +20,13 @@ export interface FaultContextOptions {
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
   readonly lossBudget: LossBudget;
-  /** Those that take part. */
+  /** The processes that currently take part. */
   readonly processes: readonly SimProcess[];
-  /** By their ids, from 1. */
+  /** Includes spares. Indexed by replica ID minus one. */
   readonly allProcesses: readonly SimProcess[];
-  /** Part of the trace. */
-  readonly recordTrace: (what: string) => void;
+  readonly recordTrace: (line: string) => void;
 }
 
-/** What the kinds of faults share: where they happen, chance, and the count of them. */
 export class FaultContext {
   readonly world: SimWorld;
   readonly network: MemoryNetwork;
@@ -38,10 +37,10 @@ export class FaultContext {
   readonly processes: readonly SimProcess[];
   readonly allProcesses: readonly SimProcess[];
   readonly counts: Record<string, number> = {};
-  readonly #note: (what: string) => void;
-  /** Of its own: what is drawn for shelves changes nothing else. */
-  readonly #shelfChance: (below: number) => number;
-  /** False in good weather: nothing new happens. */
+  readonly #recordTrace: (line: string) => void;
+  /** A separate stream, so that snapshot activity does not shift other random draws. */
+  readonly #snapshotNextInt: (limit: number) => number;
+  /** New faults start only while this is true. */
   isFaultPhase = false;
 
   constructor(options: FaultContextOptions) {
@@ -53,23 +52,23 @@ export class FaultContext {
     this.lossBudget = options.lossBudget;
     this.processes = options.processes;
     this.allProcesses = options.allProcesses;
-    this.#note = options.recordTrace;
-    const shelves = options.random.fork('shelves at a crash');
-    this.#shelfChance = (below) => shelves.nextInt(below);
+    this.#recordTrace = options.recordTrace;
+    const snapshotRandom = options.random.fork('shelves at a crash');
+    this.#snapshotNextInt = (limit) => snapshotRandom.nextInt(limit);
   }
 
-  /** True if such a fault begins in this interval. */
+  /** Returns true if a fault of this kind should start in the current interval. */
   shouldInject(kind: FaultKind, random = this.random): boolean {
     if (!this.isFaultPhase || this.faultProfile[kind] === 0) return false;
     return random.nextInt(1_000) < perMille[this.faultProfile[kind]];
   }
 
-  recordFault(kind: FaultKind, who: number): void {
+  recordFault(kind: FaultKind, id: number): void {
     this.counts[kind] = (this.counts[kind] ?? 0) + 1;
-    this.#note(`${kind} ${who} ${this.world.nowMs}`);
+    this.#recordTrace(`${kind} ${id} ${this.world.nowMs}`);
   }
 
-  /** Leaders more often than others: whoever decides has the most to lose. */
+  /** Favors leaders, because their failures are the most likely to expose bugs. */
   pickVictim(): SimProcess {
     const leaders = this.leaders();
     if (leaders.length > 0 && this.random.chance(50)) return this.random.pick(leaders);
@@ -80,14 +79,14 @@ export class FaultContext {
     return this.processes.filter((process) => process.isLeader);
   }
 
-  /** It dies now, and comes back. */
-  crash(process: SimProcess, downMs: number, survivors = this.random.nextInt(3)): void {
+  /** Kills a process and restarts it after `downMs`. */
+  crash(process: SimProcess, downMs: number, appendsKept = this.random.nextInt(3)): void {
     if (!process.isUp) return;
-    process.kill(survivors, this.#shelfChance);
+    process.kill(appendsKept, this.#snapshotNextInt);
     this.scheduleRestart(process, downMs);
   }
 
-  /** Whoever looks after the machines starts what does not run. */
+  /** Acts as a process supervisor. */
   scheduleRestart(process: SimProcess, delayMs: number): void {
     this.world.schedule(delayMs, () => {
       if (!process.isUp && this.processes.includes(process)) process.start();

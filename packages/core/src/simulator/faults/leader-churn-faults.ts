@@ -1,61 +1,62 @@
+/**
+ * Isolates a leader, first outbound and then inbound too. Soon after a successor is elected, the
+ * successor crashes and the old leader returns, with votes that no other replica has.
+ */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
 import type { NetworkFaults } from './network-faults.ts';
 
-interface Deposed {
+interface IsolatedLeader {
   readonly id: ReplicaId;
   readonly atMs: number;
-  readonly deafAfterMs: number;
+  readonly blockInboundAfterMs: number;
 }
 
-const lastsMs = 3_000;
-const percent = [0, 5, 10, 30] as const;
+const isolationMs = 3_000;
+const churnPercent = [0, 5, 10, 30] as const;
 
-/**
- * A leader is cut off, first one way; as soon as its heir leads, that dies and the old one is back,
- * with whatever it has voted for alone.
- */
 export class LeaderChurnFaults {
-  readonly #field: FaultContext;
+  readonly #context: FaultContext;
   readonly #network: NetworkFaults;
-  #deposed: Deposed | undefined;
+  #isolated: IsolatedLeader | undefined;
   #nextAtMs = 0;
 
-  constructor(field: FaultContext, network: NetworkFaults) {
-    this.#field = field;
+  constructor(context: FaultContext, network: NetworkFaults) {
+    this.#context = context;
     this.#network = network;
   }
 
-  /** More often than other faults: an heir must not live long. */
+  /** Runs more often than other injectors, so that the successor's term is short. */
   tick(): void {
-    const { isFaultPhase, faultProfile, random, world } = this.#field;
+    const { isFaultPhase, faultProfile, random, world } = this.#context;
     if (!isFaultPhase || faultProfile.leaderChurn === 0) return;
     const { nowMs } = world;
-    if (this.#deposed === undefined) {
-      const [leader] = this.#field.leaders();
+    if (this.#isolated === undefined) {
+      const [leader] = this.#context.leaders();
       if (leader === undefined || nowMs < this.#nextAtMs) return;
-      if (!random.chance(percent[faultProfile.leaderChurn])) return;
-      this.#field.recordFault('leaderChurn', leader.id);
-      this.#deposed = { id: leader.id, atMs: nowMs, deafAfterMs: 20 + random.nextInt(100) };
-      this.#network.isolate(leader.id, lastsMs, 'out');
+      if (!random.chance(churnPercent[faultProfile.leaderChurn])) return;
+      this.#context.recordFault('leaderChurn', leader.id);
+      const blockInboundAfterMs = 20 + random.nextInt(100);
+      this.#isolated = { id: leader.id, atMs: nowMs, blockInboundAfterMs };
+      this.#network.isolate(leader.id, isolationMs, 'out');
       return;
     }
-    this.#goOn(this.#deposed, nowMs);
+    this.#advance(this.#isolated, nowMs);
   }
 
   heal(): void {
-    this.#deposed = undefined;
+    this.#isolated = undefined;
   }
 
-  #goOn({ id, atMs, deafAfterMs }: Deposed, nowMs: number): void {
-    const { random } = this.#field;
-    const leftMs = atMs + lastsMs - nowMs;
-    if (nowMs - atMs > deafAfterMs && leftMs > 0) this.#network.isolate(id, leftMs, 'in');
-    const heir = this.#field.leaders().find((process) => process.id !== id);
-    if (heir === undefined ? leftMs > 0 : random.chance(70)) return;
-    if (heir !== undefined) this.#field.crash(heir, 300 + random.nextInt(1_000), random.nextInt(3));
+  #advance({ id, atMs, blockInboundAfterMs }: IsolatedLeader, nowMs: number): void {
+    const { random } = this.#context;
+    const leftMs = atMs + isolationMs - nowMs;
+    if (nowMs - atMs > blockInboundAfterMs && leftMs > 0) this.#network.isolate(id, leftMs, 'in');
+    const successor = this.#context.leaders().find((process) => process.id !== id);
+    if (successor === undefined ? leftMs > 0 : random.chance(70)) return;
+    if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000), random.nextInt(3));
     this.#network.healPartitions();
-    this.#deposed = undefined;
+    this.#isolated = undefined;
     this.#nextAtMs = nowMs + 300 + random.nextInt(1_500);
   }
 }

@@ -1,3 +1,4 @@
+/** Regression tests for the loss budget. */
 import { expect, test } from 'vitest';
 import type { Member, Membership, ReplicaId } from '../../paxos/membership.ts';
 import { LossBudget } from './loss-budget.ts';
@@ -6,58 +7,58 @@ const member = (id: ReplicaId): Member => {
   return { id, addresses: {}, role: 'voter', store: `old ${id}` };
 };
 
-test('who is gone for good is missed by the name of its old medium', () => {
-  // Seed 648: it was counted as whole because its next medium was, and a change left no quorum.
+test('a member whose store was lost counts as lost even though it has a new disk', () => {
+  // Otherwise a membership change can leave the group without a quorum.
   const members = [1, 2, 3, 4].map(member);
   const stores = new Map(members.map(({ id, store }) => [id, store]));
-  const account = new LossBudget({
+  const budget = new LossBudget({
     storeOf: (id) => stores.get(id) ?? '',
     configurations: (): Membership[] => [],
     possibleNextMembers: () => [],
     nowMs: () => 0,
     isUnlimited: false,
   });
-  account.recordLoss(1);
+  budget.recordLoss(1);
   stores.set(1, 'new 1');
-  expect(account.canTolerate(members, [])).toBe(true);
-  account.recordLoss(2);
+  expect(budget.canTolerate(members, [])).toBe(true);
+  budget.recordLoss(2);
   stores.set(2, 'new 2');
-  expect(account.canTolerate(members, [])).toBe(false);
-  // With the media that they have now they have lost nothing.
-  expect(account.canTolerate(members.slice(2), [1, 2])).toBe(true);
+  expect(budget.canTolerate(members, [])).toBe(false);
+  // Their new stores have lost nothing.
+  expect(budget.canTolerate(members.slice(2), [1, 2])).toBe(true);
 });
 
-test('who has lost something loses no more once a late change has brought in a lost store', () => {
-  // Long seed 8250: two of three voters were wiped, and the group was expected to go on.
-  const groupOf = (number: number, ids: number[]) => {
+test('allows no further loss after a delayed change adds a lost store', () => {
+  // Otherwise two of the three voters can be wiped.
+  const configurationOf = (number: number, ids: number[]) => {
     return { group: 'g', number, firstSlot: number, members: ids.map(member), previous: [] };
   };
-  const configurations = [groupOf(1, [1, 2, 3])];
-  const account = new LossBudget({
+  const configurations = [configurationOf(1, [1, 2, 3])];
+  const budget = new LossBudget({
     storeOf: (id) => member(id).store,
     configurations: () => configurations,
     possibleNextMembers: () => [],
     nowMs: () => 0,
     isUnlimited: false,
   });
-  account.enable();
-  account.recordLoss(4);
-  account.recordLoss(2);
-  expect(account.canLose(2)).toBe(true);
-  configurations.push(groupOf(2, [1, 2, 4]));
-  expect(account.canLose(2)).toBe(false);
+  budget.enable();
+  budget.recordLoss(4);
+  budget.recordLoss(2);
+  expect(budget.canLose(2)).toBe(true);
+  configurations.push(configurationOf(2, [1, 2, 4]));
+  expect(budget.canLose(2)).toBe(false);
 });
 
-test('nobody is lost whom a stop needs that was voted for, and may be decided at any time', () => {
-  // Long seed 12098: 3 was taken away after "remove 2" had timed out; the next leader finished it.
+test('protects the voters of a stop that has a vote and may still be decided', () => {
+  // Even after "remove 2" has timed out, the next leader may complete it.
   const members = [1, 2, 3].map(member);
-  const account = new LossBudget({
+  const budget = new LossBudget({
     storeOf: (id) => member(id).store,
     configurations: () => [{ group: 'g', number: 1, firstSlot: 1, members, previous: [] }],
     possibleNextMembers: () => [[1, 3].map(member)],
     nowMs: () => 0,
     isUnlimited: false,
   });
-  account.enable();
-  expect([1, 2, 3].filter((id) => account.canLose(id))).toEqual([2]);
+  budget.enable();
+  expect([1, 2, 3].filter((id) => budget.canLose(id))).toEqual([2]);
 });

@@ -1,3 +1,7 @@
+/**
+ * Limits faults that destroy durable data to a minority of each configuration that is still needed,
+ * so that the group can be required to stay live.
+ */
 import {
   type Member,
   type Membership,
@@ -7,116 +11,110 @@ import {
 } from '../../paxos/membership.ts';
 
 export interface LossBudgetOptions {
-  /** Of the medium that it has now. */
+  /** Returns the ID of the store that the replica currently has. */
   readonly storeOf: (id: ReplicaId) => StoreId;
   /** Every configuration so far. */
   readonly configurations: () => Iterable<Membership>;
-  /** The members of each that may still follow, also if nobody waits for it any more. */
+  /** The members of every configuration that may still be decided. */
   readonly possibleNextMembers: () => readonly (readonly Member[])[];
   readonly nowMs: () => number;
-  /** More than a minority may lose something in this seed. */
+  /** Lets a majority lose data, for simulations that check only safety. */
   readonly isUnlimited: boolean;
 }
 
-/** So long a leader may take somebody for up who is not. */
-const heardMs = 2_500;
+/** How long a leader may still consider a lost replica alive. */
+const detectionMs = 2_500;
 
-const nameOf = ({ id, store }: Pick<Member, 'id' | 'store'>): string => `${id} ${store}`;
+const storeKeyOf = ({ id, store }: Pick<Member, 'id' | 'store'>): string => `${id} ${store}`;
 
-/**
- * Which members have lost something that was durable. A configuration bears that for a minority of
- * them, until the next one has everything; beyond it only this is demanded, that nothing wrong is
- * answered.
- */
 export class LossBudget {
   readonly #options: LossBudgetOptions;
   readonly #lost = new Set<string>();
   readonly #wiped = new Set<ReplicaId>();
-  #isOpen = false;
-  /** Earlier configurations are needed no more. */
+  #isEnabled = false;
+  /** Configurations below this number are no longer needed. */
   #settled = 0;
-  #lostMs = -Infinity;
-  #changes = { untilMs: -Infinity, after: 0 };
+  #lastLossMs = -Infinity;
+  #pendingChange = { untilMs: -Infinity, configurationCount: 0 };
 
   constructor(options: LossBudgetOptions) {
     this.#options = options;
   }
 
-  /** The group is formed: before that nobody may lose what all have agreed on. */
+  /** Call after bootstrap, which cannot tolerate any loss. */
   enable(): void {
-    this.#isOpen = true;
+    this.#isEnabled = true;
   }
 
   /**
-   * Somebody wants another configuration, which may come for so long: who is lost meanwhile may be
-   * more than it bears. False if somebody was lost just now, and may still be taken for up.
+   * Blocks losses while a membership change may complete, because the next configuration might not
+   * tolerate them. Returns false if a recent loss may not have been detected yet.
    */
   tryBeginChange(forMs: number): boolean {
     const { configurations, nowMs } = this.#options;
-    if (nowMs() - this.#lostMs < heardMs) return false;
-    this.#changes = { untilMs: nowMs() + forMs + heardMs, after: [...configurations()].length };
+    if (nowMs() - this.#lastLossMs < detectionMs) return false;
+    const configurationCount = [...configurations()].length;
+    this.#pendingChange = { untilMs: nowMs() + forMs + detectionMs, configurationCount };
     return true;
   }
 
-  /**
-   * Members that stay and replicas that come could vote: no more of them have lost something than a
-   * minority. A member whose medium is gone is missed by the name of that.
-   */
-  canTolerate(stay: readonly Member[], come: readonly ReplicaId[]): boolean {
-    const names = [...stay.map(nameOf), ...come.map((id) => this.#nameOf(id))];
-    const lost = names.filter((name) => this.#lost.has(name));
-    return this.#options.isUnlimited || lost.length <= Math.floor((names.length - 1) / 2);
+  /** Returns true if at most a minority of these future voters have lost data. */
+  canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
+    const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
+    const lost = keys.filter((key) => this.#lost.has(key));
+    return this.#options.isUnlimited || lost.length <= Math.floor((keys.length - 1) / 2);
   }
 
-  /** Its store has a vote in the newest configuration. */
+  /** Returns true if the replica's current store is a voter in the latest configuration. */
   isVoter(id: ReplicaId): boolean {
-    const newest = [...this.#options.configurations()].at(-1);
-    return newest !== undefined && votersOf(newest).map(nameOf).includes(this.#nameOf(id));
+    const latest = [...this.#options.configurations()].at(-1);
+    const key = this.#currentKeyOf(id);
+    return latest !== undefined && votersOf(latest).map(storeKeyOf).includes(key);
   }
 
   get #isChanging(): boolean {
     const { configurations, nowMs } = this.#options;
-    const { after, untilMs } = this.#changes;
-    return nowMs() < untilMs && [...configurations()].length === after;
+    const { configurationCount, untilMs } = this.#pendingChange;
+    return nowMs() < untilMs && [...configurations()].length === configurationCount;
   }
 
-  /** Every member of this one has everything that was decided before it (R5). */
+  /** Records that all members of this configuration have every slot decided before it. */
   markSettled(number: number): void {
     this.#settled = Math.max(this.#settled, number);
   }
 
   canLose(id: ReplicaId): boolean {
-    if (!this.#isOpen || this.#isChanging) return false;
-    // Its new store may take the place of the lost one at any time.
+    if (!this.#isEnabled || this.#isChanging) return false;
+    // Its new store may replace the lost one in the configuration at any time.
     if (this.isWiped(id) && !this.#options.isUnlimited) return false;
-    const name = this.#nameOf(id);
+    const key = this.#currentKeyOf(id);
     const { configurations, isUnlimited, possibleNextMembers } = this.#options;
     const needed = [...configurations()].filter(({ number }) => number >= this.#settled);
     return [...needed.map(({ members }) => members), ...possibleNextMembers()].every((members) => {
-      const voters = members.filter(({ role }) => role === 'voter').map(nameOf);
-      const others = voters.filter((each) => each !== name && this.#lost.has(each));
-      const bearable = isUnlimited ? voters.length : Math.floor((voters.length - 1) / 2);
-      return !voters.includes(name) || others.length < bearable;
+      const voters = members.filter(({ role }) => role === 'voter').map(storeKeyOf);
+      const otherLosses = voters.filter((voter) => voter !== key && this.#lost.has(voter));
+      const tolerated = isUnlimited ? voters.length : Math.floor((voters.length - 1) / 2);
+      return !voters.includes(key) || otherLosses.length < tolerated;
     });
   }
 
   recordLoss(id: ReplicaId): void {
-    this.#lost.add(this.#nameOf(id));
-    this.#lostMs = this.#options.nowMs();
+    this.#lost.add(this.#currentKeyOf(id));
+    this.#lastLossMs = this.#options.nowMs();
   }
 
-  /** Its store is another one from now on: that has no vote until a configuration names it. */
+  /** Records that the replica has a new store, which cannot vote until a configuration adds it. */
   recordWipe(id: ReplicaId): void {
     this.#wiped.add(id);
   }
 
   isWiped(id: ReplicaId): boolean {
     if (!this.#wiped.has(id)) return false;
-    const newest = [...this.#options.configurations()].at(-1);
-    return newest?.members.some((member) => nameOf(member) === this.#nameOf(id)) !== true;
+    const latest = [...this.#options.configurations()].at(-1);
+    return latest?.members.some((member) => storeKeyOf(member) === this.#currentKeyOf(id)) !== true;
   }
 
-  #nameOf(id: ReplicaId): string {
-    return nameOf({ id, store: this.#options.storeOf(id) });
+  #currentKeyOf(id: ReplicaId): string {
+    return storeKeyOf({ id, store: this.#options.storeOf(id) });
   }
 }

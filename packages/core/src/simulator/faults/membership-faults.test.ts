@@ -1,3 +1,4 @@
+/** Tests of when the simulator accepts a replica's retirement. */
 import { expect, test } from 'vitest';
 import { RetiredError } from '../../errors/errors.ts';
 import type { Member, Membership } from '../../paxos/membership.ts';
@@ -6,15 +7,15 @@ import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { MembershipFaults } from './membership-faults.ts';
 
-/** Whether replica 2 may end for the `named` one of these sets, and if it stays in play. */
-function afterRetiring(named: number, ...sets: number[][]): [boolean, boolean] {
+/** Retires replica 2 citing configuration `number`. Returns [is accepted, is still active]. */
+function retire(number: number, ...memberSets: number[][]): [boolean, boolean] {
   const member = (id: number): Member => ({ id, addresses: {}, role: 'voter', store: `${id}` });
-  const configurations = sets.map((ids, i): Membership => {
+  const configurations = memberSets.map((ids, i): Membership => {
     return { group: 'g', number: i + 1, firstSlot: i + 1, members: ids.map(member), previous: [] };
   });
   const process = { id: 2, disk: { store: '2' } } as SimProcess;
   const activeProcesses = [process];
-  const changes = new MembershipFaults({
+  const faults = new MembershipFaults({
     faultContext: { random: new SeededRandom(1) } as FaultContext,
     activeProcesses,
     allProcesses: [process],
@@ -23,19 +24,19 @@ function afterRetiring(named: number, ...sets: number[][]): [boolean, boolean] {
     onDiskReplaced: () => {},
   });
   return [
-    changes.handleRetirement(process, new RetiredError(named, [])),
+    faults.handleRetirement(process, new RetiredError(number, [])),
     activeProcesses.includes(process),
   ];
 }
 
-test('who was removed may end, also if it was named again and has not heard of that', () => {
-  expect(afterRetiring(2, [1, 2], [1])).toEqual([true, false]);
-  expect(afterRetiring(2, [1, 2], [1], [1, 2])).toEqual([true, true]);
+test('a removed replica may retire, even if it has since been added again', () => {
+  expect(retire(2, [1, 2], [1])).toEqual([true, false]);
+  expect(retire(2, [1, 2], [1], [1, 2])).toEqual([true, true]);
 });
 
-test('nobody may end for a configuration that has it, came before it, or never was', () => {
-  expect(afterRetiring(3, [1, 2], [1], [1, 2])).toEqual([false, true]);
-  expect(afterRetiring(1, [1, 2], [1])).toEqual([false, true]);
-  expect(afterRetiring(1, [1], [1, 2], [1, 2, 3])).toEqual([false, true]);
-  expect(afterRetiring(3, [1, 2], [1])).toEqual([false, true]);
+test('rejects a retirement that cites a configuration which did not remove the replica', () => {
+  expect(retire(3, [1, 2], [1], [1, 2])).toEqual([false, true]);
+  expect(retire(1, [1, 2], [1])).toEqual([false, true]);
+  expect(retire(1, [1], [1, 2], [1, 2, 3])).toEqual([false, true]);
+  expect(retire(3, [1, 2], [1])).toEqual([false, true]);
 });

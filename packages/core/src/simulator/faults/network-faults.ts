@@ -1,3 +1,4 @@
+/** Injects faults into frames, connections and links between replicas. */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
 
@@ -7,176 +8,174 @@ const percent = {
   delay: [0, 1, 4, 20],
 } as const;
 
-/** 1a, 1b, 2b and grant on the wire: what must be durable before it leaves. */
-const revealing = new Set([1, 2, 4, 12]);
+/** The wire codes of 1a, 1b, 2b and lease-grant, which may be sent only once durable. */
+const durableKinds = new Set([1, 2, 4, 12]);
 
-/** One name for each direction between two replicas. */
-const wayOf = (from: ReplicaId, to: ReplicaId): number => from * 2 ** 16 + to;
+/** Returns a key for one direction of a link. */
+const linkKey = (from: ReplicaId, to: ReplicaId): number => from * 2 ** 16 + to;
 
-/** What happens to frames, connections and the ways between replicas. */
 export class NetworkFaults {
-  readonly #field: FaultContext;
-  /** By their ways: until when nothing comes through. */
-  readonly #cuts = new Map<number, number>();
-  /** By their ways: until when it is slow, and by how much. */
-  readonly #slow = new Map<number, { readonly untilMs: number; readonly byMs: number }>();
+  readonly #context: FaultContext;
+  /** Until when each direction is blocked. */
+  readonly #blockedUntilMs = new Map<number, number>();
+  readonly #slowLinks = new Map<number, { readonly untilMs: number; readonly byMs: number }>();
 
-  constructor(field: FaultContext) {
-    this.#field = field;
-    field.network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
+  constructor(context: FaultContext) {
+    this.#context = context;
+    context.network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
   }
 
-  /** When a frame arrives: never, or more than once. */
+  /** The network's `DeliveryPolicy`. */
   deliveryDelays(from: ReplicaId, to: ReplicaId, frame: Uint8Array): readonly number[] {
-    const { random, isFaultPhase, faultProfile, allProcesses } = this.#field;
+    const { random, isFaultPhase, faultProfile, allProcesses } = this.#context;
     const sender = allProcesses[from - 1];
-    const waitsMs = sender?.blockedMs ?? 0;
-    if (!isFaultPhase) return [waitsMs + 0.1];
-    this.#reveal(from, frame);
+    const blockedMs = sender?.blockedMs ?? 0;
+    if (!isFaultPhase) return [blockedMs + 0.1];
+    this.#maybeCrashSender(from, frame);
     if (this.isBlocked(from, to)) return [];
     if (random.chance(percent.loss[faultProfile.loss])) {
-      this.#field.recordFault('loss', from);
+      this.#context.recordFault('loss', from);
       return [];
     }
-    const arrivals = [waitsMs + this.#delayMs(from, to)];
+    const arrivals = [blockedMs + this.#delayMs(from, to)];
     if (random.chance(percent.duplicate[faultProfile.duplicate])) {
-      this.#field.recordFault('duplicate', from);
-      arrivals.push(waitsMs + this.#delayMs(from, to));
+      this.#context.recordFault('duplicate', from);
+      arrivals.push(blockedMs + this.#delayMs(from, to));
     }
     return arrivals;
   }
 
   isBlocked(from: ReplicaId, to: ReplicaId): boolean {
-    return (this.#cuts.get(wayOf(from, to)) ?? 0) > this.#field.world.nowMs;
+    return (this.#blockedUntilMs.get(linkKey(from, to)) ?? 0) > this.#context.world.nowMs;
   }
 
-  /** Nothing of it is heard, or it hears nothing, for so long. */
-  isolate(id: ReplicaId, forMs: number, way: 'in' | 'out' | 'both'): void {
-    for (const { id: other } of this.#field.processes) {
+  /** Blocks a replica's inbound traffic, outbound traffic, or both. */
+  isolate(id: ReplicaId, forMs: number, direction: 'in' | 'out' | 'both'): void {
+    for (const { id: other } of this.#context.processes) {
       if (other === id) continue;
-      if (way !== 'in') this.#cut(id, other, forMs);
-      if (way !== 'out') this.#cut(other, id, forMs);
+      if (direction !== 'in') this.#block(id, other, forMs);
+      if (direction !== 'out') this.#block(other, id, forMs);
     }
-    this.#settle(forMs);
+    this.#applyBlocks(forMs);
   }
 
   healPartitions(): void {
-    this.#cuts.clear();
-    this.#field.network.updateConnections();
+    this.#blockedUntilMs.clear();
+    this.#context.network.updateConnections();
   }
 
   tick(): void {
-    const { random } = this.#field;
-    if (this.#field.shouldInject('isolate')) this.#cutSome('both');
-    if (this.#field.shouldInject('oneWayPartition'))
-      this.#cutSome(random.chance(50) ? 'in' : 'out');
-    if (this.#field.shouldInject('partition')) this.#split();
-    if (this.#field.shouldInject('flap')) this.#flap(3 + random.nextInt(15));
-    if (this.#field.shouldInject('connectionReset')) this.#break();
-    if (this.#field.shouldInject('slowLink')) this.#slowDown();
+    const { random } = this.#context;
+    if (this.#context.shouldInject('isolate')) this.#isolateFromMost('both');
+    if (this.#context.shouldInject('oneWayPartition'))
+      this.#isolateFromMost(random.chance(50) ? 'in' : 'out');
+    if (this.#context.shouldInject('partition')) this.#partition();
+    if (this.#context.shouldInject('flap')) this.#flap(3 + random.nextInt(15));
+    if (this.#context.shouldInject('connectionReset')) this.#resetConnection();
+    if (this.#context.shouldInject('slowLink')) this.#slowDown();
   }
 
   heal(): void {
-    this.#slow.clear();
+    this.#slowLinks.clear();
     this.healPartitions();
   }
 
   #delayMs(from: ReplicaId, to: ReplicaId): number {
-    const { random, faultProfile, world } = this.#field;
-    const slow = this.#slow.get(wayOf(from, to));
+    const { random, faultProfile, world } = this.#context;
+    const slow = this.#slowLinks.get(linkKey(from, to));
     let delayMs = 0.1 + random.nextInt(20) / 10;
     if (slow !== undefined && slow.untilMs > world.nowMs) delayMs += slow.byMs;
     if (random.chance(percent.delay[faultProfile.delay])) {
-      this.#field.recordFault('delay', from);
+      this.#context.recordFault('delay', from);
       delayMs += random.nextInt(1_500);
     }
     if (faultProfile.heavyTail > 0) {
-      // Each further doubling is half as likely: the mean does not tell what to expect.
+      // A heavy-tailed distribution: each further doubling is half as likely.
       for (let i = 0; i < 9 && random.chance(50); i += 1) delayMs *= 2;
-      if (delayMs > 200) this.#field.recordFault('heavyTail', from);
+      if (delayMs > 200) this.#context.recordFault('heavyTail', from);
     }
     return delayMs;
   }
 
-  #reveal(from: ReplicaId, frame: Uint8Array): void {
-    const { random, faultProfile, world, allProcesses } = this.#field;
-    if (faultProfile.crashAfterSend === 0 || frame[2] !== 0 || !revealing.has(frame[3] ?? 0))
-      return;
+  #maybeCrashSender(from: ReplicaId, frame: Uint8Array): void {
+    const { random, faultProfile, world, allProcesses } = this.#context;
+    const needsDurability = frame[2] === 0 && durableKinds.has(frame[3] ?? 0);
+    if (faultProfile.crashAfterSend === 0 || !needsDurability) return;
     const sender = allProcesses[from - 1];
     if (sender === undefined || random.nextInt(1_000) >= 2 * faultProfile.crashAfterSend) return;
     world.schedule(0.05, () => {
-      if (!this.#field.isFaultPhase || !sender.isUp) return;
-      this.#field.recordFault('crashAfterSend', from);
-      this.#field.crash(sender, 1 + random.nextInt(50), 0);
+      if (!this.#context.isFaultPhase || !sender.isUp) return;
+      this.#context.recordFault('crashAfterSend', from);
+      this.#context.crash(sender, 1 + random.nextInt(50), 0);
     });
   }
 
-  #cutSome(way: 'in' | 'out' | 'both'): void {
-    const { random, processes } = this.#field;
-    const { id } = this.#field.pickVictim();
+  #isolateFromMost(direction: 'in' | 'out' | 'both'): void {
+    const { random, processes } = this.#context;
+    const { id } = this.#context.pickVictim();
     const forMs = 100 + random.nextInt(2_500);
     for (const { id: other } of processes) {
       if (other === id || random.chance(25)) continue;
-      if (way !== 'in') this.#cut(id, other, forMs);
-      if (way !== 'out') this.#cut(other, id, forMs);
+      if (direction !== 'in') this.#block(id, other, forMs);
+      if (direction !== 'out') this.#block(other, id, forMs);
     }
-    this.#field.recordFault(way === 'both' ? 'isolate' : 'oneWayPartition', id);
-    this.#settle(forMs);
+    this.#context.recordFault(direction === 'both' ? 'isolate' : 'oneWayPartition', id);
+    this.#applyBlocks(forMs);
   }
 
-  #split(): void {
-    const { random, processes } = this.#field;
+  #partition(): void {
+    const { random, processes } = this.#context;
     const forMs = 100 + random.nextInt(3_000);
     const side = new Set(processes.filter(() => random.chance(50)).map(({ id }) => id));
     for (const { id: a } of processes) {
-      for (const { id: b } of processes) if (side.has(a) !== side.has(b)) this.#cut(a, b, forMs);
+      for (const { id: b } of processes) if (side.has(a) !== side.has(b)) this.#block(a, b, forMs);
     }
-    this.#field.recordFault('partition', side.size);
-    this.#settle(forMs);
+    this.#context.recordFault('partition', side.size);
+    this.#applyBlocks(forMs);
   }
 
   #flap(times: number): void {
-    const { random, world } = this.#field;
-    const { id } = this.#field.pickVictim();
-    this.#field.recordFault('flap', id);
-    const again = (left: number): void => {
-      if (left === 0 || !this.#field.isFaultPhase) return;
+    const { random, world } = this.#context;
+    const { id } = this.#context.pickVictim();
+    this.#context.recordFault('flap', id);
+    const flapOnce = (remaining: number): void => {
+      if (remaining === 0 || !this.#context.isFaultPhase) return;
       this.isolate(id, 30 + random.nextInt(200), 'both');
-      world.schedule(60 + random.nextInt(500), () => again(left - 1));
+      world.schedule(60 + random.nextInt(500), () => flapOnce(remaining - 1));
     };
-    again(times);
+    flapOnce(times);
   }
 
-  #break(): void {
-    const { random, network, processes } = this.#field;
-    const { id } = this.#field.pickVictim();
+  #resetConnection(): void {
+    const { random, network, processes } = this.#context;
+    const { id } = this.#context.pickVictim();
     const other = random.pick(processes).id;
     if (other === id) return;
-    this.#field.recordFault('connectionReset', id);
+    this.#context.recordFault('connectionReset', id);
     network.disconnect(id, other);
-    this.#settle(random.nextInt(300));
+    this.#applyBlocks(random.nextInt(300));
   }
 
   #slowDown(): void {
-    const { random, world, processes } = this.#field;
-    const { id } = this.#field.pickVictim();
+    const { random, world, processes } = this.#context;
+    const { id } = this.#context.pickVictim();
     const untilMs = world.nowMs + 500 + random.nextInt(4_000);
-    this.#field.recordFault('slowLink', id);
+    this.#context.recordFault('slowLink', id);
     for (const { id: other } of processes) {
       if (random.chance(50)) continue;
-      this.#slow.set(wayOf(id, other), { untilMs, byMs: 5 + random.nextInt(400) });
+      this.#slowLinks.set(linkKey(id, other), { untilMs, byMs: 5 + random.nextInt(400) });
       if (random.chance(50))
-        this.#slow.set(wayOf(other, id), { untilMs, byMs: random.nextInt(400) });
+        this.#slowLinks.set(linkKey(other, id), { untilMs, byMs: random.nextInt(400) });
     }
   }
 
-  #cut(from: ReplicaId, to: ReplicaId, forMs: number): void {
-    this.#cuts.set(wayOf(from, to), this.#field.world.nowMs + forMs);
+  #block(from: ReplicaId, to: ReplicaId, forMs: number): void {
+    this.#blockedUntilMs.set(linkKey(from, to), this.#context.world.nowMs + forMs);
   }
 
-  /** Connections break now if they must, and come back once the time is over. */
-  #settle(forMs: number): void {
-    const { network, world } = this.#field;
+  /** Drops blocked connections now, and reconnects after `forMs`. */
+  #applyBlocks(forMs: number): void {
+    const { network, world } = this.#context;
     network.updateConnections();
     world.schedule(forMs, () => network.updateConnections());
   }

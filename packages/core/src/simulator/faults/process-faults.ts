@@ -1,85 +1,80 @@
+/** Injects crashes, restarts, pauses and clock faults. */
 import type { CrashPoint, SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** What happens to processes and to their clocks. */
 export class ProcessFaults {
-  readonly #field: FaultContext;
+  readonly #context: FaultContext;
 
-  constructor(field: FaultContext) {
-    this.#field = field;
+  constructor(context: FaultContext) {
+    this.#context = context;
   }
 
   tick(): void {
-    const field = this.#field;
-    const { random, processes } = field;
-    if (field.shouldInject('crash')) this.#crash(field.pickVictim());
-    if (field.shouldInject('powerLoss')) {
-      field.recordFault('powerLoss', 0);
-      for (const each of processes) field.crash(each, 20 + random.nextInt(500));
+    const context = this.#context;
+    const { random, processes } = context;
+    if (context.shouldInject('crash')) this.#crash(context.pickVictim());
+    if (context.shouldInject('powerLoss')) {
+      context.recordFault('powerLoss', 0);
+      for (const process of processes) context.crash(process, 20 + random.nextInt(500));
     }
-    if (field.shouldInject('restart')) this.#restart(field.pickVictim());
-    if (field.shouldInject('pause')) {
-      const victim = field.pickVictim();
-      field.recordFault('pause', victim.id);
+    if (context.shouldInject('restart')) this.#restart(context.pickVictim());
+    if (context.shouldInject('pause')) {
+      const victim = context.pickVictim();
+      context.recordFault('pause', victim.id);
       victim.pause(50 + random.nextInt(1_500));
     }
-    if (field.shouldInject('clockRate')) {
-      const victim = field.pickVictim();
-      field.recordFault('clockRate', victim.id);
-      victim.machineClock.rate = random.pick(field.clocks.changedRates);
+    if (context.shouldInject('clockRate')) {
+      const victim = context.pickVictim();
+      context.recordFault('clockRate', victim.id);
+      victim.machineClock.rate = random.pick(context.clocks.changedRates);
     }
-    if (field.shouldInject('clockJump')) this.#jump(field.pickVictim());
+    if (context.shouldInject('clockJump')) this.#jumpClock(context.pickVictim());
   }
 
-  /** Called before each effect: here a process may end, or block. */
+  /** May crash or block the process in the middle of a turn. */
   beforeEffect(process: SimProcess, effect: CrashPoint): void {
-    const { random, faultProfile, isFaultPhase } = this.#field;
+    const { random, faultProfile, isFaultPhase } = this.#context;
     if (!isFaultPhase || !process.isUp) return;
-    if (
-      faultProfile.crashMidTurn > 0 &&
-      random.nextInt(10_000) < faultProfile.crashMidTurn * faultProfile.crashMidTurn
-    ) {
-      this.#field.recordFault('crashMidTurn', process.id);
-      this.#field.crash(process, 1 + random.nextInt(random.pick([30, 800])));
-    } else if (
-      effect === 'execute' &&
-      faultProfile.blockEventLoop > 0 &&
-      random.nextInt(1_000) < 2 * faultProfile.blockEventLoop
-    ) {
-      this.#field.recordFault('blockEventLoop', process.id);
+    const { crashMidTurn, blockEventLoop } = faultProfile;
+    const canBlock = effect === 'execute' && blockEventLoop > 0;
+    if (crashMidTurn > 0 && random.nextInt(10_000) < crashMidTurn * crashMidTurn) {
+      this.#context.recordFault('crashMidTurn', process.id);
+      this.#context.crash(process, 1 + random.nextInt(random.pick([30, 800])));
+    } else if (canBlock && random.nextInt(1_000) < 2 * blockEventLoop) {
+      this.#context.recordFault('blockEventLoop', process.id);
       process.pause(process.blockedMs + 20 + random.nextInt(random.pick([100, 1_000])));
     }
   }
 
   heal(): void {
-    for (const process of this.#field.processes) process.resume();
+    for (const process of this.#context.processes) process.resume();
   }
 
   #crash(victim: SimProcess): void {
     if (!victim.isUp) return;
-    this.#field.recordFault('crash', victim.id);
-    this.#field.crash(victim, 20 + this.#field.random.nextInt(2_000));
+    this.#context.recordFault('crash', victim.id);
+    this.#context.crash(victim, 20 + this.#context.random.nextInt(2_000));
   }
 
   #restart(victim: SimProcess): void {
     if (victim.replica === undefined) return;
-    this.#field.recordFault('restart', victim.id);
+    this.#context.recordFault('restart', victim.id);
     void victim.close();
   }
 
   /**
-   * Where leases are on a monotonic clock goes on as it must, and a machine that is suspended
-   * stands still. A calendar that is set back within that time would hide it, which no replica can
-   * find out: so neither happens to whoever waits, and has not looked at its clocks since.
+   * Leases assume that the monotonic clock does not jump, so with leases the machine is suspended
+   * instead. Setting the wall clock back could hide a suspend undetectably, so a process that has
+   * not run since it was paused or suspended is skipped.
    */
-  #jump(victim: SimProcess): void {
-    const { clocks, random } = this.#field;
+  #jumpClock(victim: SimProcess): void {
+    const { clocks, random } = this.#context;
     const { id, machineClock, blockedMs } = victim;
-    const isLeased = clocks.lease !== undefined;
-    if (isLeased && blockedMs > 0) return;
-    this.#field.recordFault('clockJump', id);
+    const hasLeases = clocks.lease !== undefined;
+    if (hasLeases && blockedMs > 0) return;
+    this.#context.recordFault('clockJump', id);
     if (random.chance(50)) {
-      if (isLeased) return victim.suspend(random.nextInt(random.pick([30, 1_000, 10_000])));
+      if (hasLeases) return victim.suspend(random.nextInt(random.pick([30, 1_000, 10_000])));
       machineClock.jump(random.nextInt(random.pick([100, 2_000, 60_000])));
     } else machineClock.wallOffsetMs = random.nextInt(7_200_000) - 3_600_000;
   }

@@ -1,3 +1,4 @@
+/** Reruns ../../regressions.test.ts with each engine in an in-process worker. */
 import { clusterMode } from '../../cluster.ts';
 
 clusterMode.useWorker = true;

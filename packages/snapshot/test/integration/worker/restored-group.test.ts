@@ -1,3 +1,4 @@
+/** Reruns the backup restore tests with each engine on an in-process worker. */
 import { mode } from '../../group.ts';
 
 mode.useWorker = true;

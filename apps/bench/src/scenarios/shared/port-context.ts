@@ -1,0 +1,19 @@
+/** The context for opening a log or a transport directly, without a replica. */
+import { defaultLimits, type PortContext, silentLogger } from '@rsl/core';
+
+export const portContext: PortContext = {
+  group: 'measured',
+  self: 1,
+  limits: defaultLimits,
+  clock: {
+    nowMs: () => performance.now(),
+    wallMs: () => Date.now(),
+    everyMs(periodMs, tick) {
+      const timer = setInterval(tick, periodMs);
+      return () => clearInterval(timer);
+    },
+    defer: (run) => void setImmediate(run),
+  },
+  random: { nextInt: (limit) => Math.floor(Math.random() * limit) },
+  logger: silentLogger,
+};

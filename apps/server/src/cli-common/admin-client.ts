@@ -1,0 +1,129 @@
+/** A minimal RESP client for the subcommands that manage a running server. */
+import { connect, type Socket } from 'node:net';
+import { formatAddress, type HostPort } from '@rsl/transport-tcp';
+
+const replyTimeoutMs = 5_000;
+/** Larger than the reply to any admin command. */
+const replyBytesMax = 16 * 1024 * 1024;
+
+type RequestArgs = readonly (string | number)[];
+
+/** Supports one request at a time. A reply is a simple string, an integer or a bulk string. */
+export class AdminClient {
+  readonly #address: string;
+  readonly #socket: Socket;
+  #chunks: Buffer[] = [];
+  #bufferedBytes = 0;
+  /** The reply cannot be complete until this many bytes are buffered. */
+  #neededBytes = 1;
+  #pending: { resolve: (reply: Buffer) => void; reject: (error: Error) => void } | undefined;
+  #failure: Error | undefined;
+
+  constructor(address: HostPort) {
+    this.#address = formatAddress(address);
+    this.#socket = connect({ ...address, timeout: replyTimeoutMs });
+    this.#socket.setNoDelay(true);
+    this.#socket.on('data', (chunk) => this.#onData(chunk));
+    this.#socket.on('error', (error) => this.#fail(error.message));
+    this.#socket.on('close', () => this.#fail('connection closed'));
+    this.#socket.on('timeout', () => this.#fail(`no reply within ${replyTimeoutMs} ms`));
+  }
+
+  get isDisconnected(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  /** Rejects on an error reply, a timeout or a lost connection. */
+  request(...args: RequestArgs): Promise<Buffer> {
+    return this.#send(args, replyTimeoutMs);
+  }
+
+  async requestJson<T>(...args: RequestArgs): Promise<T> {
+    return JSON.parse((await this.request(...args)).toString()) as T;
+  }
+
+  /** For slow commands: waits until the server replies or the connection is lost. */
+  requestWithoutTimeout(...args: RequestArgs): Promise<Buffer> {
+    return this.#send(args, 0);
+  }
+
+  close(): void {
+    this.#failure ??= new Error('connection closed');
+    this.#socket.destroy();
+  }
+
+  #send(args: RequestArgs, timeoutMs: number): Promise<Buffer> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    this.#socket.setTimeout(timeoutMs);
+    const bulks = args.map((arg) => `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`);
+    return new Promise((resolve, reject) => {
+      this.#pending = { resolve, reject };
+      this.#socket.write(`*${args.length}\r\n${bulks.join('')}`);
+    });
+  }
+
+  #onData(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#bufferedBytes += chunk.length;
+    if (this.#bufferedBytes < this.#neededBytes) return;
+    const buffered = Buffer.concat(this.#chunks);
+    this.#chunks = [buffered];
+    const reply = parseReply(buffered);
+    if (reply === undefined) return this.#fail('the reply is not from an rsl-server');
+    if (typeof reply === 'number') {
+      this.#neededBytes = reply;
+      return;
+    }
+    this.#chunks = [];
+    this.#bufferedBytes = 0;
+    this.#neededBytes = 1;
+    const pending = this.#pending;
+    this.#pending = undefined;
+    this.#socket.setTimeout(0);
+    if (reply instanceof Error) pending?.reject(reply);
+    else pending?.resolve(reply);
+  }
+
+  #fail(reason: string): void {
+    const message = `${this.#address}: ${reason}; pass the --client address of a running server`;
+    this.#failure ??= new Error(message);
+    this.#socket.destroy();
+    this.#pending?.reject(this.#failure);
+    this.#pending = undefined;
+  }
+}
+
+/** Returns the reply, the number of bytes needed if it is incomplete, or undefined if invalid. */
+function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
+  const lineEnd = bytes.indexOf('\r\n');
+  if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;
+  const text = bytes.toString('utf8', 1, lineEnd);
+  switch (String.fromCharCode(bytes[0] ?? 0)) {
+    case '-':
+      return new Error(text);
+    case '+':
+    case ':':
+      return bytes.subarray(1, lineEnd);
+    case '$': {
+      const length = /^\d{1,9}$/.test(text) ? Number(text) : replyBytesMax + 1;
+      if (length > replyBytesMax) return undefined;
+      const end = lineEnd + 2 + length;
+      return bytes.length < end + 2 ? end + 2 : bytes.subarray(lineEnd + 2, end);
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** Connects, calls `use`, and always closes the connection afterwards. */
+export async function withAdminClient<T>(
+  address: HostPort,
+  use: (server: AdminClient) => Promise<T>,
+): Promise<T> {
+  const server = new AdminClient(address);
+  try {
+    return await use(server);
+  } finally {
+    server.close();
+  }
+}

@@ -1,0 +1,45 @@
+/** Turns an error into an exit code and a one-line message for stderr. */
+import { errorCodes, type RslErrorCode } from '@rsl/core';
+import { CommanderError } from 'commander';
+import { isRslError } from '../is-rsl-error.ts';
+
+/** 0: no failure (`--help`). 1: failed. 2: invalid options. 3: the change may still complete. */
+export function exitCodeOf(error: unknown): 0 | 1 | 2 | 3 {
+  if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
+  const code = isRslError(error) ? error.code : parseErrorReply(error)?.code;
+  if (code === 'RSL_CHANGE_UNFINISHED') return 3;
+  return code === 'RSL_INVALID_OPTION' ? 2 : 1;
+}
+
+/** One line that describes the error and what to do about it. */
+export function formatFailure(error: unknown): string {
+  return `rsl-server: ${describe(error).replace(/\s+/g, ' ').trim()}`;
+}
+
+function describe(error: unknown): string {
+  if (error instanceof CommanderError) {
+    return `RSL_INVALID_OPTION: ${cleanUsageError(error.message)}`;
+  }
+  const { code, message } = (isRslError(error) ? error : parseErrorReply(error)) ?? {};
+  if (code !== undefined && message !== undefined) {
+    const action = Object.hasOwn(errorCodes, code) ? errorCodes[code as RslErrorCode].action : '';
+    return `${code}: ${message.replace(/[.:;\s]+$/, '')}. ${includesAdvice(code) ? '' : action}`;
+  }
+  return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+}
+
+/** Extracts the code and message from an error reply of a running server. */
+function parseErrorReply(
+  error: unknown,
+): { readonly code: string; readonly message: string } | undefined {
+  const text = error instanceof Error ? error.message : '';
+  const [, code, message] = /^(RSL_[A-Z_]+) (.*)$/s.exec(text) ?? [];
+  return code === undefined || message === undefined ? undefined : { code, message };
+}
+
+const cleanUsageError = (message: string): string =>
+  message.replace(/^error: /, '').replace('(outputHelp)', 'missing command; see --help');
+
+/** Messages with these codes already include advice, which `errorCodes` would only repeat. */
+const includesAdvice = (code: string): boolean =>
+  ['RSL_INVALID_OPTION', 'RSL_DEVICE_UNAVAILABLE', 'RSL_STATE_MACHINE_FAILED'].includes(code);

@@ -1,0 +1,41 @@
+/** Parsers for the options that several subcommands share. Each throws InvalidArgumentError. */
+import { type HostPort, parseAddress } from '@rsl/transport-tcp';
+import { InvalidArgumentError, Option } from 'commander';
+
+const skippedSlotsMax = 1_024;
+
+/** Creates the required `--client` option. */
+export const clientOption = (description = 'client address of the server'): Option =>
+  new Option('--client <host:port>', description).argParser(parseHostPort).makeOptionMandatory();
+
+export function parseBoundedInteger(text: string, min: number, max: number, hint = ''): number {
+  const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
+  if (value >= min && value <= max) return value;
+  throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}${hint}.`);
+}
+
+export const parseReplicaId = (text: string): number => parseBoundedInteger(text, 1, 65_535);
+
+export const parseSlot = (text: string): number =>
+  parseBoundedInteger(text, 0, Number.MAX_SAFE_INTEGER, ' (a slot)');
+
+/** Parses one occurrence of the repeatable `--skip-slot`. */
+export function collectSlot(text: string, previous: readonly number[]): readonly number[] {
+  const slot = parseBoundedInteger(text, 1, Number.MAX_SAFE_INTEGER, ' (the slot that failed)');
+  if (previous.length < skippedSlotsMax) return [...previous, slot];
+  throw new InvalidArgumentError(`At most ${skippedSlotsMax} slots can be skipped.`);
+}
+
+export function parseHostPort(text: string): HostPort {
+  const address = parseAddress(text);
+  if (address !== undefined) return address;
+  throw new InvalidArgumentError(
+    'Expected HOST:PORT or [IPv6]:PORT with a port from 0 to 65535, such as 127.0.0.1:6379.',
+  );
+}
+
+export function parseGroupName(text: string): string {
+  const bytes = Buffer.byteLength(text);
+  if (bytes >= 1 && bytes <= 128) return text;
+  throw new InvalidArgumentError(`Expected 1 to 128 bytes, got ${bytes}.`);
+}

@@ -1,0 +1,77 @@
+/** Restores the state machine at startup: loads the latest snapshot, then replays the log. */
+import { LogTruncatedError } from '../errors/errors.ts';
+import { missingSlotError } from '../errors/missing-slot.ts';
+import type { RestoredState } from '../paxos/protocol.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Value } from '../paxos/value.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { StateMachine } from '../ports/state-machine.ts';
+import type { StateMachineRunner } from './state-machine-runner.ts';
+
+const replayBytesMax = 1024 * 1024;
+
+/** Provides snapshots at startup. In a replica, the layers do this. */
+export interface SnapshotSource {
+  /**
+   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if no snapshot connects to
+   * the log, which starts at `firstSlot`, and the layer will fetch one from a peer.
+   */
+  loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
+  onExecuted(slot: Slot, value: Value): void;
+}
+
+/**
+ * Opens the state machine and positions `runner` after the latest snapshot, or else at the start of
+ * the log. If that leaves a gap before the log, execution waits for a layer to load a snapshot.
+ * Throws RSL_LOG_TRUNCATED if no layer will.
+ */
+export async function openStateMachine(
+  { firstSlot, decidedThrough }: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
+  stateMachine: StateMachine,
+  runner: StateMachineRunner,
+  snapshots?: SnapshotSource,
+): Promise<void> {
+  const appliedThrough = (await stateMachine.open?.()) ?? 0;
+  if (snapshots !== undefined) {
+    runner.begin(0, appliedThrough);
+    const result = await snapshots.loadLatest(firstSlot);
+    // The machine's own durable state cannot fill a gap: it lacks sessions, group time and ballots.
+    const { executedThrough } = runner;
+    if (executedThrough >= firstSlot - 1) return;
+    if (result !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);
+    runner.awaitSnapshot(decidedThrough);
+    return;
+  }
+  // Without snapshots, the state machine itself must have applied every truncated slot.
+  if (appliedThrough < firstSlot - 1) throw new LogTruncatedError(appliedThrough + 1, firstSlot);
+  runner.begin(firstSlot - 1, appliedThrough);
+}
+
+/** Opens the state machine and replays the decided slots that follow its snapshot. */
+export async function restoreStateMachine(
+  log: Pick<LogStore, 'read'>,
+  restored: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
+  stateMachine: StateMachine,
+  runner: StateMachineRunner,
+  snapshots?: SnapshotSource,
+): Promise<void> {
+  await openStateMachine(restored, stateMachine, runner, snapshots);
+  if (!runner.isAwaitingSnapshot) await replay(log, restored.decidedThrough, runner, snapshots);
+}
+
+async function replay(
+  log: Pick<LogStore, 'read'>,
+  through: Slot,
+  runner: StateMachineRunner,
+  snapshots: SnapshotSource | undefined,
+): Promise<void> {
+  while (runner.executedThrough < through) {
+    const next = runner.executedThrough + 1;
+    const stored = await log.read(next, through, replayBytesMax);
+    if (stored.length === 0) throw missingSlotError(next);
+    for (const { slot, value } of stored) {
+      runner.execute(slot, value, false);
+      snapshots?.onExecuted(slot, value);
+    }
+  }
+}

@@ -1,0 +1,19 @@
+/** Recreates a port on another thread from its `remote` description. */
+import type { Port, PortContext, ProcessContext } from './port.ts';
+
+export type RemotePortSpec = NonNullable<Port<unknown>['remote']>;
+
+/** The module is imported lazily, so that an error in it is reported like any failure to open. */
+export function remotePort<T, Context extends ProcessContext = PortContext>(
+  spec: RemotePortSpec,
+): Port<T, Context> {
+  const { module, name, options } = spec;
+  type Factory = (options: unknown) => Port<T, Context>;
+  return {
+    open: async (context) => {
+      const factory = ((await import(module)) as Record<string, Factory>)[name];
+      if (factory === undefined) throw new TypeError(`${module} exports no function ${name}`);
+      return factory(options).open(context);
+    },
+  };
+}

@@ -1,0 +1,49 @@
+/** Logs each key at most once per ten seconds, with the number of suppressed repeats. */
+import type { Logger } from '@rsl/core';
+
+const intervalMs = 10_000;
+const keysMax = 1_024;
+
+export class RateLimitedLog {
+  readonly #logger: Logger;
+  readonly #nowMs: () => number;
+  readonly #recent = new Map<string, { untilMs: number; suppressed: number }>();
+
+  constructor(logger: Logger, nowMs: () => number) {
+    this.#logger = logger;
+    this.#nowMs = nowMs;
+  }
+
+  /** Returns true, and counts a suppressed message, if `key` was logged recently. */
+  shouldSuppress(key: string): boolean {
+    const entry = this.#recent.get(key);
+    if (entry === undefined || this.#nowMs() >= entry.untilMs) return false;
+    entry.suppressed += 1;
+    return true;
+  }
+
+  /** `key` identifies the peer and the kind of failure. */
+  rateLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
+    if (this.shouldSuppress(key)) return;
+    const previous = this.#recent.get(key);
+    // A peer can create any number of keys by varying its address or group name. Once the table
+    // is full, drop messages: evicting live entries would defeat the rate limit.
+    if (this.#recent.size >= keysMax) this.#evictExpired();
+    if (this.#recent.size >= keysMax) return;
+    this.#recent.set(key, { untilMs: this.#nowMs() + intervalMs, suppressed: 0 });
+    this.#logger[level]({ ...fields, suppressed: previous?.suppressed ?? 0 }, message);
+  }
+
+  #evictExpired(): void {
+    const nowMs = this.#nowMs();
+    for (const [key, { untilMs }] of this.#recent) if (nowMs >= untilMs) this.#recent.delete(key);
+  }
+
+  info(fields: object, message: string): void {
+    this.#logger.info(fields, message);
+  }
+
+  debug(fields: object, message: string): void {
+    this.#logger.debug(fields, message);
+  }
+}

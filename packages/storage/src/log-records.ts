@@ -1,0 +1,44 @@
+/** Record encoding and replay logic that does not depend on a log's on-disk format. */
+import { type Ballot, compareBallots, type LogRecord, membershipToJson } from '@rsl/core/protocol';
+import { encodeStoreVersions } from './store-versions-codec.ts';
+
+/** Receives the records of a log during replay. */
+export type LogRecordVisitor = (record: LogRecord) => void;
+
+const noBytes = new Uint8Array(0);
+
+/** Returns the bytes stored after a record's header; empty for kinds that fit in the header. */
+export function valueBytesOf(record: LogRecord): Uint8Array {
+  switch (record.kind) {
+    case 'vote':
+      return record.vote.value.bytes;
+    case 'decided':
+      return record.value.bytes;
+    case 'configuration':
+    case 'bootstrap':
+      return membershipToJson(record.membership);
+    case 'store-versions':
+      return encodeStoreVersions(record.storeVersions);
+    default:
+      return noBytes;
+  }
+}
+
+/**
+ * Wraps a replay's visitor. A vote raises the promise even if its slot is later truncated or its
+ * value lost, so `finish` emits the store's promise unless a visited record already implied it.
+ */
+export function trackPromise(target: LogRecordVisitor) {
+  let highest: Ballot | undefined;
+  const isHigher = (ballot: Ballot) => highest === undefined || compareBallots(ballot, highest) > 0;
+  return {
+    visit(this: void, record: LogRecord): void {
+      if (record.kind === 'promise' && isHigher(record.ballot)) highest = record.ballot;
+      if (record.kind === 'vote' && isHigher(record.vote.ballot)) highest = record.vote.ballot;
+      target(record);
+    },
+    finish(promise: Ballot | undefined): void {
+      if (promise !== undefined && isHigher(promise)) target({ kind: 'promise', ballot: promise });
+    },
+  };
+}
