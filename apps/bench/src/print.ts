@@ -8,7 +8,7 @@ export function printSummary(summary: WorkloadSummary): void {
   const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
   const rows = [
     // The timeline has too many entries for a table.
-    ...runs.map(({ completedPer100Ms: _, ...stats }, i) => [`run ${i + 1}`, stats]),
+    ...runs.map(({ completedPer100Ms: _timeline, ...stats }, i) => [`run ${i + 1}`, stats]),
     ...baseline.map((stats, i) => [`baseline ${i === 0 ? 'before' : 'after'}`, stats]),
   ];
   console.table(Object.fromEntries(rows) as object);

@@ -5,14 +5,14 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { silentLogger } from '@rsl/core';
+import { defaultLimits, silentLogger } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 
 const root = process.argv[2] ?? fs.mkdtempSync(path.join(process.cwd(), 'log-bench-'));
 const context = {
   group: 'bench',
   self: 1,
-  limits: {},
+  limits: defaultLimits,
   clock: {
     nowMs: () => performance.now(),
     wallMs: () => Date.now(),

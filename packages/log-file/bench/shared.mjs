@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
-import { silentLogger } from '@rsl/core';
+import { defaultLimits, silentLogger } from '@rsl/core';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 
 const root = process.argv[2] ?? fs.mkdtempSync(path.join(process.cwd(), 'log-bench-'));
@@ -14,7 +14,7 @@ const options = { segmentBytes: 16 * 1024 * 1024 };
 const createContext = (group) => ({
   group,
   self: 1,
-  limits: {},
+  limits: defaultLimits,
   clock: {
     nowMs: () => performance.now(),
     wallMs: () => Date.now(),

@@ -202,5 +202,4 @@ test('retains the segments of a read in progress despite truncation', async () =
     range(1, 40).map((n) => formatRecord(vote(n, 1, 12_000))),
   );
   await log.close();
-  expect(await recoverRecords(log).catch(() => [])).toBeDefined();
 });

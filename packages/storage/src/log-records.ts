@@ -37,7 +37,7 @@ export function trackPromise(target: LogRecordVisitor) {
       if (record.kind === 'vote' && isHigher(record.vote.ballot)) highest = record.vote.ballot;
       target(record);
     },
-    finish(promise: Ballot | undefined): void {
+    finish(this: void, promise: Ballot | undefined): void {
       if (promise !== undefined && isHigher(promise)) target({ kind: 'promise', ballot: promise });
     },
   };

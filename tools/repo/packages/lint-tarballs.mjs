@@ -29,6 +29,8 @@ for (const path of ['packages', 'apps'].flatMap(packagesIn)) {
   const manifest = readManifest(tarball);
   for (const problem of findProblems(manifest, packed.files))
     problems.push(`${packed.name}: ${problem}`);
+  for (const problem of findUnresolvedTypes(path, manifest, packed.files))
+    problems.push(`${packed.name}: ${problem}`);
   check(bin('publint'), ['run', '--strict', tarball]);
   // A package without exports is a program and has no types to check.
   if (manifest.exports) check(bin('attw'), [tarball, '--profile', 'esm-only', '--format', 'ascii']);
@@ -67,6 +69,18 @@ function* findProblems(manifest, files) {
   }
   for (const path of paths) {
     if (/\.test\.|(^|\/)src\//.test(path)) yield `must not contain ${path}`;
+  }
+}
+
+/** Private packages are inlined into the code only, so type declarations must not import them. */
+function* findUnresolvedTypes(directory, { dependencies, peerDependencies }, files) {
+  const installed = { ...dependencies, ...peerDependencies };
+  for (const { path } of files.filter((file) => file.path.endsWith('.d.ts'))) {
+    const text = readFileSync(join(directory, path), 'utf8');
+    for (const [, name] of text.matchAll(/^(?:import|export) .*'(@rsl\/[^/']+)/gm)) {
+      if (!Object.hasOwn(installed, name))
+        yield `${path} imports ${name}, which is not a dependency`;
+    }
   }
 }
 

@@ -225,10 +225,10 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  #afterBarrier(level: ReadLevel, receivedAtMs: number, callback: (slot: number) => void): void {
+  #afterBarrier(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
     this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
-        if (!this.#isClosed) callback(slot);
+        if (!this.#isClosed) onReady(slot);
       },
       (error: unknown) => {
         if (!this.#isClosed) this.#fail(error);

@@ -5,6 +5,7 @@ import { ChangeUnfinishedError } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
 import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
 import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
+import { formatReplicaAddress } from './member-list.ts';
 import type { MembersState } from './members-admin.ts';
 import type { MembersActions } from './members-command.ts';
 import { formatMembersTable } from './members-table.ts';
@@ -19,7 +20,7 @@ export const membersActions: MembersActions = {
   async init({ client, members, timeoutMs }) {
     const list = members.map(({ addresses, id }) => {
       const suffix = addresses['client'] === undefined ? '' : `/${addresses['client']}`;
-      return `${id}=${addresses['tcp']}${suffix}`;
+      return `${id}=${formatReplicaAddress(addresses)}${suffix}`;
     });
     const reply = await withAdminClient(client, (server) =>
       server.requestWithoutTimeout('RSL.MEMBERS', 'INIT', list.join(','), 'TIMEOUT', timeoutMs),

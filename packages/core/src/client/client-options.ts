@@ -106,7 +106,10 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
     throw new InvalidOptionError('addresses', 'expected an array of 1 to 64 addresses');
   }
   if (connectTo !== 'leader' && connectTo !== 'any') {
-    throw new InvalidOptionError('connectTo', `expected 'leader' or 'any', got ${connectTo}`);
+    throw new InvalidOptionError(
+      'connectTo',
+      `expected 'leader' or 'any', got ${String(connectTo)}`,
+    );
   }
   const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);

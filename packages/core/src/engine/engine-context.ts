@@ -26,7 +26,7 @@ export interface EngineContext extends Instrumentation {
   connectedPeers(): Iterable<PeerIdentity>;
   /** Replaces the set of peers that the transport stays connected to. */
   connect(peers: readonly PeerAddress[]): void;
-  send(to: ReplicaId, message: EngineMessage): void;
+  readonly send: (to: ReplicaId, message: EngineMessage) => void;
   /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
   deliver(to: ReplicaId, message: Message): void;
   /** Appends a record at once, bypassing group commit. `then` runs when it is durable. */

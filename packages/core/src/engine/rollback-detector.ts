@@ -17,7 +17,6 @@ import {
   type ReplicaId,
   type StoreId,
 } from '../paxos/membership.ts';
-import type { Identity } from '../paxos/protocol.ts';
 import { Quorum } from '../paxos/quorum.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import type { EngineContext } from './engine-context.ts';

@@ -51,7 +51,7 @@ export class OutcomeUnknownError extends RslError {
 export class AbortedError extends RslError {
   override readonly name = 'AbortedError';
   constructor(cause: unknown) {
-    super('RSL_ABORTED', 'not-executed', 'aborted by the caller before it was proposed', { cause });
+    super('RSL_ABORTED', 'not-executed', 'aborted by the caller before it took effect', { cause });
   }
 }
 

@@ -30,7 +30,7 @@ export interface Phase1a {
   readonly fromSlot: Slot;
   /** The one ballot whose leader has relinquished its lease, or `zeroBallot` if there is none. */
   readonly releasedLease: Ballot;
-  /** Application data, at most `cookieBytesMax` bytes. */
+  /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
 }
 

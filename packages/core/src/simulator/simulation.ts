@@ -178,11 +178,7 @@ export class Simulation {
     this.safetyOnly =
       options.safetyOnly ?? (hasDataLossFaults(this.faultProfile) && groupRandom.chance(15));
     this.checkers = new CheckerSet((error) => this.#fail(error));
-    this.network = new MemoryNetwork({
-      schedule: (delayMs, run) => this.world.schedule(delayMs, () => this.checkers.runGuarded(run)),
-      deliveryDelays: (from, to, _, frame) => this.#onSend(from, to, frame),
-      deliverAfterReconnect: groupRandom.chance(50),
-    });
+    this.network = this.#createNetwork(groupRandom);
     const { soakMsMax = 0, workload = digestWorkload } = options;
     const isLong = soakMsMax > 0;
     const timings = { ...randomTimings(groupRandom, isLong), ...options.timings };
@@ -193,34 +189,18 @@ export class Simulation {
     const allProcesses = this.#createProcesses(members, timings, groupRandom);
     this.#allProcesses = allProcesses;
     this.processes = allProcesses.slice(0, members);
-    const { world, network, faultProfile, clocks, processes, checkers } = this;
+    const { world, processes, checkers } = this;
     const configurations = (): readonly Membership[] => checkers.decisions.configurations;
     const onDiskReplaced = (process: SimProcess): void => checkers.attachDisks(process);
     this.#lossBudget = this.#createLossBudget(configurations);
-    const faultContext = new FaultContext({
-      world,
-      network,
-      random: this.#random.fork('faults'),
-      faultProfile,
-      clocks,
-      lossBudget: this.#lossBudget,
-      processes,
-      allProcesses,
-      recordTrace: (line) => this.#trace.record(line),
-    });
+    const faultContext = this.#createFaultContext();
     this.#faultContext = faultContext;
     this.#networkFaults = new NetworkFaults(faultContext);
     this.#processFaults = new ProcessFaults(faultContext);
     this.#diskFaults = new DiskFaults(faultContext, onDiskReplaced);
     this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
-    this.#membershipFaults = new MembershipFaults({
-      faultContext,
-      activeProcesses: processes,
-      allProcesses,
-      configurations,
-      addressOf,
-      onDiskReplaced,
-    });
+    const group = { activeProcesses: processes, allProcesses, configurations, addressOf };
+    this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
     for (const process of allProcesses) checkers.attachDisks(process);
     const onFailure = (error: unknown): void => this.#fail(error);
@@ -240,6 +220,29 @@ export class Simulation {
     const soak = { ...phase, soakMsMax, heal: () => this.#heal() };
     this.#idlePhase = new IdlePhase({ ...idle, random: this.#random.fork('night') });
     this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
+  }
+
+  #createNetwork(random: SeededRandom): MemoryNetwork {
+    return new MemoryNetwork({
+      schedule: (delayMs, run) => this.world.schedule(delayMs, () => this.checkers.runGuarded(run)),
+      deliveryDelays: (from, to, _, frame) => this.#onSend(from, to, frame),
+      deliverAfterReconnect: random.chance(50),
+    });
+  }
+
+  #createFaultContext(): FaultContext {
+    const { world, network, faultProfile, clocks, processes } = this;
+    return new FaultContext({
+      world,
+      network,
+      random: this.#random.fork('faults'),
+      faultProfile,
+      clocks,
+      lossBudget: this.#lossBudget,
+      processes,
+      allProcesses: this.#allProcesses,
+      recordTrace: (line) => this.#trace.record(line),
+    });
   }
 
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */

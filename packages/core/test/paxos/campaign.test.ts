@@ -44,7 +44,7 @@ test('a candidate does not re-propose an old vote in a slot that it learned duri
   expect(harness.replica(5).executed).not.toContain('old');
 });
 
-test('a candidate that learns beyond a gap proposes what it has learned there', () => {
+test('a candidate steps down if phase 1 contradicts a value that it learned beyond a gap', () => {
   // Slot 2 is decided as "b" and slot 1 is unknown. Phase 1 reports a stale vote for slot 2.
   const harness = new PaxosHarness({ replicas: 3, scripted: [2, 3] });
   harness.inject(2, 1, phase2a(ballot(1, 2), 2, 'old'));
@@ -54,11 +54,8 @@ test('a candidate that learns beyond a gap proposes what it has learned there', 
   harness.drop();
   const leaderBallot = harness.replica(1).view.ballot;
   harness.inject(2, 1, phase1b(leaderBallot, { reports: [voted(1, ballot(1, 2), 'a')] }));
-  for (const envelope of harness.findMessages('2a')) {
-    if (envelope.message.kind === '2a' && envelope.message.slot === 2) {
-      expect(envelope.message).toMatchObject({ value: learnReply(2, ['b']).values[0] });
-    }
-  }
+  expect(harness.replica(1).view.role).toBe('follower');
+  expect(harness.findMessages('2a')).toEqual([]);
 });
 
 test('a candidate that has dispatched a stop does not become the leader', () => {

@@ -8,7 +8,6 @@ import type {
   StoreVersion,
   StoreId,
 } from '@rsl/core/protocol';
-import type { CopyStatus } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
 import type { SharedRecord } from '../format/shared-record.ts';
 
@@ -32,8 +31,8 @@ export interface InspectedSegment {
   readonly usedBytes: number;
   /** The number of append groups. */
   readonly groups: number;
-  /** Whether the file differs from the one that the segment was written to. */
-  readonly copied: CopyStatus;
+  /** Whether the segment was copied to another file, or only its device number has changed. */
+  readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica reclaimed it during the scan, which may then be incomplete. */
   readonly wasRemoved: boolean;
 }

@@ -50,7 +50,7 @@ export class SharedStorage {
     overrides: TestOverrides = {},
   ): Promise<SharedStorage> {
     return lockAndOpen(directory, options, overrides, async (locked) => {
-      let storage: SharedStorage | undefined;
+      let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
         // `checkCapacity` enforces the limit instead, so that one busy group cannot stop the log.
